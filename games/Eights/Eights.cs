@@ -46,6 +46,7 @@ public sealed partial class Eights : Game
     public override int PlayersMax => 6;
     public override int SpectatorsMax => 20;
     public override int? GraceSeconds => 60;
+    public override int? RoomKeepMinutes => 60;
     public override IReadOnlyList<Module> Modules => [new AccountsModule()];
 
     private Setup Settings => Setups.Find(0)!;

@@ -24,6 +24,8 @@ public sealed partial class FourInARow : Game
 
     public override int PlayersMax => 2;
 
+    public override int? RoomKeepMinutes => 0;
+
     protected override void OnJoin(ReducerContext ctx)
     {
         if (Seats.Contains(ctx.Sender))

@@ -78,6 +78,10 @@ public sealed partial class Skirmish : Game
     [Table]
     public partial record Member([Key] PeerId Player, int Seat);
 
+    /// <summary>A player who has lost its connection.</summary>
+    [Table(Private = true)]
+    public partial record Absence([Key] PeerId Player);
+
     /// <summary>The rounds that a player has won.</summary>
     [Table]
     public partial record Career([Key] PeerId Player, int Wins);
@@ -109,6 +113,8 @@ public sealed partial class Skirmish : Game
 
     public override int PlayersMax => 16;
 
+    public override int? RoomKeepMinutes => 0;
+
     public override IReadOnlyList<Module> Modules =>
         [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level)), Maps, Weapons];
 
@@ -127,18 +133,32 @@ public sealed partial class Skirmish : Game
     {
         if (Members.Contains(ctx.Sender))
             return;
+        // The engine shares out the seats of rooms, but not those of the main world.
+        if (People(ctx).Count() == PlayersMax && Absences.Rows.FirstOrDefault() is { } absent)
+        {
+            ctx.Kick(absent.Player, "You were away, and another player needed the seat.");
+            Remove(ctx, absent.Player);
+        }
+
         var seat = Enumerable.Range(0, PlayersMax + 1).Except(People(ctx).Select(member => member.Seat)).First();
         if (seat == PlayersMax)
-            throw ctx.Reject("The arena is full. Add ?room=NAME to the address to open another one.");
+            throw ctx.Reject("The arena is full.");
         if (Members.Rows.FirstOrDefault(member => member.Seat == seat) is { } bot)
             Unseat(ctx, bot);
         Seat(ctx, seat, ctx.Sender);
         SeatNpcs(ctx);
     }
 
-    protected override void OnLeave(ReducerContext ctx)
+    protected override void OnDrop(ReducerContext ctx) => Absences.Put(new Absence(ctx.Sender));
+
+    protected override void OnReturn(ReducerContext ctx) => Absences.Delete(ctx.Sender);
+
+    protected override void OnLeave(ReducerContext ctx) => Remove(ctx, ctx.Sender);
+
+    private void Remove(ReducerContext ctx, PeerId player)
     {
-        if (Members.Find(ctx.Sender) is not { } member)
+        Absences.Delete(player);
+        if (Members.Find(player) is not { } member)
             return;
         Forfeit(ctx, Fighters.Find(member.Seat));
         Unseat(ctx, member);

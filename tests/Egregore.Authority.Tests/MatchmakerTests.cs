@@ -163,15 +163,72 @@ public sealed class MatchmakerTests : IMatchHost
         Assert.Equal(["m-1", "m-1"], _results.Select(result => result.Room));
     }
 
+    [Fact]
+    public void A_flood_from_one_address_is_matched_with_itself_and_leaves_the_others_alone()
+    {
+        var rules = new MatchRules { Players = 2, Backfill = false };
+        for (var i = 0; i < 20; i++)
+            Add(rules, size: 1, skill: 0, "flood");
+        _queue.Round([]);
+        for (var i = 0; i < 30; i++)
+        {
+            Add(rules, size: 1, skill: 0, "flood");
+            Add(rules, size: 1, skill: 0);
+            _queue.Round([]);
+        }
+
+        // The flood's later keys have even ids, and the other players odd ones.
+        Assert.Equal(40, _matches.Count);
+        Assert.All(_matches[10..], match => Assert.Equal(match[0].Low % 2, match[1].Low % 2));
+    }
+
+    [Fact]
+    public void A_crowd_fills_its_own_matches_which_open_to_others_in_time()
+    {
+        var rules = new MatchRules
+        {
+            Players = 3,
+            PlayersMin = 1,
+            FillSeconds = 0,
+            Backfill = true,
+        };
+        var pool = SearchParty.PoolOf(rules.ToTerms([], roomPlayersMax: 100));
+        for (var i = 0; i < 21; i++)
+            Add(rules, size: 1, skill: 0, "school");
+        var own = Round();
+        var vacancy = new MatchVacancy
+        {
+            Room = own,
+            Pool = pool,
+            Free = [1],
+        };
+
+        Add(rules, size: 1, skill: 0);
+        Assert.NotEqual(own, Round(vacancy));
+        Add(rules, size: 1, skill: 0, "school");
+        Assert.Equal(own, Round(vacancy));
+
+        _clock.Run(_clock.NowUs + 7_000_000);
+        Add(rules, size: 1, skill: 0);
+        Assert.Equal(own, Round(vacancy));
+
+        string Round(params MatchVacancy[] vacancies)
+        {
+            _queue.Round(vacancies);
+            _clock.Run(_clock.NowUs + 10_000);
+            return _results[^1].Room!;
+        }
+    }
+
     void IMatchHost.After(int delayMs, Action action) { }
 
     void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
 
-    void IMatchHost.Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done)
+    void IMatchHost.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
     {
         Assert.Equal(VerifyError.None, MatchPlacement.TryRead(order.Placement.Span, out var placement));
         _matches.Add([.. placement!.Members]);
-        room = $"m-{_matches.Count}";
+        room ??= $"m-{_matches.Count}";
         _clock.After(1, () => done(room, new RoomAnswer()));
     }
 

@@ -1,6 +1,9 @@
 using Egregore.Bench.Nodes;
 using Egregore.Cluster.Storage;
+using Egregore.Server;
 using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
@@ -15,7 +18,7 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
         await using (data)
         {
-            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "young", "z-1-n2", "z-2-n4-1"];
+            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "unplayed", "young", "z-1-n2", "z-2-n4-1"];
             foreach (var name in names)
             {
                 using var store = new PgJournalStore(data, name, options);
@@ -25,8 +28,16 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
             }
 
             await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name <> 'young'");
-            await RunAsync("UPDATE world SET taken = now() - interval '2 days' WHERE name = 'm-over'");
-            await OldRooms.DeleteAsync(data, ["busy"], keepDays: 7, CancellationToken.None);
+            await RunAsync("UPDATE world SET taken = now() - interval '5 minutes' WHERE name = 'm-over'");
+            await RunAsync("UPDATE world SET taken = now() - interval '2 days' WHERE name IN ('unplayed', 'young')");
+            await RunAsync("UPDATE world SET retention = 0 WHERE name = 'unplayed'");
+            var retention = new RoomRetention(
+                new Tally(),
+                new ServerOptions { RoomKeepDays = 7 },
+                TimeProvider.System,
+                NullLogger<RoomRetention>.Instance
+            );
+            await OldRooms.DeleteAsync(data, ["busy"], retention, CancellationToken.None);
             string[] kept = [HostedWorlds.Main, "busy", "young", "z-1-n2", "z-2-n4-1"];
             foreach (var table in (string[])["SELECT name FROM world", "SELECT world FROM journal_group"])
                 Assert.Equal(kept, await RunAsync($"{table} ORDER BY 1"));

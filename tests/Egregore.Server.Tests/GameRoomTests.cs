@@ -132,8 +132,10 @@ public sealed partial class GameRoomTests
         await using (var server = await StartAsync(folder.Path))
         {
             room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
-            await using (await EnterAsync(server, room)) { }
-            await using (await EnterAsync(server, "blue")) { }
+            await using (var ada = await EnterAsync(server, room))
+                await ada.MarkAsync(1, "played");
+            await using (var bob = await EnterAsync(server, "blue"))
+                await bob.MarkAsync(1, "played");
             await SleepAsync(server, room);
             await PassAsync(server, TimeSpan.FromDays(89));
             Assert.Equal(room, (await AskAsync(server, new RoomRequest(room))).Room);
@@ -249,9 +251,19 @@ public sealed partial class GameRoomTests
         return (await answer.Content.ReadFromJsonAsync<RoomInfo>())!;
     }
 
-    private static async Task<HttpStatusCode> StatusAsync(TestServer server, RoomRequest request)
+    private static async Task<HttpStatusCode> StatusAsync(
+        TestServer server,
+        RoomRequest request,
+        string? address = null
+    )
     {
-        using var answer = await server.Http.PostAsJsonAsync("/api/rooms", request);
+        using var post = new HttpRequestMessage(HttpMethod.Post, "/api/rooms")
+        {
+            Content = JsonContent.Create(request),
+        };
+        if (address is not null)
+            post.Headers.Add("X-Forwarded-For", address);
+        using var answer = await server.Http.SendAsync(post);
         return answer.StatusCode;
     }
 

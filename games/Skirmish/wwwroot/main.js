@@ -41,7 +41,10 @@ async function enter() {
     });
     try {
       $('#status').textContent = 'Joining…';
-      const joined = await join({ name, ...pickedRoom() });
+      const joined = await join({ name, ...pickedRoom() }).catch((error) => {
+        if (error.code !== 'rejected' || pickedRoom().create) throw error;
+        return join({ name, match: true }); // the main arena is full
+      });
       offerRooms(joined, name);
       $('#start').remove();
       $('main').hidden = false;

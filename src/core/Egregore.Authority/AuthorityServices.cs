@@ -36,6 +36,9 @@ internal sealed record AuthorityServices(
 {
     public RelayMonitor Relays { get; } = new();
 
+    /// <summary>One slot for each public room that an address visits. See <see cref="RoomSeats"/>.</summary>
+    public AddressSlots Visits { get; } = new(int.MaxValue, RoomSeats.VisitedRoomsMax);
+
     /// <summary>Null in a game without accounts, where each device is a player.</summary>
     public AccountDirectory? Accounts { get; init; } =
         (AccountDirectory?)ForModules.GetService(typeof(AccountDirectory));

@@ -39,6 +39,8 @@ internal static class GameBounds
         Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
         ?? Range(game.SpectatorsMax, 0, 1_000, nameof(game.SpectatorsMax))
         ?? Range(game.GraceSeconds ?? 0, 0, 3_600, nameof(game.GraceSeconds))
+        ?? Range(game.RoomKeepMinutes ?? 0, 0, int.MaxValue, nameof(game.RoomKeepMinutes))
+        ?? Range(game.RoomIdleSeconds ?? 10, 10, 86_400, nameof(game.RoomIdleSeconds))
         ?? Range(game.SaveSlots, 0, game.ZoneCells > 0 ? 0 : 100, nameof(game.SaveSlots))
         ?? Range(game.SaveBytesMax, 16 << 10, 16 << 20, nameof(game.SaveBytesMax))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))

@@ -45,6 +45,7 @@ internal sealed partial class WorldAuthority
         Post(
             () =>
             {
+                OnPlay(session: null, NowMs);
                 var outcome = run();
                 // A call may be rejected after it has created the room.
                 if (outcome.Code == RefusalCode.None || (_isBlank && Game.HandlesCreate && _room.IsCreated))

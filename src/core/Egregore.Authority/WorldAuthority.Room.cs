@@ -22,6 +22,8 @@ internal sealed partial class WorldAuthority
     private volatile bool _isClosed;
     private volatile bool _isBlank;
     private volatile bool _wasRefused;
+    private volatile bool _isUnplayed;
+    private volatile bool _isKept;
     private long _wakeAtMs = long.MaxValue;
     private long _visitedMs;
 
@@ -40,6 +42,14 @@ internal sealed partial class WorldAuthority
 
     /// <summary>Whether it is blank because <c>OnCreate</c> has refused its first player. Any thread.</summary>
     public bool WasRefused => _wasRefused && _isBlank;
+
+    /// <summary>Whether this room was created since it started, and nobody has played in it. Any thread.</summary>
+    public bool IsUnplayed => _isUnplayed;
+
+    /// <summary>Whether the game has marked this room to keep. Any thread.</summary>
+    public bool IsKept => _isKept;
+
+    private bool IsSlow => _pace is { IsSlow: true };
 
     /// <summary>The game's reason for closing this room, or null. For the world's loop only.</summary>
     public string? ClosedBecause => _room.ClosedBecause;
@@ -62,6 +72,8 @@ internal sealed partial class WorldAuthority
     {
         _visitedMs = _truth.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
         _isBlank = _seats is not null && (_truth.Transaction == 0 || !_room.IsCreated) && !HasRows();
+        _isUnplayed = _isBlank;
+        _pace?.OnActivity(nowMs);
         if (SpectatorsMax > 0)
             _truth.CameraOf = peer => _sessions.Find(peer)?.Camera;
         // A restart has dropped everybody.
@@ -87,6 +99,39 @@ internal sealed partial class WorldAuthority
         Volatile.Write(ref _wakeAtMs, _truth.NextScheduledMs + _truth.LagMs ?? long.MaxValue);
         if (_sessions.Count > 0)
             Volatile.Write(ref _visitedMs, nowMs);
+        _isKept = _room.IsKept;
+    }
+
+    /// <summary>When the next scheduled call is due or a grace period ends. A slow room does both on time.</summary>
+    private long NextDeadlineMs()
+    {
+        var atMs = _truth.NextScheduledMs ?? long.MaxValue;
+        foreach (var session in _truth.Sessions)
+        {
+            if (session is { HasEnded: false, DisconnectedMs: { } sinceMs })
+                atMs = Math.Min(atMs, sinceMs + (_options.ResumeSeconds * 1_000L));
+        }
+
+        return atMs;
+    }
+
+    /// <summary>Whether a command comes from a person. Idle clients send pings, reports and empty inputs.</summary>
+    private bool IsPlay(in Command command) =>
+        command.Type switch
+        {
+            CommandType.Message => command.Kind is Kind.Action or Kind.Chat or Kind.Module or Kind.Camera,
+            CommandType.Inputs => command
+                .Payload[^((IMotion)Definition.Motion!).InputSizeBytes..]
+                .ContainsAnyExcept((byte)0),
+            _ => false,
+        };
+
+    /// <summary>A client has acted, or the server has, which has no session.</summary>
+    private void OnPlay(Session? session, long nowMs)
+    {
+        session?.ActiveMs = nowMs;
+        _pace?.OnActivity(nowMs);
+        _isUnplayed = false;
     }
 
     /// <summary>Why the room does not let a peer in, apart from its seats; null if it does.</summary>
@@ -120,7 +165,7 @@ internal sealed partial class WorldAuthority
         var own = _sessions.All.Count(other => other.IsSpectator && other.Address == address);
         return _room.IsSpectator(peer) ? null
             : free <= 0 ? (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {SpectatorsMax}")
-            : Occupancy.IsWithinShare(own, free, _options) ? null
+            : Occupancy.IsWithinShare(own, free, _seats?.IsVisitor(address) == true, _options) ? null
             : (RefusalCode.Overloaded, "too many spectators from this address");
     }
 

@@ -119,6 +119,8 @@ internal sealed partial class WorldAuthority
 
         session.Login = greeting.Login;
         session.DetachedMs = 0;
+        session.ActiveMs = now;
+        _pace?.OnActivity(now);
         session.IsOpen = true;
         session.OffMeshUntilMs = hello.IsThin ? long.MaxValue : 0;
         connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(session.Peer) ?? connection.Allowance;
@@ -193,7 +195,7 @@ internal sealed partial class WorldAuthority
         connection.Close(RefusalCode.Moved, "the session continues in another zone", CloseStatus.GoingAway);
     }
 
-    /// <summary>Whether a room has a seat for a player. A seat is never taken from a player who may resume.</summary>
+    /// <summary>Whether a room has a seat for a player. It may end another session to free one.</summary>
     private bool HasSeat(Connection connection, PeerId player, long nowMs)
     {
         foreach (var session in _sessions.All)
@@ -203,8 +205,13 @@ internal sealed partial class WorldAuthority
         }
 
         _seats!.Update(nowMs);
-        if (_seats.Refusal(player, connection.Address) is not { } refusal)
+        if (_seats.Refusal(player, connection.Address, out var displaced) is not { } refusal)
+        {
+            if (displaced is { } absent)
+                EndPeer(absent, RefusalCode.Removed, "You were idle, and another player needed the seat.", nowMs);
             return true;
+        }
+
         var isFinal = refusal.Code == RefusalCode.RoomLocked;
         Refuse(connection, refusal.Code, refusal.Text, isFinal ? CloseStatus.Policy : CloseStatus.TryAgainLater);
         return false;

@@ -41,6 +41,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly MotionHost? _crowd;
     private readonly ModuleHost[] _modules = [];
     private readonly RoomSeats? _seats;
+    private readonly RoomPace? _pace;
     private readonly List<Session> _unflushed = [];
 
     // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
@@ -81,7 +82,13 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         _awayFromMs = _truth.WorldTimeMs;
         _room = new RoomState(setup.Game, _truth, isZone: ZoneId.TryParse(options.World, out var id) && id != default);
         Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat);
-        _seats = setup.Room is { } room ? new RoomSeats(options, _sessions, _truth, room, _room, OnRuleFailed) : null;
+        if (setup.Room is { } room)
+        {
+            var idleSeconds = Game.RoomIdleSeconds;
+            _seats = new RoomSeats(options, _sessions, _truth, room, _room, idleSeconds, services.Visits, OnRuleFailed);
+            _pace = new RoomPace(idleSeconds, options, _sessions, services.Slots);
+        }
+
         if (setup.ReachableSinceMs is { } sinceMs)
             _truth.AwaitResume(sinceMs);
 
@@ -239,6 +246,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             try
             {
                 _receivedMs = command.ReceivedMs;
+                if (_pace is not null && IsPlay(command))
+                    OnPlay(command.Session, nowMs);
                 switch (command.Type)
                 {
                     case CommandType.Hello:
@@ -329,10 +338,16 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         var started = _time.GetTimestamp();
         (_tickBefore, _tick) = (_tick, tick);
-        _crowd?.Update(nowMs);
-        _truth.Tick(nowMs);
+        // Journal writes and clients' messages wake a slow room, too, and must not run its game.
+        var runsGame = !IsSlow || IsTurn(_options.TickRateHz) || NextDeadlineMs() <= nowMs;
+        if (runsGame)
+        {
+            _crowd?.Update(nowMs);
+            _truth.Tick(nowMs);
+        }
+
         _effects?.Tick(nowMs);
-        foreach (var module in _modules)
+        foreach (var module in runsGame ? _modules : [])
             module.Tick(nowMs);
         Zone?.Tick(nowMs);
         Moderation?.Tick(nowMs);
@@ -365,6 +380,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             return;
         _relays.Tick(_log, nowMs);
         Zone?.Measure(_host.TakeLoadPercent(), nowMs);
+        _pace?.Update(_host.TakeLoadPercent(), nowMs);
         Refresh();
     }
 
@@ -372,13 +388,16 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private bool IsTurn(int every) => _tick / every != _tickBefore / every;
 
     /// <summary>
-    /// Where peers carry movement, a calm world wakes up for motion snapshots and for what its rules have planned.
+    /// Where peers carry movement, a calm world wakes up for motion snapshots and for what its rules have planned. A
+    /// slow room wakes up once a second, and for its deadlines.
     /// </summary>
     public int RestTicks
     {
         get
         {
             var nowMs = NowMs;
+            if (IsSlow && _backlogged.Count == 0 && _effects is not { IsBusy: true })
+                return RestUntil(_options.TickRateHz, NextDeadlineMs(), nowMs);
             if (
                 _options.Authority == AuthorityMode.Server
                 || _crowd is null
@@ -395,11 +414,17 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
             // Without frames there are still batches and pings once a second.
             var period = _crowd.IsAsked ? _crowd.FramePeriod : Math.Max(_crowd.FramePeriod, _options.TickRateHz / 2);
-            var toFrame = period - 1 - (_tick % period);
-            var toCallMs = Math.Min(1_000, (_truth.NextCallMs ?? long.MaxValue) - nowMs);
-            var toCall = (toCallMs * _options.TickRateHz / 1_000) - 1;
-            return (int)Math.Max(0, Math.Min(toFrame, toCall));
+            return RestUntil(period, _truth.NextCallMs, nowMs);
         }
+    }
+
+    /// <summary>The ticks before the next multiple of a period, or before a call if that is due earlier.</summary>
+    private int RestUntil(int periodTicks, long? callMs, long nowMs)
+    {
+        var toFrame = periodTicks - 1 - (_tick % periodTicks);
+        var toCallMs = Math.Min(1_000, (callMs ?? long.MaxValue) - nowMs);
+        var toCall = (toCallMs * _options.TickRateHz / 1_000) - 1;
+        return (int)Math.Max(0, Math.Min(toFrame, toCall));
     }
 
     /// <summary>Queues a message, which leaves at the end of this iteration of the loop.</summary>
@@ -417,6 +442,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         Zone?.Settle(NowMs);
         _seats?.Update(NowMs);
+        _commands.WakesAlways = IsSlow;
         if (_opensOnDemand)
             PublishTimes(NowMs);
         foreach (var session in _unflushed)
@@ -434,6 +460,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private void ShutDown(string why)
     {
         Zone?.Stop();
+        _seats?.Stop();
         _effects?.Stop();
         _hasStopped = true;
         SettleCalls(why);

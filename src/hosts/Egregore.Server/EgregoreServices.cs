@@ -109,6 +109,7 @@ public static class EgregoreServices
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
         services.TryAddSingleton<RoomWaker>();
+        services.TryAddSingleton<RoomRetention>();
         services.TryAddSingleton<GameRooms>();
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
         services.TryAddSingleton<WorldWatchdog>();

@@ -116,11 +116,14 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(16, ushort.MaxValue)]
     public int HttpConnectionsMax { get; init; } = 2_048;
 
-    /// <summary>The limit of stored rooms, awake or asleep.</summary>
+    /// <summary>The limit of stored rooms, awake or asleep. At the limit, a new room evicts an idle one.</summary>
     [Range(0, 1_000_000)]
     public int RoomsMax { get; init; } = 10_000;
 
-    /// <summary>The limit of named and private rooms that were created from one IP address.</summary>
+    /// <summary>
+    /// The limit of named and private rooms that were created from one IP address, and separately of its matches. At
+    /// the limit, a new room evicts that address's longest-idle one.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int RoomsPerAddressMax { get; init; } = 250;
 
@@ -135,7 +138,7 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(1, 86_400)]
     public int RoomSleepSeconds { get; init; } = 30;
 
-    /// <summary>How long an unvisited room is stored, in days. It is then deleted with its rows.</summary>
+    /// <summary>The longest time that an unvisited room is stored, in days. It is then deleted with its rows.</summary>
     [Range(1, 36_500)]
     public int RoomKeepDays { get; init; } = 90;
 

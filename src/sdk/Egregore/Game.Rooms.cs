@@ -23,6 +23,19 @@ public abstract partial class Game
     /// </summary>
     public virtual int? GraceSeconds => null;
 
+    /// <summary>
+    /// How long an empty room is stored, in minutes, unless it is <see cref="Rooms.KeepRoom">marked to keep</see> or
+    /// has a scheduled call. With 0, it is deleted when it falls asleep. Default null: the server's
+    /// <c>RoomKeepDays</c>, which is also the upper limit.
+    /// </summary>
+    public virtual int? RoomKeepMinutes => null;
+
+    /// <summary>
+    /// A room in which nobody has joined, moved, called or chatted for this many seconds slows down to one tick a
+    /// second, so that fast loops skip runs. 10 to 86,400; default 120. Null: idle rooms run at the full rate.
+    /// </summary>
+    public virtual int? RoomIdleSeconds => 120;
+
     /// <summary>The record that <c>OnCreate</c> takes; null if it takes none.</summary>
     internal RoomRecord? OptionsRecord { get; private set; }
 

@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>Lets reducers lock and close their room. These calls do nothing in a prediction.</summary>
+/// <summary>Lets reducers lock, keep and close their room. These calls do nothing in a prediction.</summary>
 public static class Rooms
 {
     internal const string LockTableName = "kept_match";
@@ -28,6 +28,16 @@ public static class Rooms
     /// <param name="reason">What the players read. It is cut to 200 characters.</param>
     public static void CloseRoom(this ReducerContext ctx, string reason) =>
         Change(ctx, room => room with { IsClosed = true, Reason = Sanctions.Cut(reason) });
+
+    /// <summary>
+    /// Marks the room as worth keeping. It is never evicted for a new room, and <see cref="Game.RoomKeepMinutes"/> does
+    /// not apply. The server still deletes it after <c>RoomKeepDays</c> without players.
+    /// </summary>
+    /// <remarks>Kept rooms can fill the server, so do not mark every room that a guest creates.</remarks>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="keep">False removes the mark.</param>
+    public static void KeepRoom(this ReducerContext ctx, bool keep = true) =>
+        Change(ctx, room => room with { IsKept = keep });
 
     internal static void Register(WorldBuilder world)
     {

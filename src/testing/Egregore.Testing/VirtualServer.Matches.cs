@@ -18,7 +18,8 @@ internal sealed partial class VirtualServer : IMatchHost
     public void ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) =>
         After(0, () => done([.. _seats.Values.Select(seats => seats.Vacancy).OfType<MatchVacancy>()]));
 
-    public void Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) => After(0, () =>
+    public void Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
+        After(0, () =>
         {
             var name = room ?? NewName(RoomSetup.MatchPrefix);
             // A new journal cannot be opened on a full disk.

@@ -16,10 +16,10 @@ internal sealed class RawClient : IVirtualClient
     private bool _isClosed;
 
     /// <summary>Connects to the main world or to a room, and sends nothing yet.</summary>
-    public RawClient(TestWorld world, EcdsaP256? key = null, string? room = null)
+    public RawClient(TestWorld world, EcdsaP256? key = null, string? room = null, string? address = null)
     {
         (_world, Key) = (world, key ?? world.Random.NextKey());
-        Connection = new(world.World(room).Router, this, world.NextAddress(), world.Clock, world.Random);
+        Connection = new(world.World(room).Router, this, address ?? world.NextAddress(), world.Clock, world.Random);
     }
 
     public EcdsaP256 Key { get; }

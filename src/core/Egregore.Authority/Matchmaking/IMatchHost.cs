@@ -16,8 +16,8 @@ internal interface IMatchHost
     /// Gives a match an order. If the match cannot be reached, the answer is a refusal that says why.
     /// </summary>
     /// <param name="room">Null: creates a match.</param>
-    /// <param name="address">The address whose share of rooms a new one counts for.</param>
+    /// <param name="addresses">Those of its players. A new match counts for the first that may have another.</param>
     /// <param name="order">The seats to reserve.</param>
     /// <param name="done">Gets the room's name, and its answer.</param>
-    void Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done);
+    void Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done);
 }

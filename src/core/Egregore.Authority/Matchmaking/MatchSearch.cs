@@ -58,6 +58,9 @@ internal sealed class MatchSearch(MatchRequest request, double skill, long since
     public MatchWait Wait { get; set; } = wait;
 
     public MatchResult? Result { get; set; }
+
+    /// <summary>Whether it may be matched with players from other addresses.</summary>
+    public bool IsMixed { get; set; }
 }
 
 /// <summary>Players who go into the same team. A single player is a party of one.</summary>

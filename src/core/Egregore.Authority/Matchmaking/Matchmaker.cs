@@ -9,6 +9,10 @@ namespace Egregore.Authority.Matchmaking;
 /// The queue of players who wait for a match. There is one, beside the main world. It stores nothing: after a restart,
 /// clients ask again. Rooms have the last word on their seats. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Keys cost nothing, so one address could put a player who never comes into every match. Its searches therefore enter
+/// the common pools at a limited rate. The others are isolated in pools of that address, and so are their matches.
+/// </remarks>
 internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
 {
     /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
@@ -18,6 +22,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private const int AnswerMs = 3_000;
 
     private const int RetryMs = 2_000;
+    private const int MixedBurstMs = 120_000;
     private const int TextMax = 64;
     private const int PartyCodeMin = 8;
 
@@ -27,6 +32,12 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private readonly Dictionary<string, SearchParty> _parties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _placing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (MatchVacancy Vacancy, long AtMs)> _answered = new(StringComparer.Ordinal);
+
+    // The address of each isolated match that has a free seat.
+    private readonly Dictionary<string, string> _isolated = new(StringComparer.Ordinal);
+
+    // The time up to which each address has spent its rate of mixed searches.
+    private readonly Dictionary<string, long> _mixedUntilMs = new(StringComparer.Ordinal);
     private bool _isRunning;
     private bool _needsVacancies;
 
@@ -102,8 +113,9 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         lock (_gate)
         {
             var nowMs = NowMs;
+            var vacancies = Vacancies(listed, nowMs)
+                .ToLookup(vacancy => (vacancy.Pool, _isolated.GetValueOrDefault(vacancy.Room)));
             var pools = Sweep(nowMs);
-            var vacancies = Vacancies(listed, nowMs).ToLookup(vacancy => vacancy.Pool);
             foreach (var (pool, candidates) in pools)
                 new PoolRound(candidates[0].Party.Terms, candidates).Run(vacancies[pool], nowMs, proposals);
             foreach (var proposal in proposals)
@@ -118,9 +130,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
         foreach (var (proposal, searches, order) in orders)
         {
-            host.Place(proposal.Room, searches[0].Request.Address, order, (room, answer) =>
-                Placed(proposal, searches, room, answer)
-            );
+            string[] addresses = [.. searches.Select(search => search.Request.Address).Distinct()];
+            host.Place(proposal.Room, addresses, order, (room, answer) => Placed(proposal, searches, room, answer));
         }
 
         if (goesOn)
@@ -221,10 +232,29 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             Round([]);
     }
 
-    /// <summary>Ends searches, and returns the parties that are ready, by pool.</summary>
-    private Dictionary<string, List<Candidate>> Sweep(long nowMs)
+    private bool TryMix(string address, long nowMs)
     {
-        Dictionary<string, List<Candidate>> pools = new(StringComparer.Ordinal);
+        var spentMs = Math.Max(_mixedUntilMs.GetValueOrDefault(address, long.MinValue), nowMs - MixedBurstMs);
+        var untilMs = spentMs + (60_000 / options.MixedSearchesPerMinute);
+        if (untilMs <= nowMs)
+            _mixedUntilMs[address] = untilMs;
+        return untilMs <= nowMs;
+    }
+
+    /// <summary>The address in whose pools a party is isolated; null for the common pools.</summary>
+    private static string? IsolationOf(IEnumerable<MatchSearch> searches) =>
+        searches.FirstOrDefault(search => !search.IsMixed)?.Request.Address;
+
+    /// <summary>Ends searches, and returns the parties that are ready, by pool and isolation.</summary>
+    private Dictionary<(string, string?), List<Candidate>> Sweep(long nowMs)
+    {
+        foreach (var (address, untilMs) in _mixedUntilMs)
+        {
+            if (nowMs - untilMs > MixedBurstMs)
+                _mixedUntilMs.Remove(address);
+        }
+
+        Dictionary<(string, string?), List<Candidate>> pools = [];
         _needsVacancies = false;
         foreach (var search in _searches.Values)
         {
@@ -233,6 +263,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 Remove(search, MatchResult.Cancelled);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
                 Finish(search, TimedOut(party));
+            else if (search is { Result: null, IsMixed: false } && endedMs == 0 && !party.IsBeingPlaced)
+                search.IsMixed = TryMix(search.Request.Address, nowMs);
         }
 
         foreach (var search in _searches.Values)
@@ -248,7 +280,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             {
                 continue;
             }
-            (CollectionsMarshal.GetValueRefOrAddDefault(pools, party.Pool, out _) ??= []).Add(ready);
+            var pool = (party.Pool, IsolationOf(party.Members));
+            (CollectionsMarshal.GetValueRefOrAddDefault(pools, pool, out _) ??= []).Add(ready);
         }
 
         return pools;
@@ -280,7 +313,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         return MatchResult.Failed("no-match", $"No match was found in {party.Terms.TimeoutMs / 1_000} s.{why}");
     }
 
-    private IEnumerable<MatchVacancy> Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)
+    private Dictionary<string, MatchVacancy>.ValueCollection Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)
     {
         foreach (var (room, answer) in _answered)
         {
@@ -288,7 +321,16 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 _answered.Remove(room);
         }
 
-        return listed.Concat(_answered.Values.Select(answer => answer.Vacancy)).DistinctBy(vacancy => vacancy.Room);
+        Dictionary<string, MatchVacancy> vacancies = new(StringComparer.Ordinal);
+        foreach (var vacancy in listed.Concat(_answered.Values.Select(answer => answer.Vacancy)))
+            vacancies.TryAdd(vacancy.Room, vacancy);
+        foreach (var (room, address) in _isolated)
+        {
+            if (!vacancies.ContainsKey(room) || TryMix(address, nowMs))
+                _isolated.Remove(room);
+        }
+
+        return vacancies.Values;
     }
 
     private RoomOrder OrderOf(Proposal proposal)
@@ -323,6 +365,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 _answered[room] = (vacancy, NowMs);
             else
                 _answered.Remove(room);
+            if (proposal.Room is null && IsolationOf(searches) is { } address)
+                _isolated[room] = address;
             var result = code == RefusalCode.None ? new MatchResult(room) : ResultOf(code, answer.Text, "OnCreate");
             foreach (var search in searches)
             {

@@ -15,6 +15,13 @@ public sealed record MatchmakingOptions
     [Range(1, 1_000_000)]
     public int SearchesPerAddressMax { get; init; } = 128;
 
+    /// <summary>
+    /// How many searches from one address may be matched with other addresses each minute. It allows bursts of two
+    /// minutes' worth. Above it, that address's players are matched with each other.
+    /// </summary>
+    [Range(1, 60_000)]
+    public int MixedSearchesPerMinute { get; init; } = 10;
+
     /// <summary>The most players of a party. It must also fit into one team.</summary>
     [Range(1, 100)]
     public int PartySizeMax { get; init; } = 16;

@@ -31,13 +31,25 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);
     private int _taken;
 
+    /// <summary>The slots that are taken.</summary>
+    public int Count => Volatile.Read(ref _taken);
+
+    /// <summary>The slots that an address holds.</summary>
+    public int CountOf(string address)
+    {
+        lock (_lock)
+            return _byAddress.GetValueOrDefault(address);
+    }
+
     /// <summary>Whether <see cref="TryTake"/> would give a place.</summary>
-    public SlotResult Look(string address)
+    /// <param name="address">The address that asks.</param>
+    /// <param name="reclaimable">Taken slots that count as free, because the caller can free them.</param>
+    public SlotResult Look(string address, int reclaimable = 0)
     {
         lock (_lock)
         {
             var own = _byAddress.GetValueOrDefault(address);
-            var free = max - _taken;
+            var free = max - _taken + reclaimable;
             var share = perAddressMax > 0 ? perAddressMax : Math.Max(free, AlwaysGranted);
             return free <= 0 ? SlotResult.Full
                 : own < share ? SlotResult.Taken

@@ -13,6 +13,9 @@ internal sealed class CommandQueue(int capacity)
     /// <summary>Wakes the loop; set by it before the first command.</summary>
     public Action? Woken { get; set; }
 
+    /// <summary>Whether the next tick is too far off for any command to wait for it.</summary>
+    public bool WakesAlways { get; set; }
+
     public int Count
     {
         get
@@ -38,7 +41,7 @@ internal sealed class CommandQueue(int capacity)
 
             _queue.Enqueue(command);
             // Inputs pile up while a calm world rests.
-            wakes |= _queue.Count > capacity / 8;
+            wakes |= WakesAlways || _queue.Count > capacity / 8;
         }
 
         if (wakes)

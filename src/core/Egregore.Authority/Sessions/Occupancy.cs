@@ -1,3 +1,4 @@
+using Egregore.Authority.Routing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
@@ -8,10 +9,13 @@ namespace Egregore.Authority.Sessions;
 /// <param name="Members">The only players that a locked room admits; null: the room is open.</param>
 internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]? Members)
 {
-    /// <summary>Seats that one address can always take, so that a household or a team fills a small room.</summary>
+    /// <summary>Seats that a room's first address can always take, so that a LAN party fills a small room.</summary>
     private const int SeatsAlwaysGranted = 16;
 
     public int Spectators { get; init; }
+
+    /// <summary>The seats that a newcomer may take from absent players, as indexes, in that order.</summary>
+    public int[] Spare { get; init; } = [];
 
     /// <summary>How many more seats are held for matched players who have not joined yet.</summary>
     public int Reserved { get; init; }
@@ -26,13 +30,31 @@ internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]?
 
     public bool IsClosedTo(PeerId player) => Members?.Contains(player) == false;
 
-    public bool Admits(PeerId player, int playersMax) =>
-        Players.Contains(player) || (Players.Length < playersMax && !IsClosedTo(player));
+    public bool Admits(PeerId player, string address, int playersMax) =>
+        Players.Contains(player)
+        || ((Players.Length < playersMax || Displaceable(address) is not null) && !IsClosedTo(player));
+
+    public int SeatsOf(string address) => Addresses.AsSpan().Count(address);
+
+    /// <summary>An absent player whose address would still have as many seats as the newcomer's; null: none.</summary>
+    public PeerId? Displaceable(string address)
+    {
+        var own = SeatsOf(address);
+        foreach (var seat in Spare)
+        {
+            if (SeatsOf(Addresses[seat]) > own + 1)
+                return Players[seat];
+        }
+
+        return null;
+    }
 
     /// <summary>Whether an address that has <paramref name="own"/> seats may take one of the free ones.</summary>
-    public static bool IsWithinShare(int own, int free, AuthorityOptions options) =>
+    public static bool IsWithinShare(int own, int free, bool isVisitor, AuthorityOptions options) =>
         own
         < (
-            options.ConnectionsPerAddressMax > 0 ? options.ConnectionsPerAddressMax : Math.Max(free, SeatsAlwaysGranted)
+            options.ConnectionsPerAddressMax > 0
+                ? options.ConnectionsPerAddressMax
+                : Math.Max(free, isVisitor ? AddressSlots.AlwaysGranted : SeatsAlwaysGranted)
         );
 }

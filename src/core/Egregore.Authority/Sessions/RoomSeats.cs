@@ -1,4 +1,5 @@
 using Egregore.Authority.Matchmaking;
+using Egregore.Authority.Routing;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -8,11 +9,18 @@ namespace Egregore.Authority.Sessions;
 /// The seats of a running room. A player has one while it has a session, also a dropped one or one from before a
 /// restart, and while matchmaking holds one for it. The world's thread only.
 /// </summary>
+/// <remarks>
+/// Anybody can enter a public room, and keys cost nothing, so its seats are shared by address. The first address is the
+/// host for as long as it has a seat, and may fill the room. Other addresses are visitors, and get a fair share. When
+/// the room is full, an address with several absent players gives their seats to newcomers.
+/// </remarks>
 /// <param name="options">The room's options.</param>
 /// <param name="sessions">Its sessions.</param>
 /// <param name="truth">Its rows.</param>
 /// <param name="room">Its kind, and the receiver of its snapshots.</param>
 /// <param name="state">What the game has decided about it.</param>
+/// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
+/// <param name="visits">Counts the rooms of this server that each address visits.</param>
 /// <param name="onRuleFailed">Logs an exception of the game's listing method.</param>
 internal sealed class RoomSeats(
     AuthorityOptions options,
@@ -20,10 +28,24 @@ internal sealed class RoomSeats(
     Truth truth,
     RoomSetup room,
     RoomState state,
+    int? idleSeconds,
+    AddressSlots visits,
     Action<string, Exception, long> onRuleFailed
 )
 {
+    /// <summary>The public rooms that one address can visit at once.</summary>
+    public const int VisitedRoomsMax = 16;
+
     private const int ListingIntervalMs = 250;
+
+    /// <summary>Dropped players of one address who keep their seats in any case, so that a reload is safe.</summary>
+    private const int DroppedKept = 1;
+
+    private readonly bool _isPublic = room is { IsMatch: false, IsPrivate: false };
+    private string? _host;
+    private string[] _visitors = [];
+    private bool _hasStopped;
+    private (int Count, long AtMs) _idle;
 
     // Sessions that only the journal knows, until their players reconnect.
     private SessionState[] _recovered = [];
@@ -43,20 +65,28 @@ internal sealed class RoomSeats(
     /// <summary>A player has dropped or returned: the next update publishes a snapshot.</summary>
     public void Invalidate() => _published = null;
 
+    /// <summary>Whether this is a public room whose host is another address.</summary>
+    public bool IsVisitor(string address) => _host is not null && _host != address;
+
     /// <summary>Why a player gets no seat; null: it gets one.</summary>
-    public (RefusalCode Code, string Text)? Refusal(PeerId player, string address)
+    /// <param name="player">The player.</param>
+    /// <param name="address">Its address.</param>
+    /// <param name="displaced">The absent player whose session has to end for it, if the room is full.</param>
+    public (RefusalCode Code, string Text)? Refusal(PeerId player, string address, out PeerId? displaced)
     {
+        displaced = null;
         if (_occupancy.Players.Contains(player) || state.Reservations.Contains(player))
             return null;
         var free = Capacity - _occupancy.Players.Length - _occupancy.Reserved;
-        if (free <= 0)
+        if (free <= 0 && (displaced = _occupancy.Displaceable(address)) is null)
             return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {Capacity}");
         if (_occupancy.IsClosedTo(player))
             return (RefusalCode.RoomLocked, "This match has begun, and takes no new players.");
+        var (own, isVisitor) = (_occupancy.SeatsOf(address), IsVisitor(address));
+        if (isVisitor && own == 0 && options.ConnectionsPerAddressMax == 0 && visits.Look(address) != SlotResult.Taken)
+            return (RefusalCode.Overloaded, "this address plays in too many rooms of others; create a room");
         // Only invited players know the code of a private room.
-        return
-            room.IsPrivate
-            || Occupancy.IsWithinShare(_occupancy.Addresses.Count(other => other == address), free, options)
+        return room.IsPrivate || displaced is not null || Occupancy.IsWithinShare(own, free, isVisitor, options)
             ? null
             : (RefusalCode.Overloaded, "too many sessions from this address");
     }
@@ -82,22 +112,65 @@ internal sealed class RoomSeats(
                 Invalidate();
         }
 
+        if (_isPublic && nowMs - _idle.AtMs >= ListingIntervalMs)
+            CountIdle(nowMs);
         if (_published != sessions.All || _state != State)
             Publish(nowMs);
-        if (
-            room is { IsMatch: false, IsPrivate: false }
-            && _listed.Transaction != truth.Transaction
-            && nowMs - _listed.AtMs >= ListingIntervalMs
-        )
-        {
+        if (_isPublic && _listed.Transaction != truth.Transaction && nowMs - _listed.AtMs >= ListingIntervalMs)
             UpdateListing(nowMs);
-        }
+    }
+
+    /// <summary>The room has stopped, so its visitors no longer count.</summary>
+    public void Stop()
+    {
+        _hasStopped = true;
+        CountVisitors([]);
     }
 
     private (RoomLock Lock, bool IsClosed, int Spectators, int Reserved) State =>
         (state.Lock, state.ClosedBecause is not null, state.Spectators, state.Reservations.Count);
 
     private IEnumerable<PeerId> Reserved() => state.Reservations.Rows.Select(seat => new PeerId(seat.High, seat.Low));
+
+    private bool IsIdle(Session session, long nowMs) =>
+        session.Connection is not null && nowMs - session.ActiveMs >= idleSeconds * 1_000L;
+
+    private void CountIdle(long nowMs)
+    {
+        var count = 0;
+        foreach (var session in sessions.All)
+            count += IsIdle(session, nowMs) ? 1 : 0;
+        if (count != _idle.Count)
+            Invalidate();
+        _idle = (count, nowMs);
+    }
+
+    /// <summary>Dropped players, and then idle ones. A household may think about its turn for long.</summary>
+    private int[] SpareSeats(Session[] players, long nowMs)
+    {
+        return
+        [
+            .. Beyond(DroppedKept, player => player.Connection is null),
+            .. Beyond(AddressSlots.AlwaysGranted, player => IsIdle(player, nowMs)),
+        ];
+
+        IEnumerable<int> Beyond(int kept, Func<Session, bool> isAbsent) =>
+            Enumerable
+                .Range(0, players.Length)
+                .Where(seat => isAbsent(players[seat]))
+                .OrderBy(seat => players[seat].ActiveMs)
+                .GroupBy(seat => players[seat].Address)
+                .SelectMany(seats => seats.SkipLast(kept));
+    }
+
+    private void CountVisitors(Session[] players)
+    {
+        if (!Array.Exists(players, player => player.Address == _host))
+            _host = players.FirstOrDefault()?.Address;
+        Array.ForEach(_visitors, visits.Return);
+        _visitors = [.. players.Select(player => player.Address).Where(IsVisitor).Distinct()];
+        Array.ForEach(_visitors, visits.Take);
+    }
 
     private void Publish(long nowMs)
     {
@@ -117,6 +190,8 @@ internal sealed class RoomSeats(
         if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && Capacity > 1)
             Rooms.SetLock(truth, RoomLock.Open, nowMs);
         _state = State;
+        if (_isPublic && !_hasStopped)
+            CountVisitors(players);
         var names = truth.Db.Table<KeptName, string>();
         PeerId[] seated = [.. seats.Select(seat => seat.Player)];
         // A match that all its players have left is over, and its rows are not for strangers.
@@ -134,6 +209,7 @@ internal sealed class RoomSeats(
         var isOpen = _state is { Lock: RoomLock.Open, IsClosed: false } && connected + _state.Reserved > 0;
         _occupancy = new Occupancy(seated, [.. seats.Select(seat => seat.Address)], members)
         {
+            Spare = _isPublic ? SpareSeats(players, nowMs) : [],
             Reserved = _state.Reserved,
             Vacancy = isOpen && terms is { Backfill: true } ? VacancyOf(terms, taken) : null,
             Spectators = _state.Spectators,

@@ -33,6 +33,8 @@ internal sealed class RoomState
     /// <summary>The game's reason; null while the room is not closed.</summary>
     public string? ClosedBecause => _rows.Find(0) is { IsClosed: true } room ? room.Reason : null;
 
+    public bool IsKept => _rows.Find(0) is { IsKept: true };
+
     public RoomLock Lock => Rooms.LockOf(_truth.Db);
 
     /// <summary>The seats that are held for matched players.</summary>

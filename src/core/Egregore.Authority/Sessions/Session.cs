@@ -71,6 +71,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When the connection was lost; 0: connected.</summary>
     public long DetachedMs { get; set; }
 
+    /// <summary>When its client last joined, moved, called or chatted.</summary>
+    public long ActiveMs { get; set; }
+
     /// <summary>Deltas that did not fit the send queue; null: there are none.</summary>
     public DeltaBacklog? Backlog { get; set; }
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Egregore.Server.Api;
 
 /// <summary>Asks for a challenge.</summary>
@@ -23,4 +25,9 @@ public sealed record TicketResponse(string Ticket, long Expires, string Peer);
 
 /// <summary>Whether a part is well.</summary>
 /// <param name="Status"><c>ok</c> or what is wrong.</param>
-public sealed record HealthResponse(string Status);
+public sealed record HealthResponse(string Status)
+{
+    /// <summary>What the operator should look into, although the server works; absent if there is nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}

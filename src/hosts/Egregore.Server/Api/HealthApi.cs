@@ -1,5 +1,6 @@
 using Egregore.Authority;
 using Egregore.Server.Hosting;
+using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Api;
 
@@ -18,7 +19,7 @@ internal static class HealthApi
             .Produces<HealthResponse>(StatusCodes.Status503ServiceUnavailable);
     }
 
-    private static IResult Ready(MainWorld main, WorldWatchdog watchdog, TimeProvider time)
+    private static IResult Ready(MainWorld main, WorldWatchdog watchdog, RoomRetention rooms, TimeProvider time)
     {
         var statistics = main.World?.Statistics;
         var status =
@@ -30,7 +31,7 @@ internal static class HealthApi
                 ? "the world's loop stands still"
             : "ok";
         return status == "ok"
-            ? TypedResults.Ok(new HealthResponse(status))
+            ? TypedResults.Ok(new HealthResponse(status) { Warning = rooms.Warning })
             : TypedResults.Json(new HealthResponse(status), statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }

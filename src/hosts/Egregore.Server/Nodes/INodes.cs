@@ -61,13 +61,17 @@ internal interface INodes
     /// <summary>Whether a world of that name was ever made.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
 
-    /// <summary>Makes a room where there is none of that name.</summary>
+    /// <summary>Makes a room where there is none of that name. It may evict another one.</summary>
     /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
     Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
 
     /// <summary>See <see cref="RoomWaker.SetAlarm"/>. Does nothing if another node has taken the room over.</summary>
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     void SetAlarm(string room, long? atMs);
+
+    /// <summary>Stores what a room that falls asleep is worth, unless another node has taken it over.</summary>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    void SetRetention(string room, Retention retention);
 
     /// <summary>Deletes a room with its rows.</summary>
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>

@@ -63,6 +63,23 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// </summary>
     public long? AlarmMs { get; set; }
 
+    /// <summary>While it sleeps: what it is worth. Set it before others see the room.</summary>
+    public Retention Retention
+    {
+        get => Address == EgregoreWorlds.Address ? Retention.Kept : field;
+        set;
+    } = Retention.Played;
+
+    /// <summary>When it was last entered, left or woken.</summary>
+    public long EmptySinceMs => Volatile.Read(ref _emptySinceMs);
+
+    /// <summary>
+    /// Whether it may make way for a new room. One with a scheduled call or an undelivered effect is awake or has an
+    /// alarm. One that was never used waits for its creator, and ends by itself.
+    /// </summary>
+    public bool IsEvictable =>
+        _awake is null && _wasUsed && !_isGone && _visitors == 0 && AlarmMs is null && Retention != Retention.Kept;
+
     /// <summary>The latest snapshot of its seats; null if it has not run here yet.</summary>
     public Occupancy? Seats => _seats;
 
@@ -149,6 +166,17 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
+    /// <summary>Ends it if it is still evictable. It does not wait for a thread that is waking it.</summary>
+    public bool TryEvict()
+    {
+        if (!_gate.TryEnter())
+            return false;
+        var isEvicted = IsEvictable;
+        _isGone |= isEvicted;
+        _gate.Exit();
+        return isEvicted;
+    }
+
     /// <summary>Keeps its journal although no player has entered it: the server has written rows.</summary>
     public void MarkUsed() => _wasUsed = true;
 
@@ -167,13 +195,15 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// ends when it falls asleep, and one whose creation was refused ends at once. Wakes it for its scheduled calls.
     /// </summary>
     /// <param name="sleepAfterMs">How long until it sleeps.</param>
-    /// <param name="endAfterMs">How long until it ends.</param>
+    /// <param name="retention">Says how long until it ends.</param>
     /// <param name="nowMs">Now.</param>
     /// <returns>Whether it has ended: nobody can enter it again, and its journal is of no use.</returns>
-    public bool Rest(long sleepAfterMs, long endAfterMs, long nowMs)
+    public bool Rest(long sleepAfterMs, RoomRetention retention, long nowMs)
     {
         lock (_gate)
         {
+            if (_isGone && _awake is null)
+                return true;
             StopIfFaulted(nowMs);
             // In a cluster, the database has the alarms, since any node may run the room next.
             if (waker.IsAlone && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
@@ -203,11 +233,18 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 AlarmMs = waker.WakeTimeOf(world, nowMs);
                 // Its journal stays for as long as it has a failed effect.
                 IsClosed = world.IsClosed && AlarmMs is null;
-                waker.SetAlarm(Name, AlarmMs);
+                Retention = RoomRetention.Of(world);
+                waker.SetAsleep(Name, Retention, AlarmMs);
             }
 
-            _isGone =
-                IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || (emptyMs >= endAfterMs && AlarmMs is null)));
+            // A match is over when it is empty.
+            var endAfterMs =
+                _isUnavailable ? retention.KeepMs(Retention.Kept)
+                : GameRooms.IsForMatch(Name) ? 0
+                : retention.KeepMs(Retention);
+            // In a cluster, the database decides that.
+            var hasExpired = waker.IsAlone && emptyMs >= endAfterMs && AlarmMs is null;
+            _isGone = IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || hasExpired));
             return _isGone;
         }
     }
@@ -227,8 +264,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         if (_awake is null || IsAwake)
             return;
         // Its players were disconnected just now, and get the whole time to resume.
-        _reachableSinceMs = nowMs;
+        _reachableSinceMs = _emptySinceMs = nowMs;
         _wasUsed |= _awake.Sessions.WasUsed;
+        Retention = RoomRetention.Of(_awake.World);
         AlarmMs = _awake.World.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
         Stop();
     }

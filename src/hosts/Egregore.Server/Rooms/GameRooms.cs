@@ -42,7 +42,7 @@ internal enum RoomRefusal : byte
 /// <summary>
 /// All rooms of the server. A room is there from the moment that somebody asks for it, falls asleep when it has been
 /// empty for <see cref="ServerOptions.RoomSleepSeconds"/>, wakes when somebody enters, and is deleted when nobody came
-/// for <see cref="ServerOptions.RoomKeepDays"/>.
+/// for the time that <see cref="RoomRetention"/> sets, or when a new room needs its slot.
 /// </summary>
 /// <remarks>
 /// The name says what a room is: <c>p-…</c> is private (found by its code alone), <c>m-…</c> was made by a match (and
@@ -50,6 +50,7 @@ internal enum RoomRefusal : byte
 /// </remarks>
 internal sealed partial class GameRooms(
     RoomWaker waker,
+    RoomRetention retention,
     ServerOptions options,
     TimeProvider time,
     IHostApplicationLifetime lifetime,
@@ -63,7 +64,6 @@ internal sealed partial class GameRooms(
     private const int CodeLength = 10;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         SweepSeldom = TimeSpan.FromSeconds(5);
-    private const long DayMs = 24 * 60 * 60 * 1000;
 
     // No two that look alike.
     private const string CodeDigits = "23456789";
@@ -75,8 +75,9 @@ internal sealed partial class GameRooms(
     private readonly Queue<GameRoom> _interrupted = [];
     private readonly AddressSlots _places = new(options.RoomsMax, perAddressMax: 0);
 
-    // Matches end by themselves, and do not count here.
+    // Matches end by themselves, and have a quota of their own.
     private readonly AddressSlots _stored = new(int.MaxValue, options.RoomsPerAddressMax);
+    private readonly AddressSlots _matches = new(int.MaxValue, options.RoomsPerAddressMax);
 
     /// <summary>Players of one room at once.</summary>
     public int PlayersMax => waker.PlayersMax;
@@ -84,30 +85,34 @@ internal sealed partial class GameRooms(
     /// <summary>Whether all rooms run here.</summary>
     public bool IsAlone => waker.IsAlone;
 
-    /// <summary>The public rooms of this node in which somebody plays, unless the game hides them.</summary>
+    /// <summary>
+    /// At most <see cref="ServerOptions.RoomsListedMax"/> public rooms of this node in which somebody plays, unless the
+    /// game hides them. The addresses of their first players take turns, so that none fills the list.
+    /// </summary>
     public IReadOnlyList<RoomInfo> Listed()
     {
         lock (_gate)
         {
-            return Shortlist(
-                _rooms
-                    .Values.Where(room => room.Players > 0 && IsListed(room.Name))
-                    .Select(room => Describe(room.Name, room.Seats))
-                    .Where(room => room.Listing is not null)
-            );
+            return
+            [
+                .. _rooms
+                    .Values.Where(room => room.IsAwake && IsListed(room.Name))
+                    .Select(room => (room.Name, room.Seats))
+                    .Where(room => room.Seats is { Players.Length: > 0, Listing: not null })
+                    .GroupBy(room => room.Seats!.Addresses[0], room => Describe(room.Name, room.Seats))
+                    .SelectMany(own => own.OrderBy(HasNoSeat).Index())
+                    .OrderBy(room => (room.Index, HasNoSeat(room.Item)))
+                    .Select(room => room.Item)
+                    .Take(options.RoomsListedMax),
+            ];
         }
     }
 
-    /// <summary>
-    /// At most <see cref="ServerOptions.RoomsListedMax"/> rooms by name, those with a free seat first.
-    /// </summary>
+    /// <summary>The first <see cref="ServerOptions.RoomsListedMax"/> rooms, sorted by free seat and name.</summary>
     public IReadOnlyList<RoomInfo> Shortlist(IEnumerable<RoomInfo> rooms) =>
-        [
-            .. rooms
-                .OrderBy(room => room.IsLocked || room.Players >= room.PlayersMax)
-                .ThenBy(room => room.Room, StringComparer.Ordinal)
-                .Take(options.RoomsListedMax),
-        ];
+        [.. rooms.Take(options.RoomsListedMax).OrderBy(HasNoSeat).ThenBy(room => room.Room, StringComparer.Ordinal)];
+
+    private static bool HasNoSeat(RoomInfo room) => room.IsLocked || room.Players >= room.PlayersMax;
 
     private RoomInfo Describe(string name, Occupancy? seats) =>
         new(name, seats?.Players.Length ?? 0, PlayersMax)
@@ -324,11 +329,60 @@ internal sealed partial class GameRooms(
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    private long HoursEmpty(GameRoom room) => (NowMs - room.EmptySinceMs) / 3_600_000;
+
+    private AddressSlots QuotaOf(string name) => IsForMatch(name) ? _matches : _stored;
+
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
-        var isWithinShare = IsForMatch(name) || _stored.Look(address) == SlotResult.Taken;
-        room = isWithinShare && _places.Look(address) == SlotResult.Taken ? Keep(name, address, usedMs: null) : null;
+        var isWithinQuota = QuotaOf(name).Look(address) == SlotResult.Taken;
+        var hasSlot = (isWithinQuota && _places.Look(address) == SlotResult.Taken) || TryMakeWay(name, address);
+        room = hasSlot ? Keep(name, address, usedMs: null) : null;
         return room is null ? RoomRefusal.TooMany : RoomRefusal.None;
+    }
+
+    /// <summary>
+    /// Finds a slot for a new room when there are few. Abandoned rooms count as free, and the longest-idle one goes
+    /// first. If there is none, the address with the most rooms loses its longest-idle one. An address beyond its share
+    /// evicts only its own, so it cannot displace more than four rooms that others still use.
+    /// </summary>
+    /// <remarks>The cluster's <c>NewRooms</c> has the same rule in SQL.</remarks>
+    private bool TryMakeWay(string name, string address)
+    {
+        var abandonedBeforeMs = NowMs - RoomRetention.AbandonedMs;
+        var evictable = _rooms.Values.Where(room => room.IsEvictable && !IsZone(room.Name)).ToList();
+        var abandoned = evictable.Count(room => room.EmptySinceMs < abandonedBeforeMs);
+        // Even a table without an abandoned room grants each address its first slots.
+        var reclaimable = Math.Max(abandoned, _places.Count - options.RoomsMax + 1);
+        var isWithinQuota = QuotaOf(name).Look(address) == SlotResult.Taken;
+        var isWithinShare = isWithinQuota && _places.Look(address, reclaimable) == SlotResult.Taken;
+        if (isWithinShare && _places.Count < options.RoomsMax)
+            return true;
+        var victim = isWithinShare
+            ? evictable.MinBy(room =>
+                (
+                    room.EmptySinceMs < abandonedBeforeMs ? int.MinValue : -_places.CountOf(room.Address),
+                    room.EmptySinceMs
+                )
+            )
+            : evictable
+                .Where(room => room.Address == address && (isWithinQuota || QuotaOf(room.Name) == QuotaOf(name)))
+                .MinBy(room => room.EmptySinceMs);
+        if (victim?.TryEvict() != true)
+            return false;
+        var hours = HoursEmpty(victim);
+        LogDeleted(log, victim.Name, "for a new one", hours);
+        try
+        {
+            Delete(victim);
+            return true;
+        }
+        // The next sweep tries again.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogTrouble(log, victim.Name, e);
+            return false;
+        }
     }
 
     private GameRoom Keep(string name, string address, long? usedMs)
@@ -336,8 +390,7 @@ internal sealed partial class GameRooms(
         var room = new GameRoom(name, address, waker, usedMs, NowMs);
         _rooms.Add(name, room);
         _places.Take(address);
-        if (!IsForMatch(name))
-            _stored.Take(address);
+        QuotaOf(name).Take(address);
         return room;
     }
 
@@ -346,8 +399,7 @@ internal sealed partial class GameRooms(
         if (!_rooms.Remove(name, out var room))
             return null;
         _places.Return(room.Address);
-        if (!IsForMatch(name))
-            _stored.Return(room.Address);
+        QuotaOf(name).Return(room.Address);
         return room;
     }
 
@@ -365,7 +417,7 @@ internal sealed partial class GameRooms(
                 if (!IsName(name) || _rooms.ContainsKey(name))
                     continue;
                 var room = Keep(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
-                room.AlarmMs = waker.ReadAlarm(name);
+                (room.AlarmMs, room.Retention) = (waker.ReadAlarm(name), waker.ReadRetention(name));
                 if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
                     _interrupted.Enqueue(room);
             }
@@ -391,18 +443,14 @@ internal sealed partial class GameRooms(
         {
             try
             {
-                // A match's room is over when it is empty.
-                var endAfterMs =
-                    IsForMatch(room.Name) && waker.IsAlone && !room.IsUnavailable ? 0 : options.RoomKeepDays * DayMs;
-                if (!room.Rest(options.RoomSleepSeconds * 1000L, endAfterMs, NowMs))
+                if (!room.Rest(options.RoomSleepSeconds * 1000L, retention, NowMs))
                     continue;
                 if (room.IsClosed)
                     waker.DeleteShared(room.Name);
-                else if (endAfterMs > 0 && room.WasUsed)
-                    LogDeleted(log, room.Name, options.RoomKeepDays);
-                Delete(room.Name);
+                else if (room.WasUsed && HoursEmpty(room) is > 0 and var hours)
+                    LogDeleted(log, room.Name, "as expired", hours);
                 lock (_gate)
-                    Forget(room.Name);
+                    Delete(room);
             }
             // One room's trouble (a disk, a bug) is not the others'.
 #pragma warning disable CA1031
@@ -413,6 +461,8 @@ internal sealed partial class GameRooms(
             }
         }
 
+        if (waker.IsAlone)
+            retention.Report(_places.Count, options.RoomsMax);
         return rooms.Length > 0;
     }
 
@@ -426,14 +476,20 @@ internal sealed partial class GameRooms(
             .Append(Directory.GetLastWriteTimeUtc(folder))
             .Max(time => new DateTimeOffset(time).ToUnixTimeMilliseconds());
 
-    private void Delete(string name)
+    /// <summary>Deletes a room that has ended, unless its name belongs to a new one by now. Hold the lock.</summary>
+    private void Delete(GameRoom room)
     {
-        var folder = waker.FolderOf(name);
-        if (!Directory.Exists(folder))
+        if (_rooms.GetValueOrDefault(room.Name) != room)
             return;
-        // First, or a kill in between would leave what looks like a lost journal.
-        File.Delete(Path.Combine(folder, "world.db.lock"));
-        Directory.Delete(folder, recursive: true);
+        var folder = waker.FolderOf(room.Name);
+        if (Directory.Exists(folder))
+        {
+            // First, or a kill in between would leave what looks like a lost journal.
+            File.Delete(Path.Combine(folder, "world.db.lock"));
+            Directory.Delete(folder, recursive: true);
+        }
+
+        Forget(room.Name);
     }
 
     /// <summary>Whether it is no room, but a part of the server's own world.</summary>
@@ -448,9 +504,9 @@ internal sealed partial class GameRooms(
         + RandomNumberGenerator.GetString(CodeDigits, 1)
         + RandomNumberGenerator.GetString(CodeLetters, CodeLength - 1);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "room {Room} is deleted after {Days} days without players")]
-    private static partial void LogDeleted(ILogger log, string room, int days);
+    [LoggerMessage(Level = LogLevel.Information, Message = "room {Room} is deleted {Why}, empty for {Hours} h")]
+    private static partial void LogDeleted(ILogger log, string room, string why, long hours);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "room {Room} could not be put to sleep")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "room {Room} could not be put to sleep or deleted")]
     private static partial void LogTrouble(ILogger log, string room, Exception exception);
 }

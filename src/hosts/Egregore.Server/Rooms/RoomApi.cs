@@ -84,9 +84,11 @@ internal static class RoomApi
         CancellationToken cancel
     ) =>
         TypedResults.Ok(
-            context.RequestServices.GetService<INodes>() is { } nodes
-                ? rooms.Shortlist(await nodes.RoomsAsync(cancel))
-                : rooms.Listed()
+            rooms.Shortlist(
+                context.RequestServices.GetService<INodes>() is { } nodes
+                    ? await nodes.RoomsAsync(cancel)
+                    : rooms.Listed()
+            )
         );
 
     private static async Task<IResult> FindAsync(
@@ -135,7 +137,7 @@ internal static class RoomApi
             if (refusal == RoomRefusal.None && player is { } asker)
             {
                 var isAdmitted = shared is null
-                    ? room!.Seats?.Admits(asker, rooms.PlayersMax) != false
+                    ? room!.Seats?.Admits(asker, address, rooms.PlayersMax) != false
                     : await shared.AdmitsAsync(name, asker, cancel);
                 refusal = isAdmitted ? RoomRefusal.None : RoomRefusal.Full;
             }
@@ -259,7 +261,7 @@ internal static class RoomApi
                 StatusCodes.Status503ServiceUnavailable,
                 "too-many-rooms",
                 "the server has reached its limit of rooms (RoomsMax), or of rooms from this address "
-                    + "(RoomsPerAddressMax)"
+                    + "(RoomsPerAddressMax), and no idle room can make way"
             ),
         };
 

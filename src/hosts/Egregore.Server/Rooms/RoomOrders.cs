@@ -53,8 +53,8 @@ internal sealed partial class RoomOrders(
 
     void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => Watch(ListAsync(done));
 
-    void IMatchHost.Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) =>
-        Watch(PlaceAsync(room, address, order, done));
+    void IMatchHost.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
+        Watch(PlaceAsync(room, addresses, order, done));
 
     private static RoomAnswer Failure(string why) => new() { Code = (int)RefusalCode.Overloaded, Text = why };
 
@@ -90,14 +90,17 @@ internal sealed partial class RoomOrders(
         done(vacancies);
     }
 
-    private async Task PlaceAsync(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done)
+    private async Task PlaceAsync(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
     {
         var name = room ?? GameRooms.NewMatchName();
         RoomAnswer answer;
         await _placements.WaitAsync();
         try
         {
-            var refusal = room is null ? await CreateAsync(name, address, CancellationToken.None) : RoomRefusal.None;
+            // An address that has used up its rooms must not keep the other players from their match.
+            var refusal = room is null ? RoomRefusal.TooMany : RoomRefusal.None;
+            for (var i = 0; i < addresses.Length && refusal == RoomRefusal.TooMany; i++)
+                refusal = await CreateAsync(name, addresses[i], CancellationToken.None);
             answer =
                 refusal == RoomRefusal.None
                     ? await SendAsync(name, order)

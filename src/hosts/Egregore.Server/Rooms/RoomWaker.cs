@@ -31,6 +31,9 @@ internal sealed partial class RoomWaker(
     /// </summary>
     private const string AlarmFile = "awake";
 
+    /// <summary>A file in a room's folder, with the number of its retention. Without it, that is Played.</summary>
+    private const string RetentionFile = "retention";
+
     private const long HourMs = 3_600_000;
 
     private readonly RoomThreads _threads = new();
@@ -130,6 +133,37 @@ internal sealed partial class RoomWaker(
             LogNoAlarm(LogOf(room), e.Message);
         }
     }
+
+    /// <summary>Stores what a room that falls asleep is worth, and then its alarm.</summary>
+    public void SetAsleep(string room, Retention retention, long? alarmMs)
+    {
+        var file = Path.Combine(FolderOf(room), RetentionFile);
+        try
+        {
+            if (nodes is not null)
+                nodes.SetRetention(room, retention);
+            else if (retention == Retention.Played)
+                File.Delete(file);
+            else
+                File.WriteAllText(file, retention.ToString("D"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DbException)
+        {
+            // The stored alarm still says that it runs, so it is woken again instead of being evicted.
+            LogNoAlarm(LogOf(room), e.Message);
+            return;
+        }
+
+        SetAlarm(room, alarmMs);
+    }
+
+    /// <summary>What an earlier run of a single server has passed to <see cref="SetAsleep"/>.</summary>
+    public Retention ReadRetention(string room) =>
+        Path.Combine(FolderOf(room), RetentionFile) is var file
+        && File.Exists(file)
+        && Enum.TryParse<Retention>(File.ReadAllText(file), out var retention)
+            ? retention
+            : Retention.Played;
 
     /// <summary>What an earlier run of a single server has passed to <see cref="SetAlarm"/>.</summary>
     public long? ReadAlarm(string room) =>

@@ -8,7 +8,7 @@ namespace Egregore.Cluster.Storage;
 internal static class ClusterDatabase
 {
     /// <summary>What this version of the program makes and knows: <c>schema-N.sql</c> leads from N - 1 to N.</summary>
-    private const int SchemaVersion = 6;
+    private const int SchemaVersion = 7;
 
     /// <summary>Nodes that start at once make the tables one after the other.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;

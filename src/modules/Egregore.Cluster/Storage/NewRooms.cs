@@ -1,21 +1,41 @@
 using Egregore.Authority.Routing;
+using Egregore.Server;
+using Egregore.Server.Rooms;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>Makes rooms in the database. Addresses share them by the rule of <see cref="AddressSlots"/>.</summary>
+/// <summary>Makes rooms in the database, and evicts others for them, by the rules of <see cref="GameRooms"/>.</summary>
 /// <remarks>Any thread. Requests at the same moment can each take the last place, one for each connection.</remarks>
 internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
     private static readonly TimeSpan RememberFor = TimeSpan.FromSeconds(1);
 
-    // A match's room stays for a day, although it is over much sooner: it counts for ten minutes.
-    private const string Make = """
+    // A running room has an alarm. The victim's conditions are on the locked row, so they are checked again if a node
+    // has opened it meanwhile.
+    private const string Make = $"""
+        WITH room AS MATERIALIZED (
+          SELECT name, maker, greatest(taken, visited) AS used, (name LIKE 'm-%') = ($1 LIKE 'm-%') AS same_kind,
+            alarm IS NULL AND retention < 2 AND maker <> $8 AND greatest(taken, visited) < now() - $7 AS evictable
+          FROM world WHERE maker IS NOT NULL),
+        total AS (
+          SELECT $3 - count(*) AS free, count(*) FILTER (WHERE maker = $2) AS own,
+            count(*) FILTER (WHERE maker = $2 AND same_kind) < $5 AS within_quota,
+            count(*) FILTER (WHERE evictable AND used < now() - $6) AS abandoned
+          FROM room),
+        share AS (SELECT *, within_quota AND own < greatest(free + abandoned, $4) AS within_share FROM total),
+        makers AS (SELECT maker, count(*) AS rooms FROM room GROUP BY maker),
+        old AS (
+          SELECT world.name FROM world JOIN room USING (name) JOIN makers ON makers.maker = room.maker, share
+          WHERE evictable AND NOT (within_share AND free > 0) AND NOT EXISTS (SELECT FROM room WHERE name = $1)
+            AND (within_share OR (room.maker = $2 AND (within_quota OR same_kind)))
+            AND alarm IS NULL AND greatest(taken, visited) = used
+          ORDER BY CASE WHEN used >= now() - $6 THEN rooms END DESC NULLS FIRST, used
+          LIMIT 1 FOR UPDATE OF world SKIP LOCKED),
+        {OldRooms.DeleteJournals},
+        evicted AS ({OldRooms.DeleteWorlds})
         INSERT INTO world (name, epoch, owner, node, maker)
-        SELECT $1, 0, gen_random_uuid(), '', $2 FROM world
-        WHERE maker IS NOT NULL AND (name NOT LIKE 'm-%' OR taken > now() - interval '10 minutes')
-        HAVING count(*) < $3 AND count(*) FILTER (WHERE maker = $2) < greatest($3 - count(*), $4)
-          AND ($1 LIKE 'm-%' OR count(*) FILTER (WHERE maker = $2 AND name NOT LIKE 'm-%') < $5)
+        SELECT $1, 0, gen_random_uuid(), '', $2 FROM share WHERE (within_share AND free > 0) OR EXISTS (SELECT FROM old)
         ON CONFLICT DO NOTHING
         """;
 
@@ -26,11 +46,24 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private long _forgottenAt;
 
-    /// <summary>Whether there is a world of that name.</summary>
+    /// <summary>Whether there is a world of that name. If so, it is not deleted before the caller opens it.</summary>
     public async Task<bool> ExistsAsync(string world, CancellationToken cancel)
     {
-        await using var command = data.CreateCommand("SELECT 1 FROM world WHERE name = $1", world);
+        const string Sql = """
+            WITH asked AS (
+              UPDATE world SET visited = now()
+              WHERE name = $1 AND alarm IS NULL AND greatest(taken, visited) < now() - $2 / 2)
+            SELECT 1 FROM world WHERE name = $1
+            """;
+        await using var command = data.CreateCommand(Sql, world, OldRooms.Margin);
         return await command.ExecuteScalarAsync(cancel) is not null;
+    }
+
+    /// <summary>The rooms that count for <see cref="ServerOptions.RoomsMax"/>.</summary>
+    public async Task<long> CountAsync(CancellationToken cancel)
+    {
+        await using var command = data.CreateCommand("SELECT count(maker) FROM world");
+        return (long)(await command.ExecuteScalarAsync(cancel))!;
     }
 
     /// <summary>Makes a room unless it is there; false: the address gets no more of so many rooms.</summary>
@@ -63,7 +96,10 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
                 address,
                 roomsMax,
                 AddressSlots.AlwaysGranted,
-                perAddressMax
+                perAddressMax,
+                TimeSpan.FromMilliseconds(RoomRetention.AbandonedMs),
+                OldRooms.Margin,
+                EgregoreWorlds.Address
             );
             // Another node may have been faster.
             if (await command.ExecuteNonQueryAsync() == 1 || await ExistsAsync(room, CancellationToken.None))

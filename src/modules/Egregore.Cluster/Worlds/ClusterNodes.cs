@@ -83,6 +83,13 @@ internal sealed class ClusterNodes(
         command.ExecuteNonQuery();
     }
 
+    public void SetRetention(string room, Retention retention)
+    {
+        const string Sql = "UPDATE world SET retention = $3, visited = now() WHERE name = $1 AND node = $2";
+        using var command = data.CreateCommand(Sql, room, Here, (short)retention);
+        command.ExecuteNonQuery();
+    }
+
     public void DeleteRoom(string room) =>
         OldRooms.DeleteAsync(data, room, CancellationToken.None).GetAwaiter().GetResult();
 
@@ -138,10 +145,14 @@ internal sealed class ClusterNodes(
     private async Task<IReadOnlyList<RoomInfo>> ListAsync()
     {
         var reports = await AskAsync(grains.GetGrain<IRoomListGrain>(0).ListAsync, CancellationToken.None);
-        // A room that has just moved is in two reports.
+        // The nodes take turns, which keeps the order of each. A room that has just moved is in two reports.
         return
         [
-            .. reports.SelectMany(json => JsonSerializer.Deserialize<RoomInfo[]>(json)!).DistinctBy(room => room.Room),
+            .. reports
+                .SelectMany(json => JsonSerializer.Deserialize<RoomInfo[]>(json)!.Index())
+                .OrderBy(room => room.Index)
+                .Select(room => room.Item)
+                .DistinctBy(room => room.Room),
         ];
     }
 

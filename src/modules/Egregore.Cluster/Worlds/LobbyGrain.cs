@@ -82,7 +82,7 @@ internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
     }
 
     public Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax) =>
-        Task.FromResult(_rooms.GetValueOrDefault(room)?.Seats?.Admits(new PeerId(high, low), playersMax) != false);
+        Task.FromResult(_rooms.GetValueOrDefault(room)?.Seats?.Admits(new(high, low), "", playersMax) != false);
 
     public Task<byte[][]> VacanciesAsync()
     {

@@ -1,15 +1,19 @@
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Egregore.Cluster.Worlds;
 
-/// <summary>Looks once an hour for rooms that nobody visited for <see cref="ServerOptions.RoomKeepDays"/>.</summary>
+/// <summary>Deletes expired rooms once a minute, and counts the others.</summary>
 internal sealed partial class RoomCleaner(
     HostedWorlds worlds,
+    INodes nodes,
+    NewRooms rooms,
+    RoomRetention retention,
     ServerOptions options,
     NpgsqlDataSource data,
     TimeProvider time,
@@ -18,13 +22,17 @@ internal sealed partial class RoomCleaner(
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromHours(1), time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             try
             {
                 var visited = worlds.Players().Select(world => world.World);
-                await OldRooms.DeleteAsync(data, visited, options.RoomKeepDays, stoppingToken);
+                await OldRooms.DeleteAsync(data, visited, retention, stoppingToken);
+                retention.Report(
+                    await rooms.CountAsync(stoppingToken),
+                    options.RoomsMax * Math.Max(1L, nodes.All.Count)
+                );
             }
             catch (NpgsqlException e)
             {

@@ -119,6 +119,7 @@ internal static class MatchRound
 
         public void ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
 
-        public void Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) => Placed++;
+        public void Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
+            Placed++;
     }
 }

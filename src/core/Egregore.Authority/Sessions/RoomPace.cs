@@ -1,0 +1,47 @@
+using Egregore.Authority.Routing;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Decides when a room runs its game only once a second: while nobody plays in it, and while its thread is saturated
+/// and all its clients come from addresses with many connections. The second rule is for clients that fake activity.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+/// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
+/// <param name="options">The room's options.</param>
+/// <param name="sessions">Its sessions.</param>
+/// <param name="sockets">The connections of the whole server.</param>
+internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, SessionTable sessions, AddressSlots sockets)
+{
+    /// <summary>A room without connections is idle this long after its last activity.</summary>
+    private const int UnwatchedMs = 5_000;
+
+    private const int SaturatedPercent = 90;
+    private const int ManyConnections = 32;
+    private const int ShedMs = 10_000;
+
+    private long _activeMs;
+    private long _shedUntilMs;
+
+    public bool IsSlow { get; private set; }
+
+    /// <summary>The room has started, a client has acted, or the server has called a reducer.</summary>
+    public void OnActivity(long nowMs) => (_activeMs, IsSlow) = (nowMs, nowMs < _shedUntilMs);
+
+    /// <summary>Call it once a second, with the load of the room's thread.</summary>
+    public void Update(int loadPercent, long nowMs)
+    {
+        if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && CrowdsOthersOut())
+            _shedUntilMs = nowMs + ShedMs;
+        var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
+        var isIdle = idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnwatchedMs);
+        IsSlow = isIdle || nowMs < _shedUntilMs;
+    }
+
+    // A crowd that has the server to itself gains nothing if its own rooms are slowed.
+    private bool CrowdsOthersOut() =>
+        sessions.All.All(session =>
+            session.Connection is not { } connection
+            || (sockets.CountOf(connection.Address) is > ManyConnections and var own && own < sockets.Count)
+        );
+}

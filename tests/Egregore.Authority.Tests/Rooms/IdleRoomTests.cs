@@ -1,0 +1,127 @@
+using Egregore.Testing;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>A room in which nobody plays runs its game once a second.</summary>
+public sealed partial class IdleRoomTests
+{
+    private const string Room = "blue";
+
+    // In ten seconds. A slow room makes up for 250 ms in each.
+    private const int FullRuns = 200;
+    private const int SlowRuns = 50;
+
+    private TestWorld _world = new TestWorld<Mill>();
+
+    [Fact]
+    public void An_idle_socket_slows_the_loop_and_a_call_or_a_step_restores_it()
+    {
+        var ada = _world.Join("Ada", Room);
+        _world.Advance(seconds: 15);
+        AssertRuns(FullRuns);
+        _world.Advance(seconds: 7);
+        AssertRuns(SlowRuns);
+
+        ada.Call(Mill.Calls.Remind(inMs: 0));
+        AssertRuns(FullRuns);
+        _world.Advance(seconds: 22);
+        AssertRuns(SlowRuns);
+
+        var before = _world.PositionOf(ada.Id, Room);
+        ada.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 0.3);
+        Assert.NotEqual(before, _world.PositionOf(ada.Id, Room));
+        AssertRuns(FullRuns);
+    }
+
+    [Fact]
+    public void A_room_without_connections_slows_down_soon()
+    {
+        _world.Join("Ada", Room).IsOffline = true;
+        _world.Advance(seconds: 7);
+        AssertRuns(SlowRuns);
+    }
+
+    [Fact]
+    public void A_player_who_waits_sees_a_scheduled_call_on_time()
+    {
+        var ada = _world.Join("Ada", Room);
+        foreach (var inMs in (int[])[40_100, 40_400, 40_700])
+        {
+            ada.Call(Mill.Calls.Remind(inMs));
+            var dueMs = _world.Rows<Mill.Bell>(Room)[0].DueMs;
+            _world.AdvanceUntil(() => ada.Sees<Mill.Bell>(0)?.RungMs == dueMs, secondsMax: 42);
+            Assert.InRange(_world.NowMs - dueMs, 0, 200);
+        }
+    }
+
+    [Theory]
+    [InlineData(null, 30)]
+    [InlineData(Room, null)]
+    public void The_main_world_and_a_game_that_opts_out_keep_their_rate(string? room, int? idleSeconds)
+    {
+        _world = new TestWorld(() => new Mill { Idle = idleSeconds });
+        _world.Join("Ada", room);
+        _world.Advance(seconds: 130);
+        AssertRuns(FullRuns, room);
+    }
+
+    [Fact]
+    public void A_saturated_thread_slows_the_rooms_of_an_address_with_many_connections()
+    {
+        _world = new TestWorld(() => new Mill { Idle = null });
+        var (ada, eve) = (_world.Join("Ada", "home"), _world.Join("Eve", Room));
+        var sockets = _world.Server!.Services.Slots;
+        sockets.Take(_world.World("home").Sessions.Find(ada.Id)!.Address);
+        for (var i = 0; i < 100; i++)
+            sockets.Take(_world.World(Room).Sessions.Find(eve.Id)!.Address);
+        AssertRuns(FullRuns);
+
+        _world.Server.Scheduler.LoadPercent = 100;
+        _world.Advance(seconds: 2);
+        eve.Move(new TopDownInput(127, 0));
+        AssertRuns(SlowRuns);
+        AssertRuns(FullRuns, "home");
+
+        _world.Server.Scheduler.LoadPercent = 0;
+        _world.Advance(seconds: 12);
+        AssertRuns(FullRuns);
+    }
+
+    private void AssertRuns(int expected, string? room = Room)
+    {
+        var before = _world.Rows<Mill.Wheel>(room)[0].Runs;
+        _world.Advance(seconds: 10);
+        Assert.InRange(_world.Rows<Mill.Wheel>(room)[0].Runs - before, expected - 2, expected + 10);
+    }
+
+    public sealed partial class Mill : Game
+    {
+        // It is durable, so that each run causes a journal write, which wakes the room.
+        [Table]
+        public partial record Wheel([Key] int Id, int Runs);
+
+        [Table]
+        public partial record Bell([Key] int Id, long DueMs, long RungMs = 0);
+
+        public int? Idle { get; init; } = 30;
+
+        public override int? RoomIdleSeconds => Idle;
+
+        protected override IMotion Motion => new TopDown { Speed = 1, Width = 400 };
+
+        [Reducer(EveryMs = 50)]
+        private void Turn(ReducerContext ctx) => Wheels.Put(new Wheel(0, (Wheels.Find(0)?.Runs ?? 0) + 1));
+
+        [Reducer]
+        private void Remind(ReducerContext ctx, int inMs)
+        {
+            Bells.Put(new Bell(0, ctx.WorldTimeMs + inMs));
+            ctx.Schedule(Calls.Ring(), ctx.WorldTimeMs + inMs);
+        }
+
+        [Reducer(Internal = true)]
+        private void Ring(ReducerContext ctx) => Bells.Put(Bells.Find(0)! with { RungMs = ctx.WorldTimeMs });
+    }
+}

@@ -1,0 +1,57 @@
+using Egregore.Bench.Nodes;
+using Egregore.Cluster.Storage;
+
+namespace Egregore.Cluster.Tests;
+
+[Trait("Suite", "Full")]
+public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgres>
+{
+    [Fact]
+    public async Task Idle_rooms_make_way_as_on_a_single_server()
+    {
+        var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
+        var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
+        await using (data)
+        {
+            string[] names = ["kept", "timed", "own", "h1", "h2", "h3", "h4", "h5", "h6"];
+            foreach (var (age, name) in names.Index())
+            {
+                Assert.True(await MakeAsync(name, name == "own" ? "(server)" : name));
+                using var store = new PgJournalStore(data, name, options);
+                store.Append(1, [1]);
+                await RunAsync($"UPDATE world SET taken = now() - interval '{20 - age} hours' WHERE name = '{name}'");
+            }
+
+            await RunAsync("UPDATE world SET retention = 2 WHERE name = 'kept'");
+            await RunAsync("UPDATE world SET alarm = 1 WHERE name = 'timed'");
+
+            for (var i = 1; i <= 5; i++)
+                Assert.Equal(i <= 4, await MakeAsync($"x{i}", "attacker"));
+            await RunAsync("UPDATE world SET taken = taken - interval '1 hour' WHERE maker = 'attacker'");
+            Assert.True(await MakeAsync("x5", "attacker"));
+            Assert.True(await MakeAsync("h7", "h7"));
+            Assert.Equal("h5 h6 h7 kept own timed x3 x4 x5", await ListAsync("name", "world"));
+            Assert.Equal("h5 h6 kept own timed", await ListAsync("world", "journal_group"));
+
+            // An abandoned room goes first, but not for an address at its limit.
+            await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name = 'h6'");
+            Assert.True(await MakeAsync("x6", "attacker", perAddressMax: 3));
+            Assert.True(await MakeAsync("h8", "h8"));
+            Assert.Equal("h5 h7 h8 kept own timed x4 x5 x6", await ListAsync("name", "world"));
+            Assert.Equal(9, await new NewRooms(data, TimeProvider.System).CountAsync(CancellationToken.None));
+        }
+
+        // A new instance each time, since it remembers refusals for a second.
+        Task<bool> MakeAsync(string room, string address, int perAddressMax = 250) =>
+            new NewRooms(data, TimeProvider.System).TryMakeAsync(room, address, roomsMax: 9, perAddressMax);
+
+        Task<object?> ListAsync(string column, string table) =>
+            RunAsync($"SELECT string_agg({column}, ' ' ORDER BY {column}) FROM {table}");
+
+        async Task<object?> RunAsync(string sql)
+        {
+            await using var command = data.CreateCommand(sql);
+            return await command.ExecuteScalarAsync();
+        }
+    }
+}

@@ -1,0 +1,222 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Json;
+using Egregore.Authority.Matchmaking;
+using Egregore.Server.Api;
+using Egregore.Server.Rooms;
+using Egregore.Server.Tests.Support;
+using Egregore.Wire;
+using Egregore.World;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Egregore.Server.Tests;
+
+// Idle rooms make way for new ones, and no address takes what the others need.
+public sealed partial class GameRoomTests
+{
+    private const string Attacker = "203.0.113.66";
+
+    [Fact]
+    public async Task The_longest_idle_room_makes_way_unless_it_is_kept_or_has_a_scheduled_call()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await StartShedAsync(folder, roomsMax: 5))
+        {
+            await server.Worlds.CallAsync(new ReducerCall("play", new SetMark().ToArray()), "own");
+            await PlayAsync(server, "kept", Address(1), "keep");
+            await PlayAsync(server, "timed", Address(2), "schedule");
+            await PlayAsync(server, "old", Address(3));
+            await PlayAsync(server, "young", Address(4));
+
+            await PlayAsync(server, "new", Address(5));
+            Assert.Equal(["kept", "new", "own", "timed", "young"], RoomFolders(folder));
+        }
+
+        // The marks outlast a restart, and a full table of such rooms refuses.
+        await using (var server = await StartShedAsync(folder, roomsMax: 5))
+        {
+            await PlayAsync(server, "a", Address(6), "keep");
+            await PlayAsync(server, "b", Address(7), "keep");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("c")));
+            Assert.Equal(["a", "b", "kept", "own", "timed"], RoomFolders(folder));
+        }
+    }
+
+    [Fact]
+    public async Task An_address_displaces_four_rooms_of_others_and_then_its_own()
+    {
+        using var folder = new TestFolder();
+        await using var server = await StartShedAsync(folder, roomsMax: 6);
+        for (var i = 1; i <= 6; i++)
+            await PlayAsync(server, $"h{i}", Address(i));
+
+        // Its rooms run, so none of them can make way.
+        for (var i = 1; i <= 4; i++)
+            await (await TestClient.JoinAsync(server, address: Attacker, path: $"/ws/x{i}")).DisposeAsync();
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));
+        for (var i = 1; i <= 4; i++)
+            await SleepAsync(server, $"x{i}");
+        for (var i = 1; i <= 4; i++)
+            await PlayAsync(server, $"y{i}", Attacker);
+        Assert.Equal(["h5", "h6", "y1", "y2", "y3", "y4"], RoomFolders(folder));
+
+        await PlayAsync(server, "h7", Address(7));
+        Assert.Equal(["h5", "h6", "h7", "y2", "y3", "y4"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task Abandoned_rooms_count_as_free_for_a_school()
+    {
+        using var folder = new TestFolder();
+        await using var server = await StartShedAsync(folder, roomsMax: 10);
+        for (var i = 0; i < 10; i++)
+            await PlayAsync(server, $"h{i}", Address(i));
+        await PassAsync(server, TimeSpan.FromDays(8));
+
+        for (var i = 0; i < 5; i++)
+            await AskAsync(server, new RoomRequest(Create: true));
+
+        Assert.Equal(["h5", "h6", "h7", "h8", "h9"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task An_address_at_its_limit_replaces_its_own_room_and_has_a_limit_of_matches()
+    {
+        using var folder = new TestFolder();
+        await using var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 });
+        await PlayAsync(server, "other", Address(1), "set_mark");
+        await PlayAsync(server, "first", Attacker, "set_mark");
+        await PlayAsync(server, "second", Attacker, "set_mark");
+        Assert.Equal(["other", "second"], RoomFolders(folder));
+
+        var orders = server.Server.Services.GetRequiredService<RoomOrders>();
+        Assert.Equal(RoomRefusal.None, await orders.CreateAsync("m-1", Attacker, CancellationToken.None));
+        Assert.Equal(RoomRefusal.TooMany, await orders.CreateAsync("m-2", Attacker, CancellationToken.None));
+
+        // That does not keep its opponent from a match.
+        var placed = new TaskCompletionSource<string>();
+        ((IMatchHost)orders).Place(null, [Attacker, Address(1)], new(), (room, _) => placed.SetResult(room));
+        Assert.True(IsAwake(server, await placed.Task));
+    }
+
+    [Fact]
+    public async Task The_log_and_health_warn_long_before_the_table_is_full()
+    {
+        using var folder = new TestFolder();
+        using var log = new TestLog();
+        await using var server = await StartShedAsync(folder, roomsMax: 4, log);
+        await PlayAsync(server, "a", Address(1));
+        await PlayAsync(server, "b", Address(2));
+        await PassAsync(server, TimeSpan.Zero);
+        Assert.Null((await HealthAsync()).Warning);
+
+        await PlayAsync(server, "c", Address(3));
+        await PassAsync(server, TimeSpan.Zero);
+
+        var warning = (await HealthAsync()).Warning;
+        Assert.StartsWith("3 of 4 rooms are in use.", warning, StringComparison.Ordinal);
+        Assert.Contains(warning, log.Lines);
+
+        async Task<HealthResponse> HealthAsync()
+        {
+            var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            await server.WaitAsync(report => report.Stats.TimeMs >= nowMs);
+            return (await server.Http.GetFromJsonAsync<HealthResponse>("/health"))!;
+        }
+    }
+
+    [Fact]
+    public async Task A_room_in_which_nobody_has_played_lasts_a_day()
+    {
+        using var folder = new TestFolder();
+        await using var server = await StartShedAsync(folder, roomsMax: 10);
+        await PlayAsync(server, "played", Address(1));
+        await PlayAsync(server, "entered", Address(1), reducer: null);
+        await PassAsync(server, TimeSpan.FromHours(20));
+        Assert.Equal(["entered", "played"], RoomFolders(folder));
+        await PassAsync(server, TimeSpan.FromHours(5));
+        Assert.Equal(["played"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task A_game_can_have_its_rooms_deleted_when_they_fall_asleep()
+    {
+        using var folder = new TestFolder();
+        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Shed(keepMinutes: 0));
+        await PlayAsync(server, "kept", Address(1), "keep");
+        await PlayAsync(server, "over", Address(1));
+        await PassAsync(server, TimeSpan.Zero);
+        Assert.Equal(["kept"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task One_address_does_not_fill_the_room_list()
+    {
+        await using var server = await StartAsync(change: options => options with { RoomsListedMax = 2 });
+        await using var first = await TestClient.JoinAsync(server, address: Attacker, path: "/ws/0");
+        await using var second = await TestClient.JoinAsync(server, address: Attacker, path: "/ws/1");
+        await using var ada = await EnterAsync(server, "blue");
+        Assert.Equal(["0 1/2", "blue 1/2"], (await LobbyAsync(server)).Select(Text));
+    }
+
+    [Fact]
+    public async Task A_page_gets_into_a_room_that_keys_without_sockets_have_filled()
+    {
+        await using var server = await StartAsync();
+        for (var i = 0; i < 2; i++)
+        {
+            await using var key = await TestClient.JoinAsync(server, address: Attacker, path: "/ws/blue");
+            await key.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = key.Key.Id, Reason = "reload" });
+            await key.ReceiveUntilClosedAsync();
+        }
+
+        // Two reads: the room publishes its seats at the end of the iteration that runs the first, at the latest.
+        await server.Worlds.ReadAsync(_ => 0, "blue");
+        await server.Worlds.ReadAsync(_ => 0, "blue");
+        var own = new TestKey();
+        var request = new RoomRequest("blue", PublicKey: Base64Url.EncodeToString(own.PublicKey));
+        Assert.Equal(HttpStatusCode.Conflict, await StatusAsync(server, request, Attacker));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, request));
+        await using var ada = await TestClient.JoinAsync(server, own, path: "/ws/blue");
+    }
+
+    private static string Address(int number) => $"198.51.100.{number}";
+
+    private static Task<TestServer> StartShedAsync(TestFolder folder, int roomsMax, TestLog? log = null) =>
+        TestServer.StartAsync(options => options with { RoomsMax = roomsMax }, folder.Path, game: new Shed(), log: log);
+
+    /// <summary>Enters a room, calls a reducer, leaves, and lets the room fall asleep.</summary>
+    private static async Task PlayAsync(TestServer server, string room, string address, string? reducer = "play")
+    {
+        await using (var player = await TestClient.JoinAsync(server, address: address, path: "/ws/" + room))
+        {
+            if (reducer is not null)
+            {
+                await player.ActAsync(1, reducer, new SetMark().ToArray());
+                Assert.Equal(RefusalCode.None, (await player.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+            }
+
+            await player.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = player.Key.Id });
+            await player.ReceiveUntilClosedAsync();
+        }
+
+        await SleepAsync(server, room);
+    }
+
+    private sealed class Shed(int? keepMinutes) : Game
+    {
+        public Shed()
+            : this(null) { }
+
+        public override int? RoomKeepMinutes => keepMinutes;
+
+        protected override void Register(WorldBuilder world)
+        {
+            world.Reducer<SetMark>("play", (_, _) => { });
+            world.Reducer<SetMark>("keep", (ctx, _) => ctx.KeepRoom());
+            world.Reducer<SetMark>("schedule", (ctx, args) =>
+                ctx.Schedule("play", args, ctx.WorldTimeMs + (30 * 86_400_000L))
+            );
+        }
+    }
+}
