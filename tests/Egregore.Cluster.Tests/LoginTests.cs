@@ -101,7 +101,7 @@ public sealed class LoginTests : IAsyncLifetime, IDisposable
     private async Task<Tickets> NewNodeAsync()
     {
         var keys = new LoginKeys(_clock, new SystemRandom());
-        _logins.Add(new ClusterLogins(keys, _data, Options, _clock, NullLogger<ClusterLogins>.Instance));
+        _logins.Add(new ClusterLogins(keys, _data, _clock, NullLogger<ClusterLogins>.Instance));
         await _logins[^1].RefreshAsync();
         return new Tickets(new AuthorityOptions(), _clock, new SystemRandom(), keys, _logins[^1]);
     }

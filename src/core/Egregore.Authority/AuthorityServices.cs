@@ -40,6 +40,9 @@ internal sealed record AuthorityServices(
 
     public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 
+    /// <summary>One slot for each public room that an address visits. See <see cref="RoomSeats"/>.</summary>
+    public AddressSlots Visits { get; } = new(int.MaxValue, RoomSeats.VisitedRoomsMax);
+
     /// <summary>Null in a game without accounts, where each device is a player.</summary>
     public AccountDirectory? Accounts { get; init; } =
         (AccountDirectory?)ForModules.GetService(typeof(AccountDirectory));

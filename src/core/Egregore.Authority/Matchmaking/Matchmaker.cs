@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
@@ -9,6 +10,10 @@ namespace Egregore.Authority.Matchmaking;
 /// The queue of players who wait for a match. There is one, beside the main world. It stores nothing: after a restart,
 /// clients ask again. Rooms have the last word on their seats. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Keys cost nothing, so one address could put a player who never comes into every match. Its searches therefore enter
+/// the common pools at a limited rate. The others are isolated in pools of that address, and so are their matches.
+/// </remarks>
 internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
 {
     /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
@@ -18,15 +23,21 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private const int AnswerMs = 3_000;
 
     private const int RetryMs = 2_000;
+    private const int MixedBurstSeconds = 120;
     private const int TextMax = 64;
     private const int PartyCodeMin = 8;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, MatchSearch> _searches = [];
-    private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);
+    private readonly AddressSlots _byAddress = new(int.MaxValue, options.SearchesPerAddressMax);
     private readonly Dictionary<string, SearchParty> _parties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _placing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (MatchVacancy Vacancy, long AtMs)> _answered = new(StringComparer.Ordinal);
+
+    // The address of each isolated match that has a free seat.
+    private readonly Dictionary<string, string> _isolated = new(StringComparer.Ordinal);
+
+    private readonly AddressRate _mixed = new(options.MixedSearchesPerMinute / 60.0, MixedBurstSeconds, time);
     private bool _isRunning;
     private bool _needsVacancies;
 
@@ -83,7 +94,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             var search = new MatchSearch(request, terms.Skill, NowMs, party, wait);
             party.Members.Add(search);
             _searches.Add(request.Player, search);
-            Count(_byAddress, request.Address, 1);
+            _byAddress.Take(request.Address);
             _needsVacancies |= terms.Backfill;
             if (_isRunning)
                 return;
@@ -102,8 +113,9 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         lock (_gate)
         {
             var nowMs = NowMs;
+            var vacancies = Vacancies(listed, nowMs)
+                .ToLookup(vacancy => (vacancy.Pool, _isolated.GetValueOrDefault(vacancy.Room)));
             var pools = Sweep(nowMs);
-            var vacancies = Vacancies(listed, nowMs).ToLookup(vacancy => vacancy.Pool);
             foreach (var (pool, candidates) in pools)
                 new PoolRound(candidates[0].Party.Terms, candidates).Run(vacancies[pool], nowMs, proposals);
             foreach (var proposal in proposals)
@@ -118,9 +130,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
         foreach (var (proposal, searches, order) in orders)
         {
-            host.Place(proposal.Room, searches[0].Request.Address, order, (room, answer) =>
-                Placed(proposal, searches, room, answer)
-            );
+            string[] addresses = [.. searches.Select(search => search.Request.Address).Distinct()];
+            host.Place(proposal.Room, addresses, order, (room, answer) => Placed(proposal, searches, room, answer));
         }
 
         if (goesOn)
@@ -175,8 +186,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     {
         var earlier = _searches.GetValueOrDefault(request.Player);
         var refusal =
-            earlier?.Request.Address != request.Address
-            && _byAddress.GetValueOrDefault(request.Address) >= options.SearchesPerAddressMax
+            earlier?.Request.Address != request.Address && _byAddress.Look(request.Address) != SlotResult.Taken
                 ? MatchResult.Failed("rate-limited", "Too many players from this address search for a match.")
             : earlier is null && _searches.Count >= options.SearchesMax
                 ? MatchResult.Failed("server-full", "Too many players search for a match. Try again in a moment.")
@@ -221,10 +231,14 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             Round([]);
     }
 
-    /// <summary>Ends searches, and returns the parties that are ready, by pool.</summary>
-    private Dictionary<string, List<Candidate>> Sweep(long nowMs)
+    /// <summary>The address in whose pools a party is isolated; null for the common pools.</summary>
+    private static string? IsolationOf(IEnumerable<MatchSearch> searches) =>
+        searches.FirstOrDefault(search => !search.IsMixed)?.Request.Address;
+
+    /// <summary>Ends searches, and returns the parties that are ready, by pool and isolation.</summary>
+    private Dictionary<(string, string?), List<Candidate>> Sweep(long nowMs)
     {
-        Dictionary<string, List<Candidate>> pools = new(StringComparer.Ordinal);
+        Dictionary<(string, string?), List<Candidate>> pools = [];
         _needsVacancies = false;
         foreach (var search in _searches.Values)
         {
@@ -233,6 +247,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 Remove(search, MatchResult.Cancelled);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
                 Finish(search, TimedOut(party));
+            else if (search is { Result: null, IsMixed: false } && endedMs == 0 && !party.IsBeingPlaced)
+                search.IsMixed = _mixed.TryTake(search.Request.Address);
         }
 
         foreach (var search in _searches.Values)
@@ -248,7 +264,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             {
                 continue;
             }
-            (CollectionsMarshal.GetValueRefOrAddDefault(pools, party.Pool, out _) ??= []).Add(ready);
+            var pool = (party.Pool, IsolationOf(party.Members));
+            (CollectionsMarshal.GetValueRefOrAddDefault(pools, pool, out _) ??= []).Add(ready);
         }
 
         return pools;
@@ -280,7 +297,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         return MatchResult.Failed("no-match", $"No match was found in {party.Terms.TimeoutMs / 1_000} s.{why}");
     }
 
-    private IEnumerable<MatchVacancy> Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)
+    private Dictionary<string, MatchVacancy>.ValueCollection Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)
     {
         foreach (var (room, answer) in _answered)
         {
@@ -288,7 +305,16 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 _answered.Remove(room);
         }
 
-        return listed.Concat(_answered.Values.Select(answer => answer.Vacancy)).DistinctBy(vacancy => vacancy.Room);
+        Dictionary<string, MatchVacancy> vacancies = new(StringComparer.Ordinal);
+        foreach (var vacancy in listed.Concat(_answered.Values.Select(answer => answer.Vacancy)))
+            vacancies.TryAdd(vacancy.Room, vacancy);
+        foreach (var (room, address) in _isolated)
+        {
+            if (!vacancies.ContainsKey(room) || _mixed.TryTake(address))
+                _isolated.Remove(room);
+        }
+
+        return vacancies.Values;
     }
 
     private RoomOrder OrderOf(Proposal proposal)
@@ -323,6 +349,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                 _answered[room] = (vacancy, NowMs);
             else
                 _answered.Remove(room);
+            if (proposal.Room is null && IsolationOf(searches) is { } address)
+                _isolated[room] = address;
             var result = code == RefusalCode.None ? new MatchResult(room) : ResultOf(code, answer.Text, "OnCreate");
             foreach (var search in searches)
             {
@@ -354,6 +382,6 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     {
         Finish(search, result);
         _searches.Remove(search.Request.Player);
-        Count(_byAddress, search.Request.Address, -1);
+        _byAddress.Return(search.Request.Address);
     }
 }

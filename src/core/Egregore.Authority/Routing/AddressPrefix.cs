@@ -10,9 +10,11 @@ namespace Egregore.Authority.Routing;
 /// </remarks>
 internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
 {
+    /// <summary>The characters of a formatted IPv6 address that name its /48.</summary>
+    public const int Length48 = 14;
+
     private const int Length64 = 21;
     private const int Length56 = 17;
-    private const int Length48 = 14;
 
     private readonly string _address;
     private readonly int _length;
@@ -23,14 +25,13 @@ internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
 
     private AddressPrefix(string address, int length) => (_address, _length) = (address, length);
 
-    /// <summary>The text with which the addresses of this network begin; for IPv4, the whole address.</summary>
-    public ReadOnlySpan<char> Text => _address.AsSpan(0, _length);
-
     /// <summary>This network's quota, as a multiple of one host's.</summary>
     public double Weight =>
         _length == _address.Length ? 1
         : _length == Length56 ? 1.5
         : 2;
+
+    private ReadOnlySpan<char> Text => _address.AsSpan(0, _length);
 
     /// <summary>Writes the first 64 bits of an IPv6 address, as in <c>2001:0db8:0000:0100::</c>.</summary>
     public static string FormatIPv6(ulong network) =>
@@ -38,6 +39,11 @@ internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
 
     /// <summary>The networks that an address counts in, the narrowest first.</summary>
     public static Enumerator Of(string address) => new(address);
+
+    /// <summary>
+    /// The widest network of an address. Shares that are too small to divide further count by it alone.
+    /// </summary>
+    public static AddressPrefix SiteOf(string address) => new(address, IsIPv6(address) ? Length48 : address.Length);
 
     /// <summary>Whether an address lies in this network.</summary>
     public bool Contains(string address) =>
@@ -48,6 +54,11 @@ internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
     public override bool Equals(object? obj) => obj is AddressPrefix other && Equals(other);
 
     public override int GetHashCode() => string.GetHashCode(Text);
+
+    /// <summary>The text with which the addresses of this network begin; for IPv4, the whole address.</summary>
+    public override string ToString() => _address[.._length];
+
+    private static bool IsIPv6(string address) => address is { Length: Length64 } and [.., ':', ':'];
 
     public struct Enumerator(string address)
     {
@@ -63,6 +74,6 @@ internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
 
         public readonly Enumerator GetEnumerator() => this;
 
-        public bool MoveNext() => ++_index < (address is { Length: Length64 } and [.., ':', ':'] ? 3 : 1);
+        public bool MoveNext() => ++_index < (IsIPv6(address) ? 3 : 1);
     }
 }

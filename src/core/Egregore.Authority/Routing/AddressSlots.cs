@@ -31,12 +31,24 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     private readonly Dictionary<AddressPrefix, int> _held = [];
     private int _taken;
 
+    /// <summary>The slots that are taken.</summary>
+    public int Count => Volatile.Read(ref _taken);
+
+    /// <summary>The slots that an address holds, together with the rest of its site.</summary>
+    public int CountOf(string address)
+    {
+        lock (_lock)
+            return _held.GetValueOrDefault(AddressPrefix.SiteOf(address));
+    }
+
     /// <summary>Whether <see cref="TryTake"/> would give a place.</summary>
-    public SlotResult Look(string address)
+    /// <param name="address">The address that asks.</param>
+    /// <param name="reclaimable">Taken slots that count as free, because the caller can free them.</param>
+    public SlotResult Look(string address, int reclaimable = 0)
     {
         lock (_lock)
         {
-            var free = max - _taken;
+            var free = max - _taken + reclaimable;
             if (free <= 0)
                 return SlotResult.Full;
             foreach (var prefix in AddressPrefix.Of(address))
