@@ -10,8 +10,9 @@ internal sealed class ArenaMotion(VoxelArenaGame game) : Voxel<VoxelWorld>
     public override long Restore(PeerId peer, Database world, Span<byte> state)
     {
         var storedMs = base.Restore(peer, world, state);
-        if (storedMs == 0 && world.Table<VoxelArenaGame.Player, PeerId>().Find(peer) is { } player)
-            (Start(peer) with { X = player.X, Y = player.Y, Z = player.Z }).Write(state);
+        var (player, unmoved) = (world.Table<VoxelArenaGame.Player, PeerId>().Find(peer), Start(peer));
+        if (storedMs == 0 && player is not null && (player.X, player.Y, player.Z) != (unmoved.X, unmoved.Y, unmoved.Z))
+            (unmoved with { X = player.X, Y = player.Y, Z = player.Z }).Write(state);
         return storedMs;
     }
 

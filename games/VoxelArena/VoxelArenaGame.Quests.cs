@@ -182,7 +182,7 @@ public partial class VoxelArenaGame
             return null;
         if (ctx.FindNpc(npc)?.Kind == "traveller")
             return isRested || player.QuestsDone < Quests.Count ? Quests.After(player.QuestsDone) : null;
-        return isRested && StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), ctx.Sender.Low) : null;
+        return isRested && StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), quest.Id) : null;
     }
 
     /// <summary>A player writes the reward into such a quest, so the pay depends only on the deeds.</summary>

@@ -59,7 +59,7 @@ public sealed class LeaderboardTests
     [Fact]
     public void Ranks_equal_those_of_a_sorted_list_through_inserts_changes_and_deletes()
     {
-        var (random, model) = (new Random(1), new Dictionary<string, int>());
+        var (random, model) = (new Random(1), new OrderedDictionary<string, int>());
         for (var round = 0; round < 30; round++)
         {
             _world.Server!.Shared!.Change(db =>
@@ -69,15 +69,19 @@ public sealed class LeaderboardTests
                     // It grows to several chunks, and shrinks again.
                     var (name, points) = ($"c{random.Next(3_000)}", random.Next(40));
                     if (random.Next(20) < round && model.Remove(name))
+                    {
                         db.Table<League.Clan, string>().Delete(name);
+                    }
                     else if (round < 20)
+                    {
+                        // The model is in the order in which the scores were reached.
+                        if (model.GetValueOrDefault(name) != points)
+                            model.Remove(name);
                         db.Table<League.Clan, string>().Put(new League.Clan(name, model[name] = points));
+                    }
                 }
             });
-            var sorted = model
-                .OrderByDescending(one => one.Value)
-                .ThenBy(one => one.Key, StringComparer.Ordinal)
-                .ToArray();
+            var sorted = model.OrderByDescending(one => one.Value).ToArray();
             var at = random.Next(sorted.Length);
             var expected = $"{sorted.Length} {RankAt(at)} {Part(0, 3)} {Part(Math.Max(0, at - 1), at + 2)}";
             Assert.Equal(expected, _world.Call(League.Calls.Report(sorted[at].Key)));

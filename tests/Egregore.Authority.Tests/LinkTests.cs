@@ -81,7 +81,7 @@ public sealed class LinkTests
         world.StopServer(kill: true);
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id), secondsMax: 30);
 
-        // A player's start follows from its key.
+        // A player's start follows from its key and the server's secret.
         TestPlayer JoinAt(int x)
         {
             var motion = (IMotion)world.World(null).Definition.Motion!;
@@ -89,7 +89,7 @@ public sealed class LinkTests
             while (true)
             {
                 var key = world.Random.NextKey();
-                motion.Start(key.Peer, state);
+                motion.Restore(key.Peer, world.World(null).Truth.Db, state);
                 if (motion.Position(state).IsWithinRaw(8 * 256, Position.FromRaw(x * 256, 150 * 256, 0)))
                     return world.Add($"At {x}", "", null, key).WaitUntilJoined();
             }

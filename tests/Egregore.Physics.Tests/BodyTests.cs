@@ -101,6 +101,46 @@ public sealed class BodyTests
         AssertReplays(_world);
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_pile_falls_if_the_server_stops_right_after_its_support_has_gone(bool isBody, bool kill)
+    {
+        Start(new Blocks());
+        for (var i = 0; i < 3; i++)
+            _world.Call(Calls.Put(i, Box(5.5, 10.45 + (0.9 * i), 5.5) with { IsAsleep = true }));
+        Settle();
+
+        _world.Call(isBody ? Calls.Remove(0) : Calls.Dig(5, 5));
+        _world.StopServer(kill);
+        _world.StartServer();
+        Settle();
+
+        Assert.Equal(isBody ? 11.35 : 11.25, Body(2).At.Y, 0.05);
+        AssertReplays(_world);
+    }
+
+    [Fact]
+    public void A_restart_wakes_only_the_bodies_that_lay_on_a_body_that_was_not_durable()
+    {
+        Start(new Blocks());
+        _world.Call(Calls.Throw("base", Box(5.5, 10.45, 5.5)));
+        _world.Call(Calls.Put(1, Box(5.5, 11.4, 5.5)));
+        _world.Call(Calls.Put(2, Box(9.5, 10.5, 5.5)));
+        _world.Call(Calls.Put(3, Box(9.5, 11.5, 5.5)));
+        _world.Call(Calls.Put(4, Box(13.5, 15, 5.5) with { IsAsleep = true }));
+        Settle();
+        Assert.Equal(11.35, Body(1).At.Y, 0.05);
+        Crate[] others = [.. _world.Rows<Crate>().Skip(1)];
+
+        _world.Restart();
+        Settle();
+
+        Assert.Equal(10.45, Body(1).At.Y, 0.05);
+        Assert.Equal(others, _world.Rows<Crate>().Skip(1));
+    }
+
     [Fact]
     public void A_falling_body_goes_on_after_a_crash_and_one_that_falls_out_of_the_world_is_deleted()
     {

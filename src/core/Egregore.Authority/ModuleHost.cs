@@ -65,6 +65,9 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public void Tick(long nowMs) => Guard(nameof(Tick), nowMs, static (part, nowMs) => part.Tick(nowMs));
 
+    public void BeforeCommit(long nowMs) =>
+        Guard(nameof(BeforeCommit), nowMs, static (part, nowMs) => part.BeforeCommit(nowMs));
+
     public void PlayerLeft(PeerId player) =>
         Guard(nameof(PlayerLeft), player, static (part, player) => part.PlayerLeft(player));
 

@@ -64,10 +64,33 @@ internal sealed partial class WorldAuthority
         _isBlank = _seats is not null && (_truth.Transaction == 0 || !_room.IsCreated) && !HasRows();
         if (SpectatorsMax > 0)
             _truth.CameraOf = peer => _sessions.Find(peer)?.Camera;
+        RebuildRows(nowMs);
         // A restart has dropped everybody.
         ReportPresence(nowMs);
         _seats?.Update(nowMs);
         PublishTimes(nowMs);
+    }
+
+    /// <summary>Refills the non-durable tables, in the order of the joins, before any other reducer runs.</summary>
+    private void RebuildRows(long nowMs)
+    {
+        if (!Definition.HasNonDurableTables)
+            return;
+        Rooms.Rebuild(_truth, nowMs);
+        var names = _truth.Db.Table<KeptName, string>();
+        var peers = _truth.Sessions.Select(state => state.Peer).Distinct();
+        foreach (var peer in peers.OrderBy(peer => names.Find(peer.ToString())?.Came).ToArray())
+        {
+            if (Presence.Spectators(_truth.Db).Find(peer) is { } spectator)
+            {
+                _truth.Rebuild("OnSpectatorJoin", Presence.Spectate(peer, spectator.Name), peer, nowMs);
+            }
+            else if (PrepareMotion(peer, old: null) is not null)
+            {
+                _truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), peer, nowMs);
+                _truth.States.Remove(peer);
+            }
+        }
     }
 
     /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>

@@ -68,8 +68,12 @@ internal sealed partial class WorldAuthority
         // A player who arrives from another zone has its name stored only there.
         if (!hello.IsSpectator && (hello.Session == 0 || (Zone is not null && old is null)))
             StoredNames.Keep(_truth, greeting.Peer, name, now);
-        if ((hello.IsSpectator ? 0 : PrepareMotion(connection, greeting.Peer, old)) is not { } storedMs)
+        if ((hello.IsSpectator ? 0 : PrepareMotion(greeting.Peer, old)) is not { } storedMs)
+        {
+            Refuse(connection, RefusalCode.Internal, "the game failed to spawn the player", CloseStatus.Policy);
             return;
+        }
+
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(greeting.Peer, name) : null;
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, join, now);
         if (opening.Code != RefusalCode.None)
@@ -147,7 +151,7 @@ internal sealed partial class WorldAuthority
     }
 
     /// <summary>Returns when the player's position was stored; null if the game's motion failed to spawn it.</summary>
-    private long? PrepareMotion(Connection connection, PeerId player, Session? old)
+    private long? PrepareMotion(PeerId player, Session? old)
     {
         try
         {
@@ -156,7 +160,6 @@ internal sealed partial class WorldAuthority
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             OnRuleFailed("the motion's Start", e, NowMs);
-            Refuse(connection, RefusalCode.Internal, "the game failed to spawn the player", CloseStatus.Policy);
             return null;
         }
     }

@@ -78,6 +78,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
         _commands = new CommandQueue(options.CommandsMax);
         _truth = Recover(setup, services.Random);
+        _truth.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
+        _truth.BeforeGroup = () => Array.ForEach(_modules, module => module.BeforeCommit(NowMs));
         _awayFromMs = _truth.WorldTimeMs;
         _room = new RoomState(setup.Game, _truth, isZone: ZoneId.TryParse(options.World, out var id) && id != default);
         Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat);

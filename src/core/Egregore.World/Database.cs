@@ -44,6 +44,9 @@ public sealed partial class Database
     /// <summary>While a visibility rule runs: marks the tables that it reads, by ordinal. Otherwise null.</summary>
     internal bool[]? RuleReads { get; set; }
 
+    /// <summary>On the server: gives a player's stand-in for choosing a spawn point, which it cannot predict.</summary>
+    internal Func<PeerId, PeerId>? PseudonymOf { get; set; }
+
     /// <summary>Null in a game without rigid bodies.</summary>
     internal IObstacles? Obstacles { get; }
 
@@ -81,6 +84,9 @@ public sealed partial class Database
     public StepMeter Meter { get; }
 
     internal ReadOnlySpan<Table> Tables => _tables;
+
+    /// <summary>For encoding one row or key at a time.</summary>
+    internal PartWriter Scratch => field ??= new();
 
     /// <summary>Opens the tables to queries: nothing can be written outside of a transaction.</summary>
     internal ReducerContext Reading => _reading ??= new ReducerContext(this);
@@ -162,9 +168,14 @@ public sealed partial class Database
         }
     }
 
-    /// <summary>The rows of the tables that the journal stores, as they are now.</summary>
+    /// <summary>The rows of the tables that the journal stores, as they are now. Rankings need stamps first.</summary>
     internal TableImage[] DurableImages() =>
-        [.. _tables.Where(table => table.Definition.IsDurable).Select(table => table.Image())];
+        [
+            .. _tables
+                .Where(table => table.Definition.IsDurable)
+                .OrderBy(table => table.Definition.Name != WorldBuilder.RankStampsName)
+                .Select(table => table.Image()),
+        ];
 
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
 
@@ -203,6 +214,19 @@ public sealed partial class Database
             change.Table.Undo(change);
         }
         _log.Clear();
+    }
+
+    /// <summary>Undoes the open transaction's writes of durable tables, and keeps the others.</summary>
+    internal void UndoDurable()
+    {
+        for (var i = _log.Count - 1; i >= 0; i--)
+        {
+            if (_log[i] is { Table.Definition.IsDurable: true } change)
+            {
+                change.Table.Undo(change);
+            }
+        }
+        _log.RemoveAll(static change => change.Table.Definition.IsDurable);
     }
 
     internal static void Undo(ReadOnlySpan<RowChange> changes)

@@ -68,7 +68,7 @@ public sealed class PeerStates
 
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 
-    /// <summary>Those at most <paramref name="distance"/> away, in 1/256 unit, by rising id.</summary>
+    /// <summary>Those at most <paramref name="distance"/> away, in 1/256 unit, in an order that ignores ids.</summary>
     internal PeerId[] Near(Position middle, int distance)
     {
         var near = new List<PeerId>();
@@ -84,7 +84,6 @@ public sealed class PeerStates
                 near.Add(peer);
             }
         }
-        near.Sort();
         return [.. near];
     }
 

@@ -9,10 +9,12 @@ namespace Egregore;
 public readonly record struct RankedRow<TRow>(int Rank, TRow Row);
 
 /// <summary>
-/// The rows of a table in the order of a <c>[Ranked]</c> field, best first; equal scores are in key order. It includes
-/// what the running reducer has written, and is valid only during that call.
+/// The rows of a table in the order of a <c>[Ranked]</c> field, best first. Of equal scores, the one that was reached
+/// earlier comes first. It includes what the running reducer has written, and is valid only during that call.
 /// </summary>
-/// <remarks>In a prediction, a query or a visibility method, it has only the rows that the room has.</remarks>
+/// <remarks>
+/// In a prediction, a query or a visibility method, it has only the rows that the room has, with ties in key order.
+/// </remarks>
 public readonly struct Ranking<TRow, TKey>
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>

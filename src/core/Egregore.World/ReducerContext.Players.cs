@@ -76,7 +76,9 @@ public sealed partial class ReducerContext
         return state;
     }
 
-    /// <summary>Returns the players within a circle, or a sphere in a 3D game, in ascending order of id.</summary>
+    /// <summary>
+    /// Returns the players within a circle, or a sphere in a 3D game, the nearest first. Ids never decide the order.
+    /// </summary>
     /// <param name="centre">Its centre.</param>
     /// <param name="radius">Its radius in units, 0 or more.</param>
     /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
@@ -88,7 +90,19 @@ public sealed partial class ReducerContext
         {
             State(peer);
         }
-        return near;
+        var distances = Array.ConvertAll(near, peer => _states.PositionOf(_states.Find(peer)).DistanceTo(centre));
+        // Ties keep the server's order of its players. A replay does not know that order, so the journal stores it.
+        var hasTies = distances.Distinct().Count() < near.Length;
+        return
+        [
+            .. Enumerable
+                .Range(0, near.Length)
+                .OrderBy(i => near[i])
+                .Select(i => (Peer: near[i], Distance: distances[i], Tie: hasTies ? Db.Recall(i) : 0))
+                .OrderBy(one => one.Distance)
+                .ThenBy(one => one.Tie)
+                .Select(one => one.Peer),
+        ];
     }
 
     /// <summary>
@@ -164,6 +178,12 @@ public sealed partial class ReducerContext
     /// <summary>Ends a player's session after the commit.</summary>
     internal void Remove(PeerId player, string reason) => _removals.Add((player, reason));
 
+    internal void DiscardMoves()
+    {
+        _moves.Clear();
+        _removals.Clear();
+    }
+
     /// <summary>Hands the changes to the simulation. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
@@ -227,8 +247,7 @@ public sealed partial class ReducerContext
         _asked.ResetWrittenCount();
         _askedPeers.Clear();
         _seenPeers.Clear();
-        _moves.Clear();
-        _removals.Clear();
+        DiscardMoves();
     }
 
     private sealed class Move(PeerId player, byte[] state)

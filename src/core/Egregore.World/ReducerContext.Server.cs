@@ -4,7 +4,11 @@ namespace Egregore;
 public sealed partial class ReducerContext
 {
     /// <summary>Writes to the server's log, with the room and the player in each line.</summary>
-    public GameLog Log { get; internal set; } = GameLog.None;
+    public GameLog Log
+    {
+        get => IsRebuild ? GameLog.None : field;
+        internal set;
+    } = GameLog.None;
 
     /// <summary>
     /// Starts an <c>[Effect]</c> once the transaction is durable. The effect is stored in the same transaction, and

@@ -70,6 +70,15 @@ public sealed partial class ReducerContext
     public bool IsPrediction { get; private set; }
 
     /// <summary>
+    /// Whether <c>OnCreate</c>, <c>OnJoin</c> or <c>OnSpectatorJoin</c> is running again, to refill the non-durable
+    /// tables after a restart. Only its changes of those tables are kept, so it need not check this before it grants
+    /// something. Check it before a rejection that a player who is already here would get.
+    /// </summary>
+    public bool IsRebuild { get; internal set; }
+
+    internal static bool IsRebuilding => _s_current is { IsRebuild: true };
+
+    /// <summary>
     /// Cryptographic random numbers: players cannot predict them, and a replay draws the same ones. A client-side
     /// prediction draws other numbers than the server will, so keep what depends on them out of predicted reducers.
     /// </summary>

@@ -10,7 +10,8 @@ namespace Egregore;
 /// <summary>The rows of one table. Rows are immutable records: to change one, put another with the same key.</summary>
 /// <remarks>
 /// Only a reducer can write, inside its transaction. Iteration is in ascending key order, and the table may be modified
-/// during it. Not thread-safe.
+/// during it. Players can choose their ids, so do not let the order of such keys decide anything. A stored table holds
+/// a copy of each row, as a restart would decode it. Not thread-safe.
 /// </remarks>
 public sealed class Table<TRow, TKey> : Table
     where TRow : class, IFlatTable<TRow>
@@ -30,7 +31,7 @@ public sealed class Table<TRow, TKey> : Table
         Typed = definition;
         _key = definition.Key;
         _indexes = indexes;
-        _rankings = definition.CreateRankIndexes?.Invoke() ?? [];
+        _rankings = definition.CreateRankIndexes?.Invoke(database) ?? [];
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
@@ -95,12 +96,13 @@ public sealed class Table<TRow, TKey> : Table
         {
             row = WithNextKey(row);
         }
-        var key = _key(row);
-        if (Find(key) is not null)
+        var key = _key(row = AsStored(row));
+        var before = Find(key);
+        if (before is not null && !IsDiscarded)
         {
             throw new ReducerRejectedException($"{Typed.Name}: there is a row with this key already");
         }
-        Write(key, null, row);
+        Write(key, before, row);
         return row;
     }
 
@@ -120,7 +122,7 @@ public sealed class Table<TRow, TKey> : Table
     /// <exception cref="ReducerRejectedException">No row has this key.</exception>
     public void Update(TRow row)
     {
-        var key = _key(row);
+        var key = _key(row = AsStored(row));
         var before = Find(key) ?? throw new ReducerRejectedException($"{Typed.Name}: there is no row with this key");
         Write(key, before, row);
     }
@@ -128,7 +130,7 @@ public sealed class Table<TRow, TKey> : Table
     /// <summary>Adds a row or replaces the one with the same key.</summary>
     public void Put(TRow row)
     {
-        var key = _key(row);
+        var key = _key(row = AsStored(row));
         Write(key, Find(key), row);
     }
 
@@ -354,7 +356,14 @@ public sealed class Table<TRow, TKey> : Table
     private TableIndex<TRow, TKey, PeerId>? Owners =>
         _byOwner ?? _indexes.OfType<TableIndex<TRow, TKey, PeerId>>().FirstOrDefault();
 
-    internal override void Drop(object row) => ApplyRow(_key((TRow)row), null);
+    internal override void Drop(object row)
+    {
+        ApplyRow(_key((TRow)row), null);
+        foreach (var ranking in _rankings)
+        {
+            ranking.RemoveStamp((TRow)row, null);
+        }
+    }
 
     internal override void CopyFrom(Table other)
     {
@@ -413,26 +422,62 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    private void Write(TKey key, TRow? before, TRow? after)
+    private bool IsStored => Typed.IsDurable || Typed.IsShared;
+
+    /// <summary>Whether writes last only until the end of the running reducer.</summary>
+    private bool IsDiscarded => IsStored && ReducerContext.IsRebuilding;
+
+    /// <summary>
+    /// Checks a row that is about to be written. For a stored table, it returns what decoding the row gives, so that
+    /// memory holds nothing that a restart would change: no lone surrogate, no default array, no buffer that the game
+    /// still writes to, and no value that its constructor would adjust.
+    /// </summary>
+    private TRow AsStored(TRow row)
     {
-        Database.CheckWrite(this, after is null ? 0 : after.SizeMax);
-        // UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one row in the journal.
-        if (typeof(TKey) == typeof(string) && after is not null && HasLoneSurrogate((string)(object)key))
+        var size = row.SizeMax;
+        Database.CheckWrite(this, size);
+        // UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one row.
+        if (typeof(TKey) == typeof(string) && HasLoneSurrogate((string)(object)_key(row)))
         {
             throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
         }
-        if (after is not null)
+        if (!IsStored || Typed.IsSystem)
+        {
+            return row;
+        }
+        Database.Scratch.Clear();
+        var bytes = Database.Scratch.Room(size);
+        return TRow.TryRead(bytes[..row.Write(bytes)], out var stored) is var error and not VerifyError.None
+            ? throw new ReducerRejectedException($"{Typed.Name}: the row could not be read after a restart ({error})")
+            : stored!;
+    }
+
+    private void Write(TKey key, TRow? before, TRow? after)
+    {
+        if (after is null)
+        {
+            Database.CheckWrite(this, 0);
+        }
+        else
         {
             Typed.Bodies?.Check(Database, after, isNew: before is null);
         }
-        if (Database.Guard is { } guard)
+        if (Database.Guard is { } guard && !IsDiscarded)
         {
             guard(this, before ?? after!);
             guard(this, after ?? before!);
         }
         History?.Add(key, before, Database.ReducerTimeMs, Database.ReducerSender);
+        foreach (var ranking in _rankings)
+        {
+            ranking.AddStamp(before, after);
+        }
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));
+        foreach (var ranking in _rankings)
+        {
+            ranking.RemoveStamp(before, after);
+        }
     }
 
     private static bool HasLoneSurrogate(string text)

@@ -161,7 +161,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
-    internal Func<RankIndex<TRow, TKey>[]>? CreateRankIndexes { get; private set; }
+    internal Func<Database, RankIndex<TRow, TKey>[]>? CreateRankIndexes { get; private set; }
 
     internal override Mirroring Mirroring =>
         !IsShared || IsSystem ? Mirroring.None
@@ -338,8 +338,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
             throw new ArgumentException($"Table {Name} is ranked, so it needs the scope Account or Game.");
         }
         Rankings.Add(new RankDefinition<TRow>(name, isAscending, score, group));
-        CreateRankIndexes = () =>
-            [.. Rankings.Select(field => new RankIndex<TRow, TKey>((RankDefinition<TRow>)field, Key))];
+        CreateRankIndexes = db =>
+            [.. Rankings.Select(field => new RankIndex<TRow, TKey>((RankDefinition<TRow>)field, this, db))];
         return this;
     }
 

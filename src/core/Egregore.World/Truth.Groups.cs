@@ -15,6 +15,9 @@ public sealed partial class Truth
     /// <summary>Rows of tables that this version of the game no longer has.</summary>
     internal KeptTables Kept { get; }
 
+    /// <summary>Called before a group is closed. The transactions that it runs are stored with that group.</summary>
+    internal Action? BeforeGroup { get; set; }
+
     /// <summary>Whether there is something to persist.</summary>
     public bool HasOpenGroup => !_open.IsEmpty;
 
@@ -27,6 +30,7 @@ public sealed partial class Truth
         {
             return null;
         }
+        BeforeGroup?.Invoke();
         // A player who joins, or whose call has changed shared rows, gets them with this group.
         Db.Shared?.Update();
         _writing = _open;

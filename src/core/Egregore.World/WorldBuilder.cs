@@ -10,6 +10,7 @@ public sealed class WorldBuilder
     internal const string ConnectName = "$connect";
     internal const string DisconnectName = "$disconnect";
     internal const string PendingName = "$pending";
+    internal const string RankStampsName = "$rank_stamps";
 
     /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
     internal const string ForgetName = "$forget";
@@ -265,6 +266,8 @@ public sealed class WorldBuilder
         _zoneCells = 0;
         AddSystemTable(PendingName, static (PendingRecords row) => row.Id);
         AddSystemTable("$names", static (RankedName row) => new PeerId(row.High, row.Low));
+        // Also without rankings: a table that is set aside would come behind the rows in a snapshot.
+        AddSystemTable(RankStampsName, static (RankStamp row) => row.Id);
     }
 
     private TableDefinition<TRow, TKey> AddSystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)

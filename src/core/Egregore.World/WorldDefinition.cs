@@ -87,6 +87,9 @@ public sealed class WorldDefinition
     /// <summary>The tables that the journal knows.</summary>
     internal IEnumerable<TableDefinition> DurableTables => AllTables.Where(table => table.IsDurable);
 
+    /// <summary>Whether a restart empties a table that reducers fill.</summary>
+    internal bool HasNonDurableTables => Tables.Any(table => table is { IsDurable: false, IsDerived: false });
+
     /// <summary>The names of tables that the game declares as removed.</summary>
     internal string[] RemovedTables { get; init; } = [];
 

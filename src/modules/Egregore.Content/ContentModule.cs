@@ -30,7 +30,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     );
 
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentVoter([Key] PeerId Player, int Weight);
+    internal sealed partial record ContentVoter([Key] PeerId Player, int Weight, long SinceMs = 0);
 
     [Table(Scope = Scope.Game, Private = true)]
     internal sealed partial record ContentTakedown([Key] ulong Key, long AtMs);
@@ -113,7 +113,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     {
         if (weight is < 0 or > Voters.WeightMax)
             throw ctx.Reject($"The weight is {weight}; it may be 0 to {Voters.WeightMax}.");
-        ContentVoters.Put(new(player, weight));
+        ContentVoters.Put(new(player, weight, ctx.WorldTimeMs));
         ContentRules.Revise(ctx);
     }
 

@@ -49,7 +49,7 @@ public static class ContentRules
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="player">The player.</param>
-    /// <param name="weight">1 to 1,000. The 512 players with the highest weights have a vote.</param>
+    /// <param name="weight">1 to 1,000. The 512 highest weights have a vote; of equal ones, the earliest.</param>
     /// <exception cref="ArgumentOutOfRangeException">The weight is out of range.</exception>
     public static void Establish(this ReducerContext ctx, PeerId player, int weight = 1)
     {
@@ -58,7 +58,7 @@ public static class ContentRules
         var voters = ctx.Db.Table<ContentVoter, PeerId>();
         if (voters.Find(player) is { } known && (known.Weight == 0 || known.Weight >= weight))
             return;
-        voters.Put(new(player, weight));
+        voters.Put(new(player, weight, ctx.WorldTimeMs));
         Revise(ctx);
     }
 

@@ -92,7 +92,7 @@ public sealed partial class PaymentsModule : Module
     {
         if (!SellsPlayTime || ctx.Db.Definition.Modules.OfType<Module>().Any(one => one.Controls(ctx, ctx.Sender)))
             return;
-        if (PayMinute(ctx, ctx.Sender) == 0)
+        if (!ctx.IsRebuild && PayMinute(ctx, ctx.Sender) == 0)
             throw ctx.Reject(NoPlayTime);
     }
 

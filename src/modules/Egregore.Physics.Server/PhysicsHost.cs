@@ -125,6 +125,8 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         }
     }
 
+    public override void BeforeCommit(long nowMs) => _bodies.Observe(nowMs);
+
     public override void Stop()
     {
         _work.StopListening(_tag);

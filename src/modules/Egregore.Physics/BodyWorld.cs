@@ -9,7 +9,8 @@ namespace Egregore.Physics;
 /// writes the frames, lets players push, and runs the contact methods.
 /// </summary>
 /// <remarks>
-/// Changes are compared at the next tick, so a reducer that was rolled back has no effect. Belongs to the world's loop.
+/// Changes are compared before they are stored, or at the next tick. So a reducer that was rolled back has no effect,
+/// and the journal gets a change together with the bodies that it wakes. Belongs to the world's loop.
 /// </remarks>
 internal sealed class BodyWorld : IBodies
 {
@@ -24,6 +25,9 @@ internal sealed class BodyWorld : IBodies
 
     // A player cannot move a body that it would push more slowly than this.
     private const float PushSpeedMin = 0.2f;
+
+    // Bodies whose bounds are closer than this may touch. In units.
+    private const double Margin = 0.1;
 
     private readonly Truth _truth;
     private readonly BodyIndex _index;
@@ -47,6 +51,7 @@ internal sealed class BodyWorld : IBodies
     private ulong _lastId;
     private long _tickMs;
     private bool _arePlayersStale;
+    private bool _needsTick;
 
     public BodyWorld(PhysicsModule module, CascadeOptions options, Truth truth, IIslandWork work)
     {
@@ -72,13 +77,18 @@ internal sealed class BodyWorld : IBodies
     public Cascade Cascade { get; }
 
     public bool IsIdle =>
-        Cascade.IsResting && _changed.Count + _changedWalls.Count + _carried.Count == 0 && !_players.IsAny;
+        Cascade.IsResting
+        && !_needsTick
+        && _changed.Count + _changedWalls.Count + _carried.Count == 0
+        && !_players.IsAny;
 
     public static bool HasBodies(Truth truth) => truth.Db.Obstacles is not null;
 
     /// <summary>Once in each tick of the world.</summary>
     public void Tick(long nowMs)
     {
+        if (_tickMs == 0)
+            WakeUnsupported();
         _tickMs = nowMs;
         CommitDue(nowMs);
         FindPlayers();
@@ -101,6 +111,7 @@ internal sealed class BodyWorld : IBodies
         // The rows of woken bodies make a second round.
         while (_changed.Count + _toWake.Count > 0)
         {
+            _needsTick = true;
             foreach (var id in _changed)
                 Observe(_byId[id]);
             _changed.Clear();
@@ -223,6 +234,7 @@ internal sealed class BodyWorld : IBodies
         if (_arePlayersStale)
             FindPlayers();
         Cascade.Tick(nowMs);
+        _needsTick = false;
     }
 
     // Frames are computed ahead, so the fastest body decides how far away a player may be hit.
@@ -315,23 +327,64 @@ internal sealed class BodyWorld : IBodies
     /// <summary>Wakes what may have lain on a body that is no longer there.</summary>
     private void WakeAround(in RigidBody gone, BodyRecord except)
     {
-        const double Margin = 0.1;
         if (_options.Gravity == 0)
             return;
         var (min, max) = gone.Bounds;
-        _found.Clear();
-        _index.Collect(BodyRecord.BlocksOf(gone, _options.IsFlat), _found);
-        foreach (var tracked in _found)
+        foreach (var tracked in Touching(gone))
         {
             var (least, most) = tracked.Body.Bounds;
             var isBelow = _options.IsFlat ? least.Y > max.Y - Margin : most.Y < min.Y + Margin;
-            var isNear =
-                Math.Max(least.X - max.X, min.X - most.X) < Margin
-                && Math.Max(least.Y - max.Y, min.Y - most.Y) < Margin
-                && Math.Max(least.Z - max.Z, min.Z - most.Z) < Margin;
-            if (isNear && !isBelow && _records[tracked] is { Ground: not null } body && body != except)
+            if (!isBelow && _records[tracked] is { Ground: not null } body && body != except)
                 _toWake.Add(body.Id);
         }
+    }
+
+    /// <summary>
+    /// Wakes the bodies that came to rest on something that the world has opened without: a player, or a row that was
+    /// not durable. A body that the game has inserted asleep may float on purpose.
+    /// </summary>
+    private void WakeUnsupported()
+    {
+        foreach (var record in _byId.Values)
+        {
+            var body = record.Tracked.Body;
+            if (record.Ground is not null && body is { IsAsleep: true, MovedAtMs: > 0 } && !IsSupported(body))
+                _toWake.Add(record.Id);
+        }
+    }
+
+    private bool IsSupported(in RigidBody body)
+    {
+        var (min, max) = body.Bounds;
+        var under = _options.IsFlat ? max.Y + Margin : min.Y - Margin;
+        var (minZ, maxZ) = _options.IsFlat ? (0, 0) : (min.RawZ >> 8, max.RawZ >> 8);
+        for (var x = min.RawX >> 8; x <= max.RawX >> 8; x++)
+        {
+            for (var z = minZ; z <= maxZ; z++)
+            {
+                if (_walls.IsSolid(x, (int)Math.Floor(under), z))
+                    return true;
+            }
+        }
+
+        return Touching(body)
+            .Exists(other => _options.IsFlat ? other.Body.Bounds.Max.Y >= under : other.Body.Bounds.Min.Y <= under);
+    }
+
+    /// <summary>The bodies whose bounds meet those of this one. Valid until the next search.</summary>
+    private List<TrackedBody> Touching(in RigidBody body)
+    {
+        var (min, max) = body.Bounds;
+        _found.Clear();
+        _index.Collect(BodyRecord.BlocksOf(body, _options.IsFlat), _found);
+        _found.RemoveAll(tracked =>
+        {
+            var (least, most) = tracked.Body.Bounds;
+            return Math.Max(least.X - max.X, min.X - most.X) >= Margin
+                || Math.Max(least.Y - max.Y, min.Y - most.Y) >= Margin
+                || Math.Max(least.Z - max.Z, min.Z - most.Z) >= Margin;
+        });
+        return _found;
     }
 
     private void CheckGround()

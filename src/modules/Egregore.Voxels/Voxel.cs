@@ -71,6 +71,10 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     protected abstract TVoxels Voxels(in StepContext step, long sinceMs);
 
     /// <summary>Returns the spawn state of a new player.</summary>
+    /// <param name="peer">
+    /// Random bits that stay the same for a player in a room. It is not the player's id, which a player can choose. To
+    /// place a particular player, call <c>ctx.Teleport</c> in <c>OnJoin</c>.
+    /// </param>
     protected abstract MoveState Start(PeerId peer);
 
     /// <inheritdoc/>

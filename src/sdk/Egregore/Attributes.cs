@@ -25,7 +25,8 @@ public sealed class TableAttribute : Attribute
 
     /// <summary>
     /// Whether rows are stored in the journal. Default true. If false, they live in memory only: clients receive them
-    /// like other rows, but the table is empty after a restart, and after a room or zone has slept.
+    /// like other rows, but after a restart, or after a room or zone has slept, the table has only the rows that
+    /// <c>OnCreate</c> and <c>OnJoin</c> <see cref="ReducerContext.IsRebuild">rebuild</see>.
     /// </summary>
     public bool Durable { get; init; } = true;
 

@@ -42,7 +42,7 @@ public abstract partial class Game
     /// <summary>
     /// Runs as a reducer once in the life of a room or of the main world, before its first <see cref="OnJoin"/>, call
     /// or loop. <c>ctx.Sender</c> is the player who creates it, or no player if the server does. A rejection reaches
-    /// the creator.
+    /// the creator. After a restart, it <see cref="ReducerContext.IsRebuild">rebuilds</see> its non-durable rows.
     /// </summary>
     /// <remarks>
     /// To take options, declare a nested partial record, and write <c>void OnCreate(ReducerContext ctx, Rules
@@ -96,7 +96,7 @@ public abstract partial class Game
 
         byte[]? Create(ReducerContext ctx, TOptions options)
         {
-            Rooms.MarkCreated(ctx);
+            Rooms.MarkCreated(ctx, options.ToArray());
             onCreate(ctx, options);
             return null;
         }
@@ -133,7 +133,7 @@ public abstract partial class Game
             return;
         world.Lifecycle(CreateName, ctx =>
         {
-            Rooms.MarkCreated(ctx);
+            Rooms.MarkCreated(ctx, []);
             OnCreate(ctx);
         });
     }

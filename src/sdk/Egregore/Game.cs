@@ -116,7 +116,8 @@ public abstract partial class Game
 
     /// <summary>
     /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses it. After a page
-    /// reload or a reconnect, <see cref="OnReturn"/> runs instead.
+    /// reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
+    /// <see cref="ReducerContext.IsRebuild">rebuilds</see> the non-durable rows of each player who still has a seat.
     /// </summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 

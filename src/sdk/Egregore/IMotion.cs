@@ -22,7 +22,7 @@ public interface IMotion : IMotionRules, IMotionStore
     IReadOnlyList<MotionField> StateFields { get; }
 
     /// <summary>Writes the spawn state of a new player.</summary>
-    /// <param name="peer">The player.</param>
+    /// <param name="peer">A pseudonym of the player, which it cannot predict.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Start(PeerId peer, Span<byte> state);
 

@@ -11,13 +11,14 @@ public static class Matches
     private const string NoShowName = "$no_show";
 
     /// <summary>
-    /// The players of this match, in the order of their ids; already in <c>OnCreate</c>. No-shows are removed, and so
-    /// are players who have left, once backfill adds another. Empty in other rooms.
+    /// The players of this match, in the order in which matchmaking placed them; already in <c>OnCreate</c>. No-shows
+    /// are removed, and so are players who have left, once backfill adds another. Empty in other rooms.
     /// </summary>
     public static IReadOnlyList<MatchedPlayer> MatchedPlayers(this ReducerContext ctx) =>
         [
             .. Members(ctx.Db)
-                .Rows.Select(member => new MatchedPlayer(
+                .Rows.OrderBy(member => member.Order)
+                .Select(member => new MatchedPlayer(
                     IdOf(member),
                     member.Team,
                     !Reservations(ctx.Db).Contains(IdOf(member))

@@ -74,6 +74,10 @@ public abstract class Motion<
     protected abstract double ReachPerTick { get; }
 
     /// <summary>Returns the spawn state of a new player.</summary>
+    /// <param name="peer">
+    /// Random bits that stay the same for a player in a room. It is not the player's id, which a player can choose. To
+    /// place a particular player, call <c>ctx.Teleport</c> in <c>OnJoin</c>.
+    /// </param>
     protected abstract TState Start(PeerId peer);
 
     /// <summary>Simulates one tick. Both arguments are untrusted: return a legal state for any values.</summary>

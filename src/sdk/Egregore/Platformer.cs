@@ -89,8 +89,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
         ) / (double)Unit;
 
     /// <summary>
-    /// Spawns a player at one of the map's spawn points, or else on the ground in the middle third. Its id chooses
-    /// where.
+    /// Spawns a player at a random one of the map's spawn points, or else on the ground in the middle third.
     /// </summary>
     protected override PlatformerState Start(PeerId peer) =>
         Map?.Spawns is { } spawns && spawns[(int)((uint)peer.Low % (uint)spawns.Count)] is var spawn

@@ -33,6 +33,7 @@ public static class Rooms
     {
         world.Table<KeptMatch, int>(LockTableName, match => match.Id).Hidden();
         world.Table<KeptRoom, int>(TableName, room => room.Id).Hidden();
+        world.SystemTable("$creation", static (RoomCreation _) => 0);
         world.Reducer<KeptMatch>(LockReducerName, (ctx, match) => Put(ctx, (RoomLock)match.State)).Internal();
         world.Lifecycle(ReopenName, ctx => Change(ctx, room => room with { IsClosed = false, Reason = "" }));
     }
@@ -45,7 +46,19 @@ public static class Rooms
     internal static void Reopen(Truth truth, long nowMs) =>
         truth.Run(new ReducerCall(ReopenName, default), default, nowMs);
 
-    internal static void MarkCreated(ReducerContext ctx) => Change(ctx, room => room with { IsCreated = true });
+    internal static void MarkCreated(ReducerContext ctx, byte[] options)
+    {
+        Change(ctx, room => room with { IsCreated = true });
+        if (ctx.Db.Definition.HasNonDurableTables)
+            Creations(ctx.Db).Put(new RoomCreation { Creator = Presence.RefOf(ctx.Sender), Options = options });
+    }
+
+    /// <summary>Runs <c>OnCreate</c> again for its non-durable rows, if it has run in this world.</summary>
+    internal static void Rebuild(Truth truth, long nowMs)
+    {
+        if (Creations(truth.Db).Find(0) is { } call)
+            truth.Rebuild("OnCreate", new(Game.CreateName, call.Options), Presence.IdOf(call.Creator), nowMs);
+    }
 
     internal static bool IsCopy(Database world) => world.Table<KeptRoom, int>().Find(0) is { IsCopy: true };
 
@@ -56,6 +69,8 @@ public static class Rooms
         var rooms = ctx.Db.Table<KeptRoom, int>();
         rooms.Put(change(rooms.Find(0) ?? new KeptRoom()));
     }
+
+    private static Table<RoomCreation, int> Creations(Database world) => world.Table<RoomCreation, int>();
 
     private static void Put(ReducerContext ctx, RoomLock state)
     {

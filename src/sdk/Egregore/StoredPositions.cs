@@ -48,7 +48,7 @@ public static class StoredPositions
             return kept.Seen;
         }
 
-        motion.Start(player, state);
+        motion.Start(world.PseudonymOf?.Invoke(player) ?? player, state);
         return 0;
     }
 

@@ -52,8 +52,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
         ) / (double)Unit;
 
     /// <summary>
-    /// Spawns a player at one of the map's spawn points, or else in the middle third of the world. Its id chooses
-    /// where.
+    /// Spawns a player at a random one of the map's spawn points, or else in the middle third of the world.
     /// </summary>
     protected override TopDownState Start(PeerId peer) =>
         Map?.Spawns is { } spawns

@@ -26,7 +26,7 @@ public sealed partial class Firefight : Game
     protected override IMotion Motion => new Walk { RewindMs = 250 };
 
     /// <inheritdoc/>
-    protected override void OnJoin(ReducerContext ctx) => Homes.Put(HomeOf(ctx.Sender));
+    protected override void OnJoin(ReducerContext ctx) => Homes.Put(new(ctx.Sender, (int)ctx.Here.X, (int)ctx.Here.Z));
 
     internal static Home HomeOf(PeerId player) =>
         new(player, (int)(player.Low % SideBlocks), (int)(player.High % SideBlocks));

@@ -293,6 +293,8 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
     private RoomOrder OrderOf(Proposal proposal)
     {
+        // A room has at most 1,000 players, so the members of a later backfill come behind these.
+        var order = NowMs * 1_000;
         var placement = new MatchPlacement
         {
             Terms = proposal.Room is null ? proposal.Parties[0].Party.Terms with { Skill = 0 } : null,
@@ -305,6 +307,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                         Low = member.Request.Player.Low,
                         Team = one.Team,
                         Skill = member.Skill,
+                        Order = order++,
                     })
                 ),
             ],

@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
@@ -9,6 +12,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
 {
     private readonly Lock _lock = new();
+    private readonly byte[] _pseudonymKey = HMACSHA256.HashData(key.ExportPrivateKey(), "pseudonyms"u8);
     private TrustSnapshot? _signed;
 
     public ReadOnlyMemory<byte> PublicKey => key.PublicKey;
@@ -35,6 +39,13 @@ internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
     {
         lock (_lock)
             return key.Sign(bytes);
+    }
+
+    /// <summary>A keyed hash of a player's id, which is the same after a restart and differs between rooms.</summary>
+    public PeerId PseudonymOf(PeerId player, string room)
+    {
+        var hash = HMACSHA256.HashData(_pseudonymKey, Encoding.UTF8.GetBytes($"{player}{room}")).AsSpan();
+        return new(BinaryPrimitives.ReadUInt64BigEndian(hash), BinaryPrimitives.ReadUInt64BigEndian(hash[8..]));
     }
 
     public void Dispose() => key.Dispose();

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
 using Egregore.Wire;
 
 namespace Egregore.World.Shared;
@@ -33,12 +35,22 @@ internal interface IRankIndex
     IEnumerable<RankedObject> Range(string group, int from, int count);
 }
 
-/// <summary>Keeps a table's rows sorted by score and key, in one list for each group.</summary>
+/// <summary>Keeps a table's rows sorted by score and then by arrival, in one list for each group.</summary>
 /// <remarks>
 /// A list consists of sorted chunks. A position costs two binary searches and the sum of the earlier chunks' sizes,
 /// which is about 3,000 additions for a million rows.
+/// <para>
+/// Players choose their ids, so keys must not break ties. The shared journal stores a <see cref="RankStamp"/> for each
+/// entry instead. Its id covers the score, so it never changes while its entry is here: a write adds the new stamp,
+/// changes the row, and then deletes the old stamp. Rollbacks, recovery and other nodes follow the same steps, and a
+/// snapshot has the stamps before the rows. Rows without a stamp come first, in key order.
+/// </para>
 /// </remarks>
-internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Func<TRow, TKey> keyOf) : IRankIndex
+internal sealed class RankIndex<TRow, TKey>(
+    RankDefinition<TRow> definition,
+    TableDefinition<TRow, TKey> table,
+    Database db
+) : IRankIndex
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>
 {
@@ -49,12 +61,45 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
 
     public string Name => definition.Name;
 
+    /// <summary>Null except in the database of the shared journal.</summary>
+    private Table<RankStamp, ulong>? Stamps => db.Find(WorldBuilder.RankStampsName) as Table<RankStamp, ulong>;
+
+    /// <summary>Before a write: puts a row with a new score behind the rows that have that score already.</summary>
+    public void AddStamp(TRow? before, TRow? after)
+    {
+        if (after is null || HaveSameScore(before, after) || Stamps is not { } stamps)
+            return;
+        var (order, number) = (OrderOf(after), 1L);
+        if (_boards.TryGetValue(GroupOf(after), out var board))
+        {
+            var (chunk, at) = Find(board, new Entry(order, long.MaxValue, after));
+            Entry? last =
+                at > 0 ? board.Chunks[chunk][at - 1]
+                : chunk > 0 ? board.Chunks[chunk - 1][^1]
+                : null;
+            number += last?.Order == order ? last.Value.Stamp : 0;
+        }
+
+        var id = StampIdOf(after);
+        db.AllowChanges(1);
+        stamps.ApplyRow(id, new RankStamp { Id = id, Number = number });
+    }
+
+    /// <summary>After a write: deletes the stamp of the earlier score.</summary>
+    public void RemoveStamp(TRow? before, TRow? after)
+    {
+        if (before is null || HaveSameScore(before, after) || Stamps is not { } stamps)
+            return;
+        db.AllowChanges(1);
+        stamps.ApplyRow(StampIdOf(before), null);
+    }
+
     public void Change(TRow? before, TRow? after)
     {
         if (before is not null)
         {
             var board = _boards[GroupOf(before)];
-            var (chunk, at) = Find(board, OrderOf(before), before);
+            var (chunk, at) = Find(board, EntryOf(before));
             board.Chunks[chunk].RemoveAt(at);
             if (board.Chunks[chunk].Count == 0)
                 board.Chunks.RemoveAt(chunk);
@@ -72,7 +117,7 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
     public int CountOf(string group) => _boards.GetValueOrDefault(group)?.Count ?? 0;
 
     public int PositionOf(string group, object row) =>
-        GroupOf((TRow)row) == group ? CountBefore(_boards[group], OrderOf((TRow)row), (TRow)row) : -1;
+        GroupOf((TRow)row) == group ? CountBefore(_boards[group], EntryOf((TRow)row)) : -1;
 
     public IEnumerable<RankedObject> Range(string group, int from, int count)
     {
@@ -85,10 +130,10 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
             {
                 if (count-- <= 0)
                     yield break;
-                var (order, row) = chunk[at];
+                var (order, _, row) = chunk[at];
                 // Equal scores share the rank of the first of them.
                 rank =
-                    rank == 0 ? CountBefore(board, order, null) + 1
+                    rank == 0 ? CountBefore(board, new Entry(order, long.MinValue, row)) + 1
                     : order == previous ? rank
                     : start + at + 1;
                 previous = order;
@@ -96,7 +141,7 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
                     rank,
                     row,
                     definition.Score(row),
-                    FormattableString.Invariant($"{keyOf(row)}")
+                    FormattableString.Invariant($"{table.Key(row)}")
                 );
             }
 
@@ -106,14 +151,14 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
 
     private void Insert(TRow row)
     {
-        var (group, order) = (GroupOf(row), OrderOf(row));
+        var (group, entry) = (GroupOf(row), EntryOf(row));
         if (!_boards.TryGetValue(group, out var board))
             _boards.Add(group, board = new Board());
         if (board.Count == 0)
             board.Chunks.Add([]);
-        var (index, at) = Find(board, order, row);
+        var (index, at) = Find(board, entry);
         var chunk = board.Chunks[index];
-        chunk.Insert(at, new Entry(order, row));
+        chunk.Insert(at, entry);
         (board.Count, board.Version) = (board.Count + 1, ++_version);
         if (chunk.Count < ChunkEntriesMax)
             return;
@@ -129,22 +174,43 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
         : definition.IsAscending ? score
         : -score;
 
-    private int CountBefore(Board board, double order, TRow? row)
+    private bool HaveSameScore(TRow? one, TRow? other) =>
+        one is not null && other is not null && OrderOf(one) == OrderOf(other) && GroupOf(one) == GroupOf(other);
+
+    private Entry EntryOf(TRow row) => new(OrderOf(row), Stamps?.Find(StampIdOf(row))?.Number ?? 0, row);
+
+    /// <summary>A cryptographic hash, so that no player can aim at the stamp of another row.</summary>
+    private ulong StampIdOf(TRow row)
     {
-        var (chunk, count) = Find(board, order, row);
+        var (bytes, key) = (db.Scratch, table.Key(row));
+        bytes.Clear();
+        bytes.UInt32(table.Id);
+        bytes.Text(definition.Name);
+        bytes.Text(GroupOf(row));
+        // Adding 0 turns -0 into 0, which it equals.
+        bytes.Int64(BitConverter.DoubleToInt64Bits(OrderOf(row) + 0.0));
+        bytes.Advance(table.Codec.Write(key, bytes.Room(table.Codec.SizeBytes(key))));
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(bytes.Written.Span, hash);
+        return BinaryPrimitives.ReadUInt64LittleEndian(hash);
+    }
+
+    private int CountBefore(Board board, in Entry entry)
+    {
+        var (chunk, count) = Find(board, entry);
         for (var i = 0; i < chunk; i++)
             count += board.Chunks[i].Count;
         return count;
     }
 
-    /// <summary>Where a row is or belongs; without a row, where the rows of that order begin.</summary>
-    private (int Chunk, int At) Find(Board board, double order, TRow? row)
+    /// <summary>Where an entry is or belongs.</summary>
+    private (int Chunk, int At) Find(Board board, in Entry entry)
     {
         var (low, high) = (0, board.Chunks.Count - 1);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            (low, high) = IsBefore(board.Chunks[middle][^1], order, row) ? (middle + 1, high) : (low, middle);
+            (low, high) = IsBefore(board.Chunks[middle][^1], entry) ? (middle + 1, high) : (low, middle);
         }
 
         var (index, chunk) = (low, board.Chunks[low]);
@@ -152,21 +218,23 @@ internal sealed class RankIndex<TRow, TKey>(RankDefinition<TRow> definition, Fun
         while (low < high)
         {
             var middle = (low + high) / 2;
-            (low, high) = IsBefore(chunk[middle], order, row) ? (middle + 1, high) : (low, middle);
+            (low, high) = IsBefore(chunk[middle], entry) ? (middle + 1, high) : (low, middle);
         }
 
         return (index, low);
     }
 
-    private bool IsBefore(Entry entry, double order, TRow? row)
+    private bool IsBefore(in Entry one, in Entry other)
     {
-        if (entry.Order != order || row is null)
-            return entry.Order < order;
-        var (left, right) = (keyOf(entry.Row), keyOf(row));
+        if (one.Order != other.Order)
+            return one.Order < other.Order;
+        if (one.Stamp != other.Stamp)
+            return one.Stamp < other.Stamp;
+        var (left, right) = (table.Key(one.Row), table.Key(other.Row));
         return (left is string text ? string.CompareOrdinal(text, right as string) : left.CompareTo(right)) < 0;
     }
 
-    private readonly record struct Entry(double Order, TRow Row);
+    private readonly record struct Entry(double Order, long Stamp, TRow Row);
 
     private sealed class Board
     {

@@ -27,6 +27,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
                 .. db.Table<ContentVoter, PeerId>()
                     .Rows.Where(one => one.Weight > 0)
                     .OrderByDescending(one => one.Weight)
+                    .ThenBy(one => one.SinceMs)
                     .Take(Voters.CountMax)
                     .Select(one => new Elector((Member)one.Player, (uint)one.Weight)),
             ],

@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
@@ -104,6 +105,8 @@ internal sealed partial class NpcWorld
                 ThinkAtMs = nowMs + (long)(npc.Id.High % (uint)Math.Min(kind.ThinkMs, 1_000)),
             };
             LoadMemories(agent);
+            if (record.HasJoined)
+                _host.Truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), npc.Id, nowMs);
             return _agents[npc.Id] = agent;
         }
         catch (Exception e) when (e is not OutOfMemoryException)

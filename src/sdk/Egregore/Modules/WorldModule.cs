@@ -24,6 +24,12 @@ public abstract class WorldModule
     /// <summary>Called once for each tick of the world, after its scheduled reducers.</summary>
     public virtual void Tick(long nowMs) { }
 
+    /// <summary>
+    /// Called before transactions are written to the journal. Calls that it makes are written with them, so a crash
+    /// cannot separate a change of rows from the module's reaction to it.
+    /// </summary>
+    public virtual void BeforeCommit(long nowMs) { }
+
     /// <summary>Handles a message from a player. Messages share the player's rate limit with reducer calls.</summary>
     /// <param name="player">The authenticated sender.</param>
     /// <param name="message">Untrusted bytes, valid until the method returns.</param>
