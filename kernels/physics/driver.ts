@@ -454,7 +454,7 @@ export function run(ptr: i32, len: i32): i64 {
   if (
     steps == 0 ||
     steps > STEPS_MAX ||
-    !within(dt, 0.001, 0.0667) ||
+    !within(dt, 0.0001, 0.0667) ||
     !allWithin(ptr + 12, 3, 1000) ||
     !within(unit, 0.05, 4)
   )

@@ -11,7 +11,7 @@ export const OUT_BODY: i32 = 56;
 export const IMPACT: i32 = 20;
 
 export const INPUT_MAX: i32 = 1 << 20;
-export const STEPS_MAX: u32 = 16;
+export const STEPS_MAX: u32 = 128;
 export const STATICS_MAX: u32 = 8192;
 export const BODIES_MAX: u32 = 1024;
 export const IMPULSES_MAX: u32 = 1024;

@@ -17,6 +17,9 @@ public sealed partial class Yard : Game
     [Table(Durable = false)]
     public partial record Ball([Key] string Name, RigidBody Body);
 
+    [Table(Private = true)]
+    public partial record Mine([Key] int Id, RigidBody Body);
+
     [Table]
     public partial record Hit([Key] int Number, string Ball, int Crate, PeerId Player, double Speed, Position Normal);
 
@@ -49,7 +52,11 @@ public sealed partial class Yard : Game
         : HasNpcs ? [Physics, new NpcsModule(new Runner())]
         : [Physics];
 
+    public bool HasFog { get; init; }
+
     protected override IMotion Motion => Moves;
+
+    protected override VisibilityRule? Visibility => HasFog ? (_, _, _, _) => false : null;
 
     internal static void AssertReplays(TestWorld world)
     {
@@ -62,6 +69,16 @@ public sealed partial class Yard : Game
 
     [Reducer]
     private void Throw(ReducerContext ctx, string name, RigidBody body) => Balls.Put(new Ball(name, body));
+
+    [Reducer]
+    private void Duel(ReducerContext ctx, RigidBody ball, RigidBody crate)
+    {
+        Throw(ctx, "red", ball);
+        Put(ctx, 1, crate);
+    }
+
+    [Reducer]
+    private void Hide(ReducerContext ctx, int id, RigidBody body) => Mines.Put(new Mine(id, body));
 
     [Reducer]
     private void Remove(ReducerContext ctx, int id) => Crates.Delete(id);

@@ -289,6 +289,7 @@ internal sealed class Cascade
             var solids = new List<BlockBounds>();
             if (!SolidBoxes.Collect(_bodies.IsSolid, bounds, _options.IslandBoxesMax, solids))
                 _figures = _figures with { SolidsCut = _figures.SolidsCut + 1 };
+            var steps = island.CountSteps(_options);
             var task = new IslandTask(
                 ++_key,
                 frame.Number,
@@ -296,8 +297,8 @@ internal sealed class Cascade
                 island.Bodies,
                 island.Moving,
                 solids,
-                _options.StepsPerFrame,
-                _options.FrameMs / 1000f / _options.StepsPerFrame,
+                steps,
+                _options.FrameMs / 1000f / steps,
                 _options.IsFlat ? -_options.Gravity : _options.Gravity,
                 due
             )

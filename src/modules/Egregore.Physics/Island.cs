@@ -1,7 +1,46 @@
+using System.Runtime.InteropServices;
+
 namespace Egregore.Physics;
 
 /// <summary>Bodies that are computed together in a frame.</summary>
 /// <param name="Bodies">Those that may move, by rising id; behind them sleepers that only hold the others, by rising
 /// id. One of these may be in several islands.</param>
 /// <param name="Moving">How many may move.</param>
-internal sealed record Island(List<BodyState> Bodies, int Moving);
+internal sealed record Island(List<BodyState> Bodies, int Moving)
+{
+    /// <summary>The kernel's limit of steps in a task.</summary>
+    public const int StepsMax = 128;
+
+    /// <summary>Substeps raise an island's moving bodies times its steps to at most this.</summary>
+    public const int BodyStepsMax = 4_096;
+
+    /// <summary>The solver steps of this frame: more than usual if bodies could pass through each other.</summary>
+    /// <remarks>
+    /// A body is fast if it moves farther in a usual step than its least half extent. The kernel sweeps such a body,
+    /// but that is reliable only against what stands still. So the frame is divided until, in one step, a fast body and
+    /// any other moving one approach by at most the smaller of those extents. Their speeds are added whatever their
+    /// directions, because either may bounce within the frame.
+    /// </remarks>
+    public int CountSteps(CascadeOptions options)
+    {
+        var bodies = CollectionsMarshal.AsSpan(Bodies)[..Moving];
+        var seconds = options.FrameMs / 1000f;
+        var needed = 0f;
+        for (var i = 0; i < bodies.Length; i++)
+        {
+            var (speed, half) = (bodies[i].Velocity.Length(), LeastHalf(bodies[i]));
+            if (speed * seconds <= half * options.StepsPerFrame)
+                continue;
+            for (var j = 0; j < bodies.Length; j++)
+            {
+                if (j != i && bodies[j].Velocity.Length() is > 0 and var other)
+                    needed = Math.Max(needed, (speed + other) * seconds / Math.Min(half, LeastHalf(bodies[j])));
+            }
+        }
+
+        var allowed = Math.Min(StepsMax, BodyStepsMax / Moving);
+        return Math.Max(options.StepsPerFrame, (int)Math.Min(MathF.Ceiling(needed), allowed));
+    }
+
+    private static float LeastHalf(in BodyState body) => Math.Min(body.Half.X, Math.Min(body.Half.Y, body.Half.Z));
+}

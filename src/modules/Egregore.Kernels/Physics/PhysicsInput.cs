@@ -166,7 +166,7 @@ public readonly ref struct PhysicsInput
 
     private static bool IsValid(in PhysicsSettings settings) =>
         settings.Steps is >= 1 and <= StepsMax
-        && Within(settings.StepSeconds, 0.001f, 0.0667f)
+        && Within(settings.StepSeconds, 0.0001f, 0.0667f)
         && Within(settings.Gravity, SpeedMax)
         && Within(settings.VoxelMetres, 0.05f, 4)
         && Within(settings.StaticFriction, 0, 10)

@@ -17,7 +17,7 @@ internal static class PhysicsLayout
     public const int Pair = 4;
     public const int Impact = 20;
 
-    public const int StepsMax = 16;
+    public const int StepsMax = 128;
     public const int StaticsMax = 8192;
     public const int BodiesMax = 1024;
     public const int ImpulsesMax = 1024;

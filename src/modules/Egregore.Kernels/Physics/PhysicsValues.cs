@@ -8,10 +8,10 @@ namespace Egregore.Kernels.Physics;
 /// </summary>
 public readonly record struct PhysicsSettings()
 {
-    /// <summary>Steps to take: 1 to 16.</summary>
+    /// <summary>Steps to take: 1 to 128.</summary>
     public int Steps { get; init; } = 4;
 
-    /// <summary>Length of a step, 0.001 to 0.0667 s.</summary>
+    /// <summary>Length of a step, 0.0001 to 0.0667 s.</summary>
     public float StepSeconds { get; init; } = 1f / 60;
 
     /// <summary>Acceleration of gravity, each coordinate within 1000 m/s².</summary>
