@@ -108,6 +108,9 @@ public partial class VoxelArenaGame : Game
     /// <inheritdoc/>
     public override string Name => "voxel-arena";
 
+    /// <inheritdoc/>
+    public override int ViewCells => 12;
+
     /// <summary>The land.</summary>
     public TerrainCache Terrain =>
 #pragma warning disable EGGAME105 // A cache of what the seed determines.

@@ -35,6 +35,7 @@ public sealed class SubscriptionBudgetTests
     public void Asking_for_a_table_again_and_again_stays_within_the_budget(string how)
     {
         var eve = RawClient.Join(_world);
+        Go(eve, cell: 50);
         var table = Load(eve, Books);
         var schema = _world.World(null).Definition.Tables.Single(one => one.Name == "books").Schema.Hash;
         var bytes = 0;
@@ -48,7 +49,7 @@ public sealed class SubscriptionBudgetTests
                 {
                     "cancel" => Books with { Cancel = isFirst },
                     "schema" => Books with { RowSchema = isFirst ? schema : 0 },
-                    "area" => Around(isFirst ? 20 : 70, radius: 16),
+                    "area" => Around(isFirst ? 32 : 68, radius: 16),
                     _ => Books,
                 };
                 eve.Send(Kind.Subscribe, subscribe);
@@ -65,8 +66,9 @@ public sealed class SubscriptionBudgetTests
     public void Cells_without_rows_are_paid_for()
     {
         var eve = RawClient.Join(_world);
+        Go(eve, cell: 150);
         for (var id = 1u; id <= 40; id++)
-            eve.Send(Kind.Subscribe, Around(-1_000, radius: 16) with { Id = id });
+            eve.Send(Kind.Subscribe, Around(150, radius: 16) with { Id = id });
         _world.Advance(seconds: 1);
 
         Assert.InRange(eve.Drain().Count(one => one.Kind == Kind.Delta && one.As<Delta>().Initial != 0), 2, 6);
@@ -117,6 +119,7 @@ public sealed class SubscriptionBudgetTests
     public void A_first_join_and_a_walk_do_not_wait_however_far_they_exceed_the_budget()
     {
         var ada = RawClient.Join(_world);
+        Go(ada, cell: 0);
         var startMs = _world.NowMs;
         Assert.InRange(Load(ada, new Subscribe { Id = 2, TableName = "maps" }), 32 * BytesPerSecond, int.MaxValue);
         Load(ada, Around(0, radius: 16));
@@ -125,6 +128,7 @@ public sealed class SubscriptionBudgetTests
         var bytes = 0;
         for (var cell = 2; cell < Cells; cell += 2)
         {
+            Go(ada, cell);
             _world.Advance(seconds: 2);
             startMs = _world.NowMs;
             bytes += Load(ada, Around(cell, radius: 16));
@@ -137,6 +141,7 @@ public sealed class SubscriptionBudgetTests
     private static Subscribe Around(int cell, ushort radius) =>
         Books with
         {
+            TableName = "signs",
             Area = true,
             CellX = cell,
             Radius = radius,
@@ -162,6 +167,8 @@ public sealed class SubscriptionBudgetTests
         return bytes;
     }
 
+    private void Go(RawClient client, int cell) => _world.Call(Library.Calls.Go(client.Id, cell));
+
     private RawClient InDebt()
     {
         var eve = RawClient.Join(_world);
@@ -171,11 +178,14 @@ public sealed class SubscriptionBudgetTests
     }
 }
 
-/// <summary>Two tables with 20 rows for each cell.</summary>
+/// <summary>Three tables with 20 rows for each cell.</summary>
 internal sealed partial class Library : Game
 {
     [Table]
-    public partial record Book([Key] int Id, string Text)
+    public partial record Book([Key] int Id, string Text);
+
+    [Table]
+    public partial record Sign([Key] int Id, string Text)
     {
         [Cell]
         public Cell Place => new(Id / 20, 0);
@@ -184,12 +194,21 @@ internal sealed partial class Library : Game
     [Table]
     public partial record Map([Key] int Id, string Text);
 
+    public override int ViewCells => 14;
+
+    protected override IMotion Motion => new TopDown { Width = 3_200, Height = 16 };
+
+    [Reducer]
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1822", Justification = "It is a reducer.")]
+    private void Go(ReducerContext ctx, PeerId player, int cell) => ctx.Teleport(player, Position.At(cell * 16, 8));
+
     [Reducer]
     private void Fill(ReducerContext ctx, int cell)
     {
         for (var id = cell * 20; id < (cell + 1) * 20; id++)
         {
             Books.Put(new Book(id, new string('x', 300)));
+            Signs.Put(new Sign(id, new string('x', 300)));
             Maps.Put(new Map(id, new string('x', 100)));
         }
     }

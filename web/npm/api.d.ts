@@ -308,7 +308,7 @@ export interface Members {
   readonly latencyMs: number | null;
   /** The number of reducer calls that the server has not answered yet. */
   readonly waiting: number;
-  /** The radius of interest for rows that have a cell, in cells of 16 units around the player: 0 to 64, default 6. */
+  /** The radius of interest for rows with a cell, in cells of 16 units: 0 to the game's `ViewCells`, default 6. */
   view: number;
   /**
    * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a

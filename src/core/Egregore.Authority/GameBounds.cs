@@ -41,6 +41,7 @@ internal static class GameBounds
         ?? Range(game.GraceSeconds ?? 0, 0, 3_600, nameof(game.GraceSeconds))
         ?? Range(game.SaveSlots, 0, game.ZoneCells > 0 ? 0 : 100, nameof(game.SaveSlots))
         ?? Range(game.SaveBytesMax, 16 << 10, 16 << 20, nameof(game.SaveBytesMax))
+        ?? Range(game.ViewCells, 6, 14, nameof(game.ViewCells))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
 

@@ -226,6 +226,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         foreach (var step in world.Schema.Preview())
             LogSchema(_log, Name, step);
         world.Truth.Db.Meter.Clock = _time;
+        world.Truth.BoundViews(setup.Game.ViewCells);
         return world.Truth;
     }
 

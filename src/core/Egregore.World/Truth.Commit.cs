@@ -14,7 +14,7 @@ public sealed partial class Truth
     private readonly List<EmittedEvent> _events = [];
     private bool _hasSkippedTransactions;
 
-    /// <summary>Where a spectator looks, for events that have a position; null for other peers.</summary>
+    /// <summary>Where a spectator looks; null for other peers.</summary>
     internal Func<PeerId, Position?>? CameraOf { get; set; }
 
     /// <summary>Told of each durable change of a scheduled call: its row before and after. It must not write.</summary>
@@ -105,6 +105,10 @@ public sealed partial class Truth
             ? WorldTimeMs + LagMs - Math.Min(States.Rules.RewindMs, (2 * delayMs) + Definition.SmoothDelayMs)
             : null;
 
+    /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>
+    private Position? ViewpointOf(PeerId peer) =>
+        States.Find(peer) is { IsEmpty: false } state ? States.PositionOf(state) : CameraOf?.Invoke(peer);
+
     private void SendEvents()
     {
         if (_events.Count == 0)
@@ -117,9 +121,7 @@ public sealed partial class Truth
             {
                 continue;
             }
-            var position = States.Find(session.Viewer) is { IsEmpty: false } state
-                ? States.PositionOf(state)
-                : CameraOf?.Invoke(session.Viewer);
+            var position = ViewpointOf(session.Viewer);
             foreach (var emitted in _events)
             {
                 if (emitted.Reaches(session.Viewer, position))

@@ -8,6 +8,9 @@ namespace Egregore.World;
 /// <content>Sessions, subscriptions and the tick.</content>
 public sealed partial class Truth
 {
+    // A client's area is two cells larger than its view, and follows when the player has moved as far.
+    private const int ViewSlackCells = 4;
+
     private readonly List<RowChange> _inFlight = [];
 
     /// <summary>
@@ -217,6 +220,18 @@ public sealed partial class Truth
     /// <summary>Makes an open session pay for its subscriptions and catch-ups.</summary>
     internal void SetBudget(ulong session, SubscriptionBudget budget) => _sessions[session].Feed.Budget = budget;
 
+    /// <summary>Sends each session only the rows within so many cells of its player or camera.</summary>
+    internal void BoundViews(int cells)
+    {
+        if (Definition.Tables.Any(table => table.HasCells))
+        {
+            _publisher.ViewOf = peer =>
+                ViewpointOf(peer) is { } position
+                    ? CellRange.Around(Cell.Of(position, States.Rules.IsFlat), cells + ViewSlackCells)
+                    : null;
+        }
+    }
+
     private void RunScheduled(ScheduledCall call)
     {
         var id = new ScheduledId(call.At, call.Id);
@@ -354,6 +369,11 @@ public sealed partial class Truth
         {
             text = $"an area's radius is at most {_options.RadiusMax} cells";
             return RefusalCode.TooLarge;
+        }
+        if (feed.Definition.HasCells && !view.Area && view.Index.Length > 0 && _publisher.ViewOf is not null)
+        {
+            text = $"table {feed.Definition.Name} has cells: subscribe to an area, not to an index";
+            return RefusalCode.BadArguments;
         }
         var subscription = id;
         if (

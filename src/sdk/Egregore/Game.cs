@@ -44,6 +44,12 @@ public abstract partial class Game
     public virtual int ZoneCellsMin => 0;
 
     /// <summary>
+    /// The largest <c>world.view</c> that pages may use, 6 to 14 cells of 16 units. Whatever a client asks for, it
+    /// receives no row with a <see cref="CellAttribute">cell</see> that is more than four cells beyond that. Default 6.
+    /// </summary>
+    public virtual int ViewCells => 6;
+
+    /// <summary>
     /// The interpolation delay of <see cref="SmoothAttribute">smoothed fields</see>, 0 to 5,000 milliseconds. Clients
     /// draw them as they were at the server time <c>now - RTT / 2 - SmoothDelayMs</c>. It should cover the period of
     /// the loop that writes them, one server tick, and the network's jitter. Default 150.

@@ -12,9 +12,6 @@ internal sealed class Publisher
 
     private const int MessageHeaderBytes = 128;
 
-    /// <summary>An area that follows a player moves by at most this many cells at a time.</summary>
-    private const int StepCellsMax = 3;
-
     private readonly TruthOptions _options;
     private readonly ITruthOutput _output;
     private readonly TableFeed[] _feeds;
@@ -46,6 +43,11 @@ internal sealed class Publisher
 
     /// <summary>The server time of the last change to a smoothed field since the last flush; 0 if none.</summary>
     public long SmoothTimeMs { get; set; }
+
+    /// <summary>
+    /// The cells whose rows a peer may receive, or null while its position is unknown. Unset, there is no such bound.
+    /// </summary>
+    public Func<PeerId, CellRange?>? ViewOf { get; set; }
 
     public TableFeed? Find(string table) => _byName.GetValueOrDefault(table);
 
@@ -146,6 +148,7 @@ internal sealed class Publisher
             }
             if (session.ResumeFrom is { } from)
             {
+                FollowView(context, session, transaction, nowMs);
                 // Until it has caught up, any Delta would claim a transaction whose rows the client lacks.
                 if (session.Budget?.TryAdmit(null, isStep: false, nowMs) == false)
                 {
@@ -167,6 +170,7 @@ internal sealed class Publisher
         EndBatches();
         for (var i = 0; i < _sessions.Count; i++)
         {
+            FollowView(context, _sessions[i], transaction, nowMs);
             ApplySubscribes(context, _sessions[i], transaction, nowMs);
         }
         _arena.Clear();
@@ -235,6 +239,37 @@ internal sealed class Publisher
         }
     }
 
+    /// <summary>
+    /// Keeps each subscription at those of its wanted cells that lie in the session's view. It loses cells at once, and
+    /// gains cells when the budget allows. An honest client's area lies within its view, except after a teleport.
+    /// </summary>
+    private void FollowView(FlushContext context, SessionFeed session, ulong transaction, long nowMs)
+    {
+        var view = ViewOf?.Invoke(session.Viewer) ?? session.View;
+        if (view == session.View && !session.IsViewPending)
+        {
+            return;
+        }
+        (session.View, session.IsViewPending) = (view, false);
+        for (var i = 0; i < session.Subscriptions.Count; i++)
+        {
+            var old = session.Subscriptions[i];
+            if (old is not { Wanted: { } wanted, Filter: IAreaFilter { Cells: var had } })
+            {
+                continue;
+            }
+            var (cells, kept) = (wanted.Intersect(view), had.Intersect(view));
+            if (cells != kept && session.Budget?.TryAdmit(old.Feed, had.IsStepTo(cells), nowMs) == false)
+            {
+                (cells, session.IsViewPending) = (kept, true);
+            }
+            if (cells != had)
+            {
+                Apply(context, session, old, old with { Filter = old.Feed.FilterOf(cells) }, transaction, initial: 0);
+            }
+        }
+    }
+
     private void ApplySubscribes(FlushContext context, SessionFeed session, ulong transaction, long nowMs)
     {
         if (session.Pending.Count == 0 || session.OpenedAt > transaction || session.ResumeFrom is not null)
@@ -263,50 +298,51 @@ internal sealed class Publisher
     )
     {
         var old = session.Find(pending.Id);
-        var isSameTable = ReferenceEquals(old?.Feed, pending.Feed);
-        if (isSameTable && old!.Filter.Equals(pending.Filter))
+        var next = pending.Filter is null ? null : new Subscription(pending.Id, pending.Feed, pending.Filter, null);
+        if (next is { Feed.Definition.HasCells: true } && ViewOf is not null)
+        {
+            var wanted = (next.Filter as IAreaFilter)?.Cells ?? CellRange.All;
+            next = next with { Filter = next.Feed.FilterOf(wanted.Intersect(session.View)), Wanted = wanted };
+        }
+        if (next == old)
         {
             // Asked for again after a reconnect: it goes on. The client may not have heard that its rows are there.
-            if (session.AnswersAgain || pending.Supersedes)
+            if (next is not null && (session.AnswersAgain || pending.Supersedes))
             {
                 Send(session, transaction, (ushort)pending.Id);
             }
             return true;
         }
-        var isStep =
-            isSameTable
-            && (old!.Filter, pending.Filter) is (IAreaFilter from, IAreaFilter to)
-            && from.Radius == to.Radius
-            && from.Center.DistanceTo(to.Center) <= StepCellsMax;
         // A cancel may name any table, but reads the one that it leaves.
-        var feed = pending.Filter is null ? old?.Feed : pending.Feed;
-        if (feed is null)
-        {
-            return true;
-        }
-        if (session.Budget?.TryAdmit(feed, isStep, nowMs) == false)
+        if (session.Budget?.TryAdmit((next ?? old)!.Feed, IsStep(old, next), nowMs) == false)
         {
             return false;
         }
-        var before = context.CostBytes;
-        context.Reads += isStep ? 0 : CellsOf(old?.Filter) + CellsOf(pending.Filter);
-        Apply(context, session, old, pending, transaction);
-        session.Budget?.Charge(context.CostBytes - before);
+        Apply(context, session, old, next, transaction, (ushort)pending.Id);
         return true;
     }
 
-    private static int CellsOf(object? filter) =>
-        filter is IAreaFilter area ? ((2 * area.Radius) + 1) * ((2 * area.Radius) + 1) : 0;
+    private static bool IsStep(Subscription? old, Subscription? next) =>
+        old?.Feed == next?.Feed
+        && (old?.Filter, next?.Filter) is (IAreaFilter from, IAreaFilter to)
+        && from.Cells.IsStepTo(to.Cells);
 
+    private static long CellsOf(Subscription? subscription) => (subscription?.Filter as IAreaFilter)?.Cells.Count ?? 0;
+
+    /// <summary>Begins, replaces or ends a subscription, sends the difference, and charges the session.</summary>
     private void Apply(
         FlushContext context,
         SessionFeed session,
         Subscription? old,
-        in PendingSubscribe pending,
-        ulong transaction
+        Subscription? next,
+        ulong transaction,
+        ushort initial
     )
     {
-        if (old is not null && (pending.Filter is null || !ReferenceEquals(old.Feed, pending.Feed)))
+        var before = context.CostBytes;
+        context.Reads += IsStep(old, next) ? 0 : CellsOf(old) + CellsOf(next);
+        session.SubscribedTransaction = transaction;
+        if (old is not null && old.Feed != next?.Feed)
         {
             session.Subscriptions.Remove(old);
             old.Feed.Unlisten(session, old.Filter, null);
@@ -314,22 +350,24 @@ internal sealed class Publisher
             Send(session, transaction, 0);
             old = null;
         }
-        session.SubscribedTransaction = transaction;
-        if (pending.Filter is null)
+        if (next is not null)
         {
-            return;
+            if (old is null)
+            {
+                session.Subscriptions.Add(next);
+            }
+            else
+            {
+                session.Subscriptions[session.Subscriptions.IndexOf(old)] = next;
+                old.Feed.Unlisten(session, old.Filter, next.Filter);
+            }
+            next.Feed.Listen(session, next.Filter, old?.Filter);
+            next.Feed.Difference(context, session, old?.Filter, next.Filter);
+            // Also without a difference: the client learns that all rows are there.
+            Send(session, transaction, initial);
+            EndBatches();
         }
-        if (old is not null)
-        {
-            session.Subscriptions.Remove(old);
-            old.Feed.Unlisten(session, old.Filter, pending.Filter);
-        }
-        session.Subscriptions.Add(new Subscription(pending.Id, pending.Feed, pending.Filter));
-        pending.Feed.Listen(session, pending.Filter, old?.Filter);
-        pending.Feed.Difference(context, session, old?.Filter, pending.Filter);
-        // Also where nothing is other: the client learns that all rows are there.
-        Send(session, transaction, (ushort)pending.Id);
-        EndBatches();
+        session.Budget?.Charge(context.CostBytes - before);
     }
 
     private void EndBatches()
@@ -343,7 +381,7 @@ internal sealed class Publisher
     /// <summary>Sends a session's blocks as one batch, in as many messages as its size takes.</summary>
     private void Send(SessionFeed session, ulong transaction, ushort initial)
     {
-        if (!session.Connected)
+        if (!session.Connected || session.ResumeFrom is not null)
         {
             session.Blocks.Clear();
             return;

@@ -90,65 +90,35 @@ internal sealed class IndexFilter<TRow, TKey, TIndex>(TableIndex<TRow, TKey, TIn
 /// <summary>A filter by area, whatever the table.</summary>
 internal interface IAreaFilter
 {
-    Cell Center { get; }
-
-    int Radius { get; }
+    CellRange Cells { get; }
 }
 
-internal sealed class AreaFilter<TRow, TKey>(TableIndex<TRow, TKey, Cell> cells, Cell center, int radius)
+internal sealed class AreaFilter<TRow, TKey>(TableIndex<TRow, TKey, Cell> index, CellRange cells)
     : RowFilter<TRow>,
         IAreaFilter
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>
 {
-    public Cell Center { get; } = center;
+    public CellRange Cells => cells;
 
-    public int Radius { get; } = radius;
+    /// <summary>The cells of this area that another one does not have.</summary>
+    public IEnumerable<Cell> CellsOutside(AreaFilter<TRow, TKey>? other) =>
+        cells.Except(other?.Cells ?? CellRange.None);
 
-    /// <summary>
-    /// The cells of the area that another one does not have. Those beyond the grid's ends do not exist.
-    /// </summary>
-    public IEnumerable<Cell> CellsOutside(AreaFilter<TRow, TKey>? other)
-    {
-        var (lowX, highX) = Range(Center.X, Radius);
-        var (lowZ, highZ) = Range(Center.Z, Radius);
-        for (var x = lowX; x <= highX; x++)
-        {
-            // Of a column that the other one has, too, only the ends are new.
-            var isShared = other is not null && Math.Abs(x - other.Center.X) <= other.Radius;
-            var (from, to) = isShared ? Range(other!.Center.Z, other.Radius) : (highZ + 1, highZ);
-            for (var z = lowZ; z <= highZ; z++)
-            {
-                if (z >= from && z <= to)
-                {
-                    z = to;
-                    continue;
-                }
-                yield return new Cell((int)x, (int)z);
-            }
-        }
-    }
-
-    private static (long Low, long High) Range(int middle, int radius) =>
-        (Math.Max(int.MinValue, (long)middle - radius), Math.Min(int.MaxValue, (long)middle + radius));
-
-    public bool Contains(Cell cell) => Center.DistanceTo(cell) <= Radius;
-
-    public override bool Matches(TRow row) => Contains(cells.Selector(row));
+    public override bool Matches(TRow row) => cells.Contains(index.Selector(row));
 
     public override IEnumerable<TRow> Rows() => RowsOutside(null);
 
-    public override bool Equals(object? obj) =>
-        obj is AreaFilter<TRow, TKey> other && other.Center == Center && other.Radius == Radius;
+    public override bool Equals(object? obj) => obj is AreaFilter<TRow, TKey> other && other.Cells == cells;
 
-    public override int GetHashCode() => HashCode.Combine(Center, Radius);
+    public override int GetHashCode() => cells.GetHashCode();
 
     /// <summary>The rows of this area's cells that another area does not have.</summary>
     public IEnumerable<TRow> RowsOutside(AreaFilter<TRow, TKey>? other)
     {
         foreach (var cell in CellsOutside(other))
         {
-            foreach (var row in cells.Rows(cell))
+            foreach (var row in index.Rows(cell))
             {
                 yield return row;
             }

@@ -41,6 +41,12 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// </summary>
     public bool AnswersAgain { get; set; }
 
+    /// <summary>The cells whose rows it may receive. Empty until the server knows where its player is.</summary>
+    public CellRange View { get; set; } = CellRange.None;
+
+    /// <summary>Whether a subscription may not match <see cref="View"/> yet.</summary>
+    public bool IsViewPending { get; set; }
+
     /// <summary>By id, in the order of their arrival.</summary>
     public List<Subscription> Subscriptions { get; } = [];
 
@@ -75,7 +81,10 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
 /// <param name="Id">The session's own number, 1 to 65,535.</param>
 /// <param name="Feed">The table's feed.</param>
 /// <param name="Filter">Its RowFilter.</param>
-internal sealed record Subscription(uint Id, TableFeed Feed, object Filter);
+/// <param name="Wanted">
+/// The cells that the client has asked for. The filter has those in the session's view. Null if no view applies.
+/// </param>
+internal sealed record Subscription(uint Id, TableFeed Feed, object Filter, CellRange? Wanted);
 
 /// <summary>A change of a subscription that has not been applied yet.</summary>
 /// <param name="Id">The subscription's number.</param>

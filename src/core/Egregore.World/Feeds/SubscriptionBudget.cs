@@ -33,12 +33,13 @@ internal sealed class SubscriptionBudget(int bytesPerSecond, long freeLoadMs, lo
         return _isFree || _bytes.TryTake(0, nowMs);
     }
 
-    /// <summary>Pays for the work that was admitted last. The debt is at most one burst.</summary>
+    /// <summary>Pays for work, unless it was admitted as free. The debt is at most one burst.</summary>
     public void Charge(long bytes)
     {
         if (!_isFree)
         {
             _bytes.Charge((int)Math.Min(bytes, int.MaxValue));
         }
+        _isFree = false;
     }
 }

@@ -47,9 +47,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
         if (request.IsArea)
         {
             reason = _table.Cells is null ? $"table {Definition.Name} has no cells" : "";
-            return _table.Cells is null
-                ? null
-                : new AreaFilter<TRow, TKey>(_table.Cells, request.Center, request.Radius);
+            return _table.Cells is null ? null : FilterOf(CellRange.Around(request.Center, request.Radius));
         }
         if (request.Index.Length == 0)
         {
@@ -68,6 +66,8 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
         reason = $"table {Definition.Name} has no such index";
         return null;
     }
+
+    public override object FilterOf(CellRange cells) => new AreaFilter<TRow, TKey>(_table.Cells!, cells);
 
     public override void Listen(SessionFeed session, object filter, object? other)
     {

@@ -52,6 +52,9 @@ internal abstract class TableFeed
     /// <summary>The filter that a Subscribe asks for; null with a reason when it cannot be.</summary>
     public abstract object? ParseFilter(in SubscribeRequest request, out string reason);
 
+    /// <summary>The filter for the rows in some cells. The table must have cells.</summary>
+    public abstract object FilterOf(CellRange cells);
+
     /// <summary>Begins to listen; first rows are asked for separately.</summary>
     /// <param name="session">Who listens.</param>
     /// <param name="filter">To what.</param>
