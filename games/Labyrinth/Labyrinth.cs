@@ -15,7 +15,7 @@ public sealed partial class Labyrinth : Game
 
     /// <summary>The room's maze, in the row 0. If pages had it, a changed page would need no lantern.</summary>
     [Table(Private = true)]
-    public partial record Board([Key] int Id, string Name, string Tiles);
+    public partial record Board([Key] int Id, string Name, string Tiles, bool IsShared = false);
 
     /// <summary>The maze as a player sees it, with spaces for the tiles in the dark.</summary>
     [Table]
@@ -71,7 +71,7 @@ public sealed partial class Labyrinth : Game
         var maze = pick.Maze is "" ? Dig(ctx.Random) : ctx.FindAsset<Maze>(pick.Maze);
         if (maze is null || !ctx.MayUse(ctx.Sender, pick.Maze))
             throw ctx.Reject(maze is null ? "There is no such maze." : "Buy this maze in the marketplace first.");
-        Boards.Put(new(0, maze.Name, maze.Tiles));
+        Boards.Put(new(0, maze.Name, maze.Tiles, IsShared: pick.Maze is not ""));
     }
 
     [Reducer]
@@ -92,7 +92,9 @@ public sealed partial class Labyrinth : Game
             throw ctx.Reject("You have no hints. Get some in the marketplace.");
         Pouches.Put(pouch with { Hints = pouch.Hints - 1 });
         var (map, walker) = (Map, Walkers.Find(ctx.Sender)!);
-        ctx.Compute(GridPath.Find(PathGrid.From(map), Position.At(walker.X, walker.Y), map.Find('x')[0]), Calls.Found);
+        var task = GridPath.Find(PathGrid.From(map), Position.At(walker.X, walker.Y), map.Find('x')[0]);
+        // A random maze stays on the server. Anybody can download a shared one, so helpers may see that too.
+        ctx.Compute(task with { IsSecret = !Boards.Find(0)!.IsShared }, Calls.Found);
     }
 
     [Reducer]

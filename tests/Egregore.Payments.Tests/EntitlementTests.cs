@@ -95,6 +95,25 @@ public sealed class EntitlementTests
         Assert.StartsWith("######### ", lit.Sees<Labyrinth.View>(eve.Id)!.Tiles);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_hint_shows_a_helper_only_a_maze_that_is_shared(bool isShared)
+    {
+        var services = new System.ComponentModel.Design.ServiceContainer();
+        services.AddService(typeof(Work.WorkOptions), new Work.WorkOptions { SendFuel = 0, SendFuelPerByte = 0 });
+        var world = new TestWorld<Labyrinth>(options: new() { Services = services });
+        var helper = world.Service<Tasks.TestHelpers>().Add();
+        var maze = Labyrinth.Mazes.Encode(Labyrinth.Mazes.Generate!(new(1)));
+        var id = isShared ? world.Call(Content.ContentModule.Calls.AddAsset(maze)) : "";
+        var ada = world.Join("Ada", room: "red", options: new Labyrinth.Pick(id));
+        world.Call(Calls.DeliverPurchase("a", ada.Id, "hints"));
+
+        ada.Call(Labyrinth.Calls.Hint());
+        world.AdvanceUntil(() => ada.Sees<Labyrinth.Trail>(ada.Id) is not null);
+        Assert.Equal(isShared, helper.Tasks > 0);
+    }
+
     [Fact]
     public void Resuming_a_session_between_two_checks_costs_a_minute()
     {

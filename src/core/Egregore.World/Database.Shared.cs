@@ -60,6 +60,7 @@ public sealed partial class Database
     /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>
     private Table Resolve(Table table)
     {
+        HasOpenedHiddenRows |= table.Definition.IsPrivate;
         if (!table.Definition.IsShared || Shared is null)
             return table;
         if (Reads is not null)

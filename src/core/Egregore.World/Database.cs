@@ -44,6 +44,11 @@ public sealed partial class Database
     /// <summary>While a visibility rule runs: marks the tables that it reads, by ordinal. Otherwise null.</summary>
     internal bool[]? RuleReads { get; set; }
 
+    /// <summary>
+    /// Set whenever code opens a table with hidden rows, to read or to write. Clear it before the code to be watched.
+    /// </summary>
+    internal bool HasOpenedHiddenRows { get; set; }
+
     /// <summary>Null in a game without rigid bodies.</summary>
     internal IObstacles? Obstacles { get; }
 

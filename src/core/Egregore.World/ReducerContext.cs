@@ -177,6 +177,10 @@ public sealed partial class ReducerContext
     /// <summary>Supplies <see cref="Random"/>; null: the seed does, in predictions and for old journals.</summary>
     internal Func<ulong>? RandomSource { get; set; }
 
+    /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>
+    internal bool HasSeenSecrets =>
+        Db.HasOpenedHiddenRows || (AskedForStates && Db.Definition.HidesPositions?.Value == true);
+
     internal int? HitAfterMs { get; private set; }
 
     internal bool? CouldKnow { get; private set; }
@@ -204,6 +208,7 @@ public sealed partial class ReducerContext
         (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
         Sender = Db.ReducerSender = sender;
         WorldTimeMs = Db.ReducerTimeMs = worldTimeMs;
+        Db.HasOpenedHiddenRows = false;
         Transaction = transaction;
         IsPrediction = prediction;
         _seed = seed;

@@ -205,6 +205,9 @@ public sealed class WorldBuilder
     /// <summary>The interpolation delay of smoothed fields.</summary>
     internal int SmoothDelayMs { get; set; }
 
+    /// <inheritdoc cref="WorldDefinition.HidesPositions"/>
+    internal Lazy<bool>? HidesPositions { get; set; }
+
     internal StepBudget Budget { get; set; } = new();
 
     internal IReadOnlyList<object> Modules { get; set; } = [];
@@ -251,6 +254,7 @@ public sealed class WorldBuilder
             Events = [.. _events],
             ZoneCells = _zoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            HidesPositions = HidesPositions,
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,

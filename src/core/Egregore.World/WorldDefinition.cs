@@ -77,6 +77,9 @@ public sealed class WorldDefinition
     /// <summary>The interpolation delay of smoothed fields.</summary>
     internal int SmoothDelayMs { get; init; }
 
+    /// <summary>Whether the game has fog of war. Lazy, because a client may lack the code of that rule.</summary>
+    internal Lazy<bool>? HidesPositions { get; init; }
+
     internal StepBudget Budget { get; init; } = new();
 
     /// <summary>The instances of the game's modules whose reducers these are.</summary>
@@ -123,6 +126,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            HidesPositions = HidesPositions,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,
@@ -147,6 +151,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            HidesPositions = HidesPositions,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,

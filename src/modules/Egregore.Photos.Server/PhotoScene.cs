@@ -57,7 +57,7 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
             side
         );
         var kinds = new byte[bounds.Width * bounds.Height * bounds.Depth];
-        source.Copy(world, bounds, kinds);
+        source.CopyPublic(world, bounds, kinds);
         var looks = Looks(source);
         bounds = Trimmed(bounds, eyeY, looks, ref kinds);
 

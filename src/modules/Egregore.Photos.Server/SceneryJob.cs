@@ -46,7 +46,7 @@ internal abstract class SceneryJob(SceneryAsker asker)
     protected void Submit<TResult>(ComputeTask<TResult> task, Action<TResult> done)
         where TResult : ITaskResult<TResult>
     {
-        _submitted.Add(asker.Tasks.Submit(task with { DeadlineMs = asker.TaskMs }, Handle, Player));
+        _submitted.Add(asker.Tasks.Submit(task with { DeadlineMs = asker.TaskMs, IsSecret = false }, Handle, Player));
 
         void Handle(TaskResult<TResult> result)
         {

@@ -3,8 +3,8 @@ using Egregore.World;
 namespace Egregore.Photos;
 
 /// <summary>
-/// A game's voxels as a picture takes them. Truth calls it on its own thread; an implementation reads tables and
-/// nothing else. What it gives goes to strangers: kinds of blocks, no names.
+/// A game's voxels, for photos and scenery. The server calls it on the world's thread. The blocks go to helpers and
+/// players, so it may read only tables without hidden rows; otherwise the request fails, and the log says why.
 /// </summary>
 public interface IPhotoSource
 {
@@ -28,4 +28,22 @@ public interface IPhotoSource
     /// <param name="bounds">Which blocks; they may lie outside of the world.</param>
     /// <param name="kinds">One byte for each block, at <c>(y * depth + z) * width + x</c>.</param>
     void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds);
+}
+
+internal static class PhotoSources
+{
+    /// <summary>Copies blocks that are about to leave the server.</summary>
+    /// <exception cref="InvalidOperationException">The source has read a table with hidden rows.</exception>
+    public static void CopyPublic(this IPhotoSource source, Database world, in PhotoBounds bounds, Span<byte> kinds)
+    {
+        world.HasOpenedHiddenRows = false;
+        source.Copy(world, bounds, kinds);
+        if (world.HasOpenedHiddenRows)
+        {
+            throw new InvalidOperationException(
+                $"{source.GetType().Name}.Copy reads a table with hidden rows, but helpers receive its blocks. Keep "
+                    + "what photos and scenery show in tables without Private, [Owner] and [Visibility]."
+            );
+        }
+    }
 }

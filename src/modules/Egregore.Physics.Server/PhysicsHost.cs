@@ -190,6 +190,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 LateUs = LateMs * 1_000,
                 Priority = TaskPriority.Urgent,
                 IsLocalIfCheaper = true,
+                IsSecret = pending.Task.Bodies.Any(body => body.IsHidden),
                 // A contact method cannot be undone, so it never runs on a helper's word alone.
                 Class = pending.Task.ImpactsMax > 0 ? VerificationClass.Critical : null,
                 FuelExpected = (ulong)(

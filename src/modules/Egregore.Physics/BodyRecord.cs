@@ -103,6 +103,7 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked)
             Bounce = body.Bounce,
             ReportsImpacts = tracked.Kind.HasContactMethod,
             IgnoresPlayers = !tracked.StopsPlayers,
+            IsHidden = tracked.Table.Definition.IsPrivate,
         };
         state = state with { Density = body.Mass / state.Volume };
         return body.IsAsleep ? state : Moving(state, Vector(body.Velocity), Vector(body.Spin), options);

@@ -62,6 +62,9 @@ internal readonly record struct BodyState
     /// <summary>Whether it passes through players.</summary>
     public bool IgnoresPlayers { get; init; }
 
+    /// <summary>Whether some players may not see it: a hidden row, or a player under fog of war.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>Whether it stands for a player, which is a sleeper that never wakes.</summary>
     public bool IsPlayer { get; init; }
 

@@ -146,6 +146,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         {
             Id = IdOf(player.Peer),
             IsPlayer = true,
+            IsHidden = truth.Definition.HidesPositions?.Value == true,
             X = box.MinX + ((box.MaxX - box.MinX) / 2),
             Y = box.MinY + ((box.MaxY - box.MinY) / 2),
             Z = box.MinZ + ((box.MaxZ - box.MinZ) / 2),

@@ -33,7 +33,7 @@ public sealed class SharedBlock(ReadOnlyMemory<byte> bytes)
 
 /// <summary>Work for a kernel. Pass it to <c>ctx.Compute</c> or to a <see cref="TaskQueue"/>.</summary>
 /// <typeparam name="TResult">The type of its result, which names the kernel.</typeparam>
-/// <param name="Input">The kernel's input, which helpers can read. With the shared block, it has at most 1 MiB.</param>
+/// <param name="Input">The kernel's input. With the shared block, it has at most 1 MiB.</param>
 public sealed record ComputeTask<TResult>(ReadOnlyMemory<byte> Input)
     where TResult : ITaskResult<TResult>
 {
@@ -67,6 +67,13 @@ public sealed record ComputeTask<TResult>(ReadOnlyMemory<byte> Input)
     /// <c>CriticalQuorum</c>. Default false.
     /// </summary>
     public bool IsCritical { get; init; }
+
+    /// <summary>
+    /// Whether its input must stay on trusted machines: the server, and the operator's cloud workers. With the default,
+    /// null, a task of <c>ctx.Compute</c> is secret if its reducer has used a table with hidden rows, a position under
+    /// fog of war, or the result of a secret task. A task of a <see cref="TaskQueue"/> is always secret by default.
+    /// </summary>
+    public bool? IsSecret { get; init; }
 
     /// <summary>Whether it goes before other tasks that wait for a helper. Default false.</summary>
     public bool IsUrgent { get; init; }

@@ -36,6 +36,8 @@ internal sealed class PathHelpers(IServiceProvider services) : IPathHelpers
             {
                 FuelExpected = GridPaths.CellFuel * cellsEach * count,
                 DeadlineMs = DeadlineMs,
+                // Only kinds with HelpersFindPaths get here, and the ground comes from public tables.
+                IsSecret = false,
             };
             new TaskRun(host, OnReport).Start(task, payer: default);
 

@@ -8,8 +8,12 @@ namespace Egregore.Tasks;
 internal static class TaskCodec
 {
     private const int RunMin = 4;
+    private const int Critical = 1;
 
-    /// <summary>Fuel, deadline, two flags, the shared block and the input.</summary>
+    // A task that was stored before this flag existed counts as secret.
+    private const int Public = 2;
+
+    /// <summary>Fuel, deadline, two bytes of flags, the shared block and the input.</summary>
     public static byte[] Write<TResult>(ComputeTask<TResult> task)
         where TResult : ITaskResult<TResult>
     {
@@ -17,7 +21,7 @@ internal static class TaskCodec
         using var writer = new BinaryWriter(bytes);
         writer.Write7BitEncodedInt64(task.FuelExpected);
         writer.Write7BitEncodedInt(task.DeadlineMs);
-        writer.Write(task.IsCritical);
+        writer.Write((byte)((task.IsCritical ? Critical : 0) | (task.IsSecret == false ? Public : 0)));
         writer.Write(task.IsUrgent);
         Pack(writer, task.SharedBytes);
         Pack(writer, task.Input.Span);
@@ -28,11 +32,13 @@ internal static class TaskCodec
         where TResult : ITaskResult<TResult>
     {
         using var reader = new BinaryReader(new MemoryStream(bytes.ToArray()));
+        var (fuel, deadlineMs, flags) = (reader.Read7BitEncodedInt64(), reader.Read7BitEncodedInt(), reader.ReadByte());
         return new ComputeTask<TResult>(ReadOnlyMemory<byte>.Empty)
         {
-            FuelExpected = reader.Read7BitEncodedInt64(),
-            DeadlineMs = reader.Read7BitEncodedInt(),
-            IsCritical = reader.ReadBoolean(),
+            FuelExpected = fuel,
+            DeadlineMs = deadlineMs,
+            IsCritical = (flags & Critical) != 0,
+            IsSecret = (flags & Public) == 0,
             IsUrgent = reader.ReadBoolean(),
             Shared = Unpack(reader) is { Length: > 0 } shared ? new SharedBlock(shared) : null,
             Input = Unpack(reader),

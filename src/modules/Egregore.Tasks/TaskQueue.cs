@@ -6,7 +6,7 @@ namespace Egregore.Tasks;
 
 /// <summary>
 /// Runs tasks for a <see cref="WorldModule"/>. Unlike those of <c>ctx.Compute</c>, they are not stored, and end with
-/// the world.
+/// the world. They reach players' machines only if <see cref="ComputeTask{TResult}.IsSecret"/> is false.
 /// </summary>
 /// <remarks>For the world's thread only. Call <see cref="Poll"/> from the module's own.</remarks>
 public sealed class TaskQueue : IDisposable

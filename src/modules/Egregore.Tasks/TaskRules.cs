@@ -43,7 +43,8 @@ public static class TaskRules
             return;
         if ((long)task.SharedBytes.Length + task.Input.Length is > IWorkHost.TaskBytesMax and var bytes)
             throw ctx.Reject($"the task for {done.Reducer} takes {bytes} bytes; the limit is {IWorkHost.TaskBytesMax}");
-        Outbox.Add(ctx, done.Reducer, done.Arguments, TaskCodec.Write(task));
+        var stored = task with { IsSecret = task.IsSecret ?? ctx.HasSeenSecrets };
+        Outbox.Add(ctx, done.Reducer, done.Arguments, TaskCodec.Write(stored));
     }
 
     /// <inheritdoc cref="Compute{TResult}(ReducerContext, ComputeTask{TResult}, TaskCallback{TResult})"/>
@@ -72,6 +73,8 @@ public static class TaskRules
             if (report.Error is not null)
                 ctx.Log.Warning($"its task has failed: {report.Error}");
             var task = report.Error is null ? TaskCodec.ReadTask<TResult>(data) : new(ReadOnlyMemory<byte>.Empty);
+            // The result and the arguments are as secret as the task was. A failed task is not decoded.
+            ctx.Db.HasOpenedHiddenRows |= task.IsSecret != false;
             reducer(ctx, arguments, new TaskResult<TResult>(task, report));
         });
 

@@ -58,6 +58,7 @@ internal sealed class TaskRun(IWorkHost host, Action<TaskReport> report) : ISett
             Beneficiary = payer,
             Payer = payer,
             Origin = origin,
+            IsSecret = task.IsSecret != false,
             IsLocalIfCheaper = true,
             FuelExpected = (ulong)task.FuelExpected,
             Tag = _tag = host.Listen(this),

@@ -55,6 +55,9 @@ internal sealed class TaskEntry(int slot) : Timed
     /// <summary>The server runs it without asking a helper.</summary>
     public bool IsLocal;
 
+    /// <inheritdoc cref="WorkTask.IsSecret"/>
+    public bool IsSecret;
+
     /// <summary>Its submitter has no estimate of its fuel.</summary>
     public bool IsUnsized;
     public ulong Tag;

@@ -148,7 +148,7 @@ public sealed partial class WorkCoordinator
         if (wary && (task.Class == VerificationClass.Critical || task.HasAnswer) && !IsKnown(record))
             return false;
         ref readonly var profile = ref helper.Profile;
-        if (profile.Owner == task.Beneficiary)
+        if (profile.Owner == task.Beneficiary || (task.IsSecret && profile.Tier != HelperTier.Cloud))
             return false;
         for (var i = 0; i < task.AskedCount; i++)
         {

@@ -213,6 +213,9 @@ public sealed partial class WorkCoordinator
 
     private void KeepRinger(TaskEntry task, in Answer right)
     {
+        // Any helper may get a ringer.
+        if (task.IsSecret)
+            return;
         if (_options.RingerPermille == 0 || !task.Kernel.Ringers.Wanted || task.InputLength > RingerBytesMax)
             return;
         var seen = new OwnerEntry?[RingerOwnersSeen];

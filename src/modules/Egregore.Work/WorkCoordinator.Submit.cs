@@ -64,7 +64,8 @@ public sealed partial class WorkCoordinator
         task.FuelExpected = fuel;
         task.Payer = work.Payer;
         task.IsUnsized = work.FuelExpected == 0;
-        task.IsLocal = mayRunHere && (isOverBudget || (work.IsLocalIfCheaper && IsCheaperHere(task)));
+        task.IsSecret = work.IsSecret;
+        task.IsLocal = mayRunHere && (isOverBudget || work.IsSecret || (work.IsLocalIfCheaper && IsCheaperHere(task)));
         kernel.Expect(task.FuelExpected);
         SetBudgets(task, nowUs, deadline);
         if (work.Key != 0)
@@ -177,7 +178,7 @@ public sealed partial class WorkCoordinator
         task.Quorum = 0;
         task.CopiesWanted = 1;
         task.Beneficiary = task.Payer = default;
-        task.IsLocal = task.IsUnsized = false;
+        task.IsLocal = task.IsSecret = task.IsUnsized = false;
         task.Tag = 0;
         task.LateUs = 0;
         task.Priority = TaskPriority.Normal;

@@ -76,6 +76,11 @@ public readonly ref struct WorkTask
     /// </summary>
     public bool IsLocalIfCheaper { get; init; }
 
+    /// <summary>
+    /// Whether players' machines must not get it. The server runs it, or a cloud worker if the server has no room.
+    /// </summary>
+    public bool IsSecret { get; init; }
+
     /// <summary>The host's own, given back with each settlement.</summary>
     public ulong Tag { get; init; }
 

@@ -175,6 +175,7 @@ public abstract partial class Game
         });
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
+        world.HidesPositions = new(() => Visibility is not null);
         world.Budget = Budget.Validated();
         world.Modules = ActiveModules;
         foreach (var module in ActiveModules)

@@ -31,6 +31,7 @@ public sealed class TaskQueueTests
             Heatmap.Of(3, [0, 100, 0], 1) with
             {
                 FuelExpected = 9_000_000,
+                IsSecret = false,
             },
             result => seen.Add($"{result.Value.Cells.Span[2]} {result.IsCorrection}"),
             early: heat => seen.Add($"{heat.Cells.Span[2]}")
@@ -38,6 +39,14 @@ public sealed class TaskQueueTests
         _world.Advance(seconds: 2);
         Assert.Equal(["21", "20 True"], seen);
         Assert.Equal(0, _tasks.Count);
+    }
+
+    [Fact]
+    public void A_task_stays_on_the_server_unless_its_module_says_that_it_is_no_secret()
+    {
+        var helper = _world.Service<TestHelpers>().Add();
+        Run(Heatmap.Of(3, [0, 100, 0], 1) with { FuelExpected = 9_000_000 });
+        Assert.Equal(0, helper.Tasks);
     }
 
     [Fact]

@@ -15,6 +15,8 @@ public sealed class PhotoTests
 {
     private const int EyeY = ((PhotoGame.FloorY + 2) * MoveState.BlockUnits) + 100;
 
+    private static Database NoRows => new(WorldDefinition.Of(new PhotoGame()));
+
     [Fact]
     public async Task A_picture_comes_whole_tile_by_tile_each_at_its_place_also_where_a_helper_lies()
     {
@@ -34,7 +36,10 @@ public sealed class PhotoTests
         await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
         await player.PingAsync(9, received => Show(shown.Tiles, received));
 
-        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), null!, request)!, 0) { Pace = new(new()) };
+        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), NoRows, request)!, 0)
+        {
+            Pace = new(new()),
+        };
         Assert.Equal(photo.Tiles, shown.Tiles.Count);
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
@@ -83,11 +88,11 @@ public sealed class PhotoTests
     public void What_a_helper_sees_says_nothing_of_where_in_the_world_it_is()
     {
         var game = new PhotoGame();
-        var here = PhotoScene.Cut(game, null!, Request(1))!;
+        var here = PhotoScene.Cut(game, NoRows, Request(1))!;
         // The land repeats every eight blocks, and so do the bytes.
         var there = PhotoScene.Cut(
             game,
-            null!,
+            NoRows,
             Request(1, x: 300 + (8 * 12_345 * MoveState.BlockUnits), z: 5_000 - (8 * 777 * MoveState.BlockUnits))
         )!;
         Assert.Equal(here.Shared, there.Shared);
