@@ -47,6 +47,11 @@ public sealed partial class Database
     /// <summary>On the server: gives a player's stand-in for choosing a spawn point, which it cannot predict.</summary>
     internal Func<PeerId, PeerId>? PseudonymOf { get; set; }
 
+    /// <summary>
+    /// Set whenever code opens a table with hidden rows, to read or to write. Clear it before the code to be watched.
+    /// </summary>
+    internal bool HasOpenedHiddenRows { get; set; }
+
     /// <summary>Null in a game without rigid bodies.</summary>
     internal IObstacles? Obstacles { get; }
 
