@@ -38,7 +38,7 @@ public sealed class AgentTests
     }
 
     [Fact]
-    public void An_agent_chooses_by_the_tags_that_the_finished_thing_has()
+    public void An_agent_remembers_the_tags_that_the_finished_thing_has()
     {
         for (var seed = 0u; seed < 100; seed++)
         {
@@ -65,7 +65,8 @@ public sealed class AgentTests
             taste.Rate(_s_player, 1, ContentId.Of(made.ToArray()), tags, tags.Contains("item:staff") ? 5 : 2);
         }
         var memories = new Memories();
-        for (var i = 0; i < 10; i++)
+        var staffs = 0;
+        for (var i = 0; i < 100; i++)
         {
             var agent = new ContentAgent(
                 new(ThingType.Item, _s_player, (ulong)i) { Theme = "sea" },
@@ -74,10 +75,12 @@ public sealed class AgentTests
                 i
             );
             var made = agent.Make();
-            Assert.Contains("item:staff", ContentTags.Of(made));
+            staffs += ContentTags.Of(made).Contains("item:staff") ? 1 : 0;
             Assert.Equal("sea", made.Theme);
             Assert.Null(ContentValidator.Check(made.ToArray(), out _));
         }
+        // Without ratings, it would be one of ten.
+        Assert.InRange(staffs, 35, 60);
     }
 
     [Theory]
@@ -123,8 +126,8 @@ public sealed class AgentTests
             swords += isSword && i >= 50 ? 1 : 0;
         }
         Assert.Equal(100, memories.Count);
-        // Without memories, it would be one of ten.
-        Assert.InRange(swords, 40, 50);
+        // Without memories, it would be one of ten. About half of the drafts explore.
+        Assert.InRange(swords, 18, 30);
 
         ContentAgent Start(int i) => new(new(ThingType.Item, _s_player, (ulong)i * 100), memories, taste, i);
     }

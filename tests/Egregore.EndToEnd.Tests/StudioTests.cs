@@ -160,6 +160,36 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
+    public async Task Stars_on_drafts_steer_the_next_ones()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await OpenAsync(server, isPhone: true);
+        var (page, drafts) = (ada.Page, ada.Page.Locator("#drafts li"));
+        await page.Locator("#theme").SelectOptionAsync("sea");
+        await page.GetByText("Make four").ClickAsync();
+        await drafts.First.GetByLabel("5 stars").TapAsync();
+        await page.GetByText("Make four").ClickAsync();
+        for (var i = 0; i < 4; i++)
+            await drafts.Nth(i).GetByLabel("5 stars").PressAsync("Enter");
+        await Expect(drafts.Last.GetByLabel("5 stars")).ToBeFocusedAsync();
+        await Expect(drafts.Locator(".stars [aria-pressed=true]")).ToHaveCountAsync(20);
+        await page.Locator("#taste summary").ClickAsync();
+        await Expect(page.Locator("#taste-text")).ToContainTextAsync("You seem to like sea");
+        await ada.PictureAsync("studio-rated-draft", "#drafts li:first-child");
+
+        await page.Locator("#theme").SelectOptionAsync("");
+        var tags = new List<string>();
+        for (var i = 0; i < 50; i++)
+        {
+            await page.GetByText("Make four").DispatchEventAsync("click");
+            tags.AddRange(await drafts.Locator(".tags").AllTextContentsAsync());
+        }
+        // Without ratings, it would be a sixth of the 200.
+        Assert.InRange(tags.Count(line => line.Contains(" sea ", StringComparison.Ordinal)), 70, 120);
+        Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
     public async Task Two_tabs_keep_their_own_stars_and_whoever_comes_back_is_the_first_player_again()
     {
         using var server = await ServerProcess.StartAsync();
@@ -607,9 +637,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await other.UntilAsync($"{First} === {System.Text.Json.JsonSerializer.Serialize(name)}");
     }
 
-    private async Task<Player> OpenAsync(ServerProcess server)
+    private async Task<Player> OpenAsync(ServerProcess server, bool isPhone = false)
     {
-        var player = await browser.VisitAsync(server.Address + "/studio");
+        var player = await browser.VisitAsync(server.Address + "/studio", isPhone: isPhone);
         await player.UntilAsync("document.querySelector('main:not([hidden])') !== null");
         return player;
     }

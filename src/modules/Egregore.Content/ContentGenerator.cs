@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Content.Characters;
-using Egregore.Content.Dialogs;
-using Egregore.Content.Quests;
 using Egregore.Content.Words;
 
 namespace Egregore.Content;
@@ -20,22 +17,6 @@ public static class ContentGenerator
         var kind = StandardContent.All.FirstOrDefault(kind => kind.Type == recipe.Kind && kind.CanGenerate)
             ?? throw new NotSupportedException($"Nothing makes a thing of kind {recipe.Kind}.");
         return Wrap(kind.Make(recipe), recipe);
-    }
-
-    /// <summary>Enough of the same thing for its <see cref="ContentTags"/>, without long texts and tiles.</summary>
-    internal static Creation Outline(Recipe recipe)
-    {
-        recipe = Completed(recipe);
-        var (teller, wishes) = (new TextTemplates(recipe, "common"), new Wishes(recipe.Wanted));
-        var outline = recipe.Kind switch
-        {
-            ThingType.Map => Thing.Map(new Map()),
-            ThingType.Character => Thing.Character(CharacterGenerator.Outline(teller, wishes)),
-            ThingType.Quest => Thing.Quest(QuestGenerator.Outline(teller, wishes)),
-            ThingType.Dialog => Thing.Dialog(DialogGenerator.Outline(teller, wishes)),
-            _ => Make(recipe).Thing,
-        };
-        return Wrap(outline, recipe);
     }
 
     private static Recipe Completed(Recipe recipe)

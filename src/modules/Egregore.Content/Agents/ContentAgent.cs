@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Taste;
+using Egregore.Content.Words;
 using Egregore.Wire;
 
 namespace Egregore.Content.Agents;
@@ -18,28 +19,34 @@ public sealed record AgentTask(ThingType Kind, PeerId AskedBy, ulong Seed)
 
     /// <summary>As in <see cref="Recipe.Words"/>.</summary>
     public Vocabulary Words { get; init; } = Vocabulary.English;
+
+    /// <summary>The kind's name, which <see cref="Kind"/> does not give for a game's own kinds.</summary>
+    internal string KindName { get; init; } = Names.Kinds.ElementAtOrDefault((int)Kind) ?? "";
 }
 
 /// <summary>
-/// Makes one thing for one player, and is gone. It begins with the few memories that matter for its task, outlines
-/// several things, makes the one that the player will probably like most, and writes down how it was liked.
+/// Generates one asset for one player, and records how it was rated.
 /// </summary>
+/// <remarks>
+/// For each group of tags, such as the theme or the class, the agent requests a liked tag at most half of the time, and
+/// otherwise leaves the choice to the generator. It never requests a tag that half of the recent drafts already have.
+/// So the player's favourite reaches about half of the drafts, and the other half explores.
+/// </remarks>
 public sealed class ContentAgent
 {
-    /// <summary>Things that it outlines.</summary>
-    public const int Candidates = 8;
-
     /// <summary>Memories that it begins with.</summary>
     public const int RecalledMax = 12;
 
-    /// <summary>Stars that the memories can add or take away.</summary>
-    private const double MemoryShare = 0.5;
+    /// <summary>The highest chance that a group's tag is requested, and the share at which requests stop.</summary>
+    private const double ShareMax = 0.5;
+
+    /// <summary>A favourite tag that adds fewer stars than this is requested less often.</summary>
+    private const double ClearStars = 0.25;
 
     private readonly AgentTask _task;
     private readonly Memories _memories;
     private readonly PreferenceModel _taste;
     private ImmutableArray<string> _madeTags = [];
-    private double _expected;
 
     /// <summary>Starts an agent.</summary>
     /// <param name="task">What to make, and for which player.</param>
@@ -51,7 +58,7 @@ public sealed class ContentAgent
         ArgumentNullException.ThrowIfNull(task);
         ArgumentNullException.ThrowIfNull(memories);
         (_task, _memories, _taste) = (task, memories, taste);
-        var kind = "kind:" + Words.Names.Kinds.ElementAtOrDefault((int)task.Kind);
+        var kind = "kind:" + task.KindName;
         Recalled = memories.Recall(task.Theme.Length > 0 ? [kind, "theme:" + task.Theme] : [kind], nowMs, RecalledMax);
     }
 
@@ -59,32 +66,43 @@ public sealed class ContentAgent
     public ImmutableArray<Memory> Recalled { get; }
 
     /// <summary>Makes the thing. The same task, memories and tastes give the same one.</summary>
-    public Creation Make()
+    public Creation Make() => Make(ContentGenerator.Make)!;
+
+    /// <summary>The same, with a generator that may fail.</summary>
+    internal Creation? Make(Func<Recipe, Creation?> generate)
     {
-        ImmutableArray<string> wishes =
-        [
-            .. _taste
-                .Wishes(_task.AskedBy)
-                .Concat(Recalled.Where(memory => memory.Stars > 3).SelectMany(memory => memory.Tags))
-                .Distinct(),
-        ];
-        Recipe? best = null;
-        for (var i = 0; i < Candidates; i++)
+        if (generate(Plan()) is not { } made)
+            return null;
+        _madeTags = ContentTags.Of(made);
+        _memories.AddDraft(_task.KindName, _madeTags);
+        return made;
+    }
+
+    /// <summary>Draws the theme and the tags to request.</summary>
+    internal Recipe Plan()
+    {
+        // The generator draws from the seed itself.
+        var random = new DeterministicRandom(~_task.Seed);
+        var anyTheme = random.Pick(ContentGenerator.Themes);
+        var wanted = ImmutableArray.CreateBuilder<string>();
+        foreach (var group in Weights().GroupBy(one => one.Tag.Split(':')[0]))
         {
-            // The first has all that is wished for, the last nothing: so players also see what they do not know yet.
-            var recipe = new Recipe(_task.Kind, (_task.Seed * Candidates) + (ulong)i)
-            {
-                Theme = _task.Theme,
-                Level = _task.Level,
-                Words = _task.Words,
-                Wanted = [.. wishes.Skip(wishes.Length * i / (Candidates - 1))],
-            };
-            var tags = ContentTags.Of(ContentGenerator.Outline(recipe));
-            var stars = _taste.Predict(_task.AskedBy, creation: default, tags) + Remembered(tags);
-            if (best is null || stars > _expected)
-                (best, _madeTags, _expected) = (recipe, tags, stars);
+            var draw = random.Next(1_000) / (1_000 * ShareMax) * Math.Max(1, group.Sum(one => one.Weight));
+            var tag = group.FirstOrDefault(one => (draw -= one.Weight) < 0).Tag;
+            if (tag is not null && _memories.ShareOfDrafts(_task.KindName, tag) < ShareMax)
+                wanted.Add(tag);
         }
-        return ContentGenerator.Make(best!);
+        var tags = wanted.ToImmutable();
+        return new Recipe(_task.Kind, _task.Seed)
+        {
+            Theme =
+                _task.Kind == ThingType.Custom ? ""
+                : _task.Theme.Length > 0 ? _task.Theme
+                : new Wishes(tags).First("theme") ?? anyTheme,
+            Level = _task.Level,
+            Words = _task.Words,
+            Wanted = tags,
+        };
     }
 
     /// <summary>Writes down how the thing was liked, for the agents to come.</summary>
@@ -96,28 +114,33 @@ public sealed class ContentAgent
         if (_madeTags.IsEmpty)
             throw new InvalidOperationException("An agent learns from what it made.");
         stars = Math.Clamp(stars, 1, 5);
-        // Great and bad things are worth remembering, and surprises.
-        var importance = 1 + (2 * Math.Abs(stars - 3)) + (int)(2 * Math.Abs(stars - _expected));
         _memories.Add(
             new Memory
             {
                 Tags = _madeTags,
                 Stars = (byte)stars,
-                Importance = (byte)Math.Min(importance, Memories.ImportanceMax),
+                // Agents request what was liked, so high ratings matter most.
+                Importance = (byte)(stars * Memories.ImportanceMax / 5),
                 Recalled = nowMs,
             }
         );
     }
 
-    // How things with the same tags were liked.
-    private double Remembered(ImmutableArray<string> tags)
+    /// <summary>
+    /// The liked tags, the favourite first, with weights up to 1. Squaring weakens tags that came along by chance.
+    /// </summary>
+    private IEnumerable<(string Tag, double Weight)> Weights()
     {
-        var sum = 0.0;
-        foreach (var memory in Recalled)
-        {
-            var shared = memory.Tags.Count(tag => tags.Contains(tag));
-            sum += (memory.Stars - 3) * (double)shared / Math.Max(tags.Length, memory.Tags.Length);
-        }
-        return Recalled.IsEmpty ? 0 : MemoryShare * sum / (2 * Recalled.Length);
+        var remembered = new TagLiking([
+            .. Recalled.Select(one => (one.Tags, one.Stars - TagLiking.NeutralStars, 1.0)),
+        ]);
+        var likes = _taste
+            .Likes(_task.AskedBy)
+            .Concat(remembered.Liked())
+            .GroupBy(like => like.Tag, (tag, all) => (Tag: tag, Stars: all.Sum(like => like.Stars)))
+            .OrderByDescending(like => like.Stars)
+            .ToArray();
+        var best = Math.Max(ClearStars, likes.FirstOrDefault().Stars);
+        return likes.Select(like => (like.Tag, like.Stars * like.Stars / (best * best)));
     }
 }

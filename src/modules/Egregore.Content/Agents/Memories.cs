@@ -26,7 +26,11 @@ public sealed class Memories(int capacity = Memories.DefaultCapacity)
     /// <summary>After so long, half of the recency is left.</summary>
     private const long FadeMs = 6 * 24 * 3_600_000L;
 
+    /// <summary>The drafts of each kind that count as recent.</summary>
+    private const int DraftsMax = 24;
+
     private readonly List<Memory> _all = [];
+    private readonly Dictionary<string, Queue<ImmutableArray<string>>> _drafts = [];
 
     /// <summary>How many there are.</summary>
     public int Count => _all.Count;
@@ -99,7 +103,25 @@ public sealed class Memories(int capacity = Memories.DefaultCapacity)
     }
 
     /// <summary>Forgets everything.</summary>
-    public void Clear() => _all.Clear();
+    public void Clear()
+    {
+        _all.Clear();
+        _drafts.Clear();
+    }
+
+    /// <summary>Notes the tags of a generated draft. They are not exported.</summary>
+    internal void AddDraft(string kind, ImmutableArray<string> tags)
+    {
+        if (!_drafts.TryGetValue(kind, out var recent))
+            _drafts[kind] = recent = new();
+        recent.Enqueue(tags);
+        if (recent.Count > DraftsMax)
+            recent.Dequeue();
+    }
+
+    /// <summary>The share of a kind's recent drafts that have a tag, 0 to 1.</summary>
+    internal double ShareOfDrafts(string kind, string tag) =>
+        _drafts.TryGetValue(kind, out var recent) ? recent.Count(tags => tags.Contains(tag)) / (double)recent.Count : 0;
 
     private static string KeyOf(Memory memory) => $"{memory.Stars} {memory.Importance} {string.Join(' ', memory.Tags)}";
 

@@ -19,22 +19,15 @@ internal static class CharacterGenerator
         (3, 4),
     ];
 
-    /// <summary>The first draws of <see cref="Make"/>.</summary>
-    public static Character Outline(TextTemplates teller, Wishes wishes) =>
-        new()
-        {
-            Class = (CharacterClass)wishes.FirstOrAny("class", Names.Classes, teller),
-            Traits = Traits(teller, wishes),
-            Attributes = default,
-        };
-
     public static Character Make(TextTemplates teller, Wishes wishes, int level)
     {
-        var outline = Outline(teller, wishes);
-        var kind = (int)outline.Class;
+        var kind = wishes.FirstOrAny("class", Names.Classes, teller);
+        var traits = Traits(teller, wishes);
         var name = Introduce(teller);
-        return outline with
+        return new Character
         {
+            Class = (CharacterClass)kind,
+            Traits = traits,
             Name = name,
             Attributes = Spend(teller, level, _s_strengths[kind]),
             Backstory = string.Join(
@@ -43,7 +36,7 @@ internal static class CharacterGenerator
                     teller.Tell("origin"),
                     teller.Tell(Names.Classes[kind]),
                     teller.Tell("turn"),
-                    .. outline.Traits.Select(trait => teller.Tell(Names.Traits[(int)trait])),
+                    .. traits.Select(trait => teller.Tell(Names.Traits[(int)trait])),
                     teller.Tell("aim"),
                 ]
             ),

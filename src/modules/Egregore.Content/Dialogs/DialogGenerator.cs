@@ -18,19 +18,20 @@ internal sealed class DialogGenerator(TextTemplates teller)
     private readonly Scene _hub = new("Talk", "", "", Parent: null);
     private readonly List<Scene> _scenes = [];
 
-    /// <summary>The first draw of <see cref="Make"/>.</summary>
-    public static Dialog Outline(TextTemplates teller, Wishes wishes) =>
-        new() { Topic = (DialogTopic)wishes.FirstOrAny("topic", Names.Topics, teller) };
-
     public static Dialog Make(TextTemplates teller, Wishes wishes, Character? speaker)
     {
-        var outline = Outline(teller, wishes);
+        var topic = wishes.FirstOrAny("topic", Names.Topics, teller);
         teller["speaker"] =
             speaker?.Name.Split(' ')[0] is [_, ..] name && name.All(char.IsLetter) ? name : teller["first"];
         var generator = new DialogGenerator(teller);
-        generator.AddTopic(Names.Topics[(int)outline.Topic]);
+        generator.AddTopic(Names.Topics[topic]);
         generator.AddSmallTalk(speaker);
-        return outline with { Yarn = generator.Write(), Name = Names.Title(teller.Tell("dialog name")) };
+        return new Dialog
+        {
+            Topic = (DialogTopic)topic,
+            Yarn = generator.Write(),
+            Name = Names.Title(teller.Tell("dialog name")),
+        };
     }
 
     private void AddTopic(string topic)

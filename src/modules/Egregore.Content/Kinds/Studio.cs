@@ -9,6 +9,7 @@ namespace Egregore.Content;
 internal sealed class Studio(ContentCatalog catalog)
 {
     private const int Attempts = 32;
+    private const int CandidatesMax = 12;
     private const int ExamplesMin = 3;
     private const int ExamplesMax = 60;
     private const int StepsAtOnce = 300;
@@ -113,12 +114,17 @@ internal sealed class Studio(ContentCatalog catalog)
         return new Answer { Total = (uint)model.Percent };
     }
 
-    /// <summary>Runs the kind's learned model, or else its generator, until the validator accepts the result.</summary>
+    /// <summary>
+    /// Runs the kind's learned model, or else its generator, until the validator accepts the result. A game's generator
+    /// takes no tags, so this picks the draft with the most wanted tags among a few valid ones.
+    /// </summary>
     public Creation? Generate(ContentKind kind, Recipe recipe, out string? problem)
     {
         var seeds = new DeterministicRandom(recipe.Seed);
+        var wanted = recipe.Wanted.Where(tag => kind.Type == ThingType.Custom && HasField(kind, tag)).ToArray();
+        var valid = new List<Creation>();
         problem = null;
-        for (var attempt = 0; attempt < Attempts; attempt++)
+        for (var attempt = 0; attempt < Attempts && valid.Count < CandidatesMax; attempt++)
         {
             recipe = recipe with { Seed = seeds.NextUInt64() };
             var made =
@@ -130,14 +136,24 @@ internal sealed class Studio(ContentCatalog catalog)
                         Theme = recipe.Theme,
                         Level = 1,
                     };
-            problem = catalog.Check(made.ToArray(), out _).Problems is [var first, ..]
-                ? $"The generator made {Attempts} invalid drafts. {first.Message}"
-                : null;
-            if (problem is null)
-                return made;
+            if (catalog.Check(made.ToArray(), out _).Problems is [var first, ..])
+            {
+                problem = $"The generator made {Attempts} invalid drafts. {first.Message}";
+                continue;
+            }
+            valid.Add(made);
+            if (Missing(made) == 0)
+                break;
         }
-        return null;
+        if (valid.Count > 0)
+            problem = null;
+        return valid.MinBy(Missing);
+
+        int Missing(Creation draft) => wanted.Except(ContentTags.Of(draft)).Count();
     }
+
+    private static bool HasField(ContentKind kind, string tag) =>
+        kind.Form.Fields.Any(field => tag.StartsWith(field.Name + ":", StringComparison.OrdinalIgnoreCase));
 
     private static Answer AnswerOf(ContentCheck check) =>
         new()

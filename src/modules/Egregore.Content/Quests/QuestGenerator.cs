@@ -16,19 +16,10 @@ internal static class QuestGenerator
     private const byte There = 0;
     private const byte OnTheWay = 1;
 
-    /// <summary>The first draws of <see cref="Make"/>.</summary>
-    public static Quest Outline(TextTemplates teller, Wishes wishes) =>
-        new()
-        {
-            Goal = (QuestGoal)wishes.FirstOrAny("goal", Names.Goals, teller),
-            Difficulty = (Difficulty)wishes.FirstOrAny("difficulty", Names.Difficulties, teller),
-            Reward = default,
-        };
-
     public static Quest Make(TextTemplates teller, Wishes wishes, int level)
     {
-        var outline = Outline(teller, wishes);
-        var (goal, difficulty) = ((int)outline.Goal, (int)outline.Difficulty);
+        var goal = wishes.FirstOrAny("goal", Names.Goals, teller);
+        var difficulty = wishes.FirstOrAny("difficulty", Names.Difficulties, teller);
         var name = Names.Goals[goal];
         var people = Cast(teller);
         var hasMain = (QuestGoal)goal is not (QuestGoal.Rescue or QuestGoal.Hunt);
@@ -55,8 +46,10 @@ internal static class QuestGenerator
             people.Add(teller["lost"]);
         Fork(teller, draft, name, gift, giftItem);
         Finish(teller, draft, (QuestGoal)goal, name);
-        return outline with
+        return new Quest
         {
+            Goal = (QuestGoal)goal,
+            Difficulty = (Difficulty)difficulty,
             Name = Names.Title(teller.Tell(name + " name")),
             Summary = summary,
             People = [.. people],

@@ -6,8 +6,6 @@ namespace Egregore.Content.Sharing;
 // What the game adds: all its players have the same kernels and the same fuel, so all come to the same result.
 public sealed partial class ContentClient
 {
-    private const int LikedMax = 8;
-
     /// <summary>Whether this machine can judge all that the others judge.</summary>
     private bool CanJudge => _options.Validators.IsEmpty || Host.RunsKernels;
 
@@ -28,16 +26,6 @@ public sealed partial class ContentClient
 
         return null;
     }
-
-    /// <summary>What generators get for a wish of the page.</summary>
-    private Recipe RecipeOf(ContentKind kind, Make make, ulong seed) =>
-        new(kind.Type, seed)
-        {
-            Theme = kind.Type == ThingType.Custom ? "" : ThemeOf(make, seed),
-            Level = make.Level,
-            Wanted = [.. _taste.Wishes(Host.Self).Take(LikedMax)],
-            Words = _options.Words,
-        };
 
     /// <summary>One thing of each of the game's generators that makes such things.</summary>
     private IEnumerable<Creation> MakeByGame(byte[] input)

@@ -47,6 +47,8 @@ public sealed partial class ContentClient
             Appeals => new Answer { Listed = [.. ForThePlayer.Select(entry => Describe(entry))] },
             _ => new Answer(),
         };
+        foreach (var draft in answer.Listed.Where(listed => listed.Standing == Standing.Draft))
+            _shownDrafts.Set(ContentId.Read(draft.Id.Span), draft.Tags);
         return answer.ToArray();
     }
 
@@ -65,13 +67,11 @@ public sealed partial class ContentClient
         var (made, problem) = (new List<Creation>(), (string?)null);
         for (var i = 0UL; kind.CanGenerate && i < Math.Clamp(make.Count, (byte)1, (byte)MakeMax); i++)
         {
-            if (kind.Type != ThingType.Custom && !make.IsLearned)
-                made.Add(MakeOne(kind.Type, make, make.Seed + i));
-            else if (_studio.Generate(kind, RecipeOf(kind, make, make.Seed + i), out problem) is { } valid)
+            if (MakeOne(kind, make, make.Seed + i, out problem) is { } valid)
                 made.Add(valid);
         }
 
-        var input = ContentKernel.InputOf(RecipeOf(kind, make, make.Seed), kind.Kind);
+        var input = ContentKernel.InputOf(StartAgent(kind, make, make.Seed).Plan(), kind.Kind);
         return new Answer
         {
             Listed = [.. made.Concat(MakeByGame(input)).Select(_studio.Describe)],

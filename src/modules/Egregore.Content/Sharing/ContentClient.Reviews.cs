@@ -14,10 +14,12 @@ public sealed partial class ContentClient
 
     private static ReadOnlySpan<byte> ReviewMark => "egregore/review/1"u8;
 
-    /// <summary>Says how much the player likes a thing, 1 to 5 stars.</summary>
+    /// <summary>Rates an asset or a draft with 1 to 5 stars. Other players get only the ratings of assets.</summary>
     public bool Review(ContentId creation, int stars)
     {
-        if (stars is < 1 or > 5 || _library.Find(creation) is not { IsOut: false } entry)
+        if (_library.Find(creation) is not { } entry)
+            return RateDraft(creation, stars);
+        if (stars is < 1 or > 5 || entry.IsOut)
             return false;
         var review = new Review
         {
@@ -27,7 +29,7 @@ public sealed partial class ContentClient
             PublicKey = Host.PublicKey,
         };
         entry.Own = review;
-        Rate(entry, Host.Self, review.Stars);
+        Rate(entry.Id, entry.Tags, Host.Self, review.Stars);
         Tell(entry);
         Host.Sign(SignedBytes(review), signature =>
         {
@@ -90,7 +92,7 @@ public sealed partial class ContentClient
 
             if (player == Host.Self && review.Time > entry.Own.Time)
                 entry.Own = review;
-            Rate(entry, player, review.Stars);
+            Rate(entry.Id, entry.Tags, player, review.Stars);
             Keep(entry, player, review);
         });
     }

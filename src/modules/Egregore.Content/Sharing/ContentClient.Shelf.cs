@@ -127,7 +127,7 @@ public sealed partial class ContentClient
                 var player = PeerId.FromPublicKey(review.PublicKey.Span);
                 if (player == Host.Self)
                     entry.Own = review;
-                Rate(entry, player, review.Stars);
+                Rate(entry.Id, entry.Tags, player, review.Stars);
                 _library.Add(entry, player, review, _trust);
             }
 

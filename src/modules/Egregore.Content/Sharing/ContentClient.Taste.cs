@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Content.Agents;
 using Egregore.Content.Taste;
 using Egregore.Wire;
@@ -8,34 +9,52 @@ namespace Egregore.Content.Sharing;
 public sealed partial class ContentClient
 {
     private const int AgentsMax = 256;
+    private const int ShownDraftsMax = 1_024;
     private const int TrustAgainMs = 60_000;
 
     private readonly PreferenceModel _taste = new();
     private readonly Memories _memories = new();
     private readonly Latest<ContentId, ContentAgent> _agents = new(AgentsMax);
+    private readonly Latest<ContentId, ImmutableArray<string>> _shownDrafts = new(ShownDraftsMax);
     private readonly Dictionary<PeerId, long> _knownSinceMs = [];
     private long _trustedAtMs;
     private int _ownReviews;
 
-    /// <summary>An agent makes one thing for the player, and hears later how it was liked.</summary>
-    private Creation MakeOne(ThingType kind, Make make, ulong seed)
+    private ContentAgent StartAgent(ContentKind kind, Make make, ulong seed)
     {
-        var task = new AgentTask(kind, Host.Self, seed)
+        var task = new AgentTask(kind.Type, Host.Self, seed)
         {
+            KindName = kind.Kind,
             Words = _options.Words,
-            Theme = ThemeOf(make, seed),
+            Theme = make.Theme,
             Level = Math.Clamp(make.Level, (byte)1, (byte)Recipe.LevelMax),
         };
-        var agent = new ContentAgent(task, _memories, _taste, Host.NowMs);
-        var creation = agent.Make();
-        _agents.Set(ContentId.Of(creation.ToArray()), agent);
-        return creation;
+        return new ContentAgent(task, _memories, _taste, Host.NowMs);
     }
 
-    private static string ThemeOf(Make make, ulong seed) =>
-        make.Theme.Length > 0
-            ? make.Theme
-            : ContentGenerator.Themes[(int)(seed % (ulong)ContentGenerator.Themes.Length)];
+    /// <summary>Generates a draft. Its agent is kept, to learn how the draft is rated.</summary>
+    private Creation? MakeOne(ContentKind kind, Make make, ulong seed, out string? problem)
+    {
+        var (agent, failure) = (StartAgent(kind, make, seed), (string?)null);
+        var made =
+            kind.Type == ThingType.Custom || make.IsLearned
+                ? agent.Make(recipe => _studio.Generate(kind, recipe, out failure))
+                : agent.Make();
+        if (made is not null)
+            _agents.Set(ContentId.Of(made.ToArray()), agent);
+        problem = failure;
+        return made;
+    }
+
+    /// <summary>Rates a draft that the studio has shown. The rating stays on this machine.</summary>
+    private bool RateDraft(ContentId draft, int stars)
+    {
+        if (stars is < 1 or > 5 || !_shownDrafts.TryGetValue(draft, out var tags))
+            return false;
+        Rate(draft, tags, Host.Self, (byte)stars);
+        KeepAtOnce();
+        return true;
+    }
 
     private void Learn(ContentId creation, int stars)
     {
@@ -43,13 +62,13 @@ public sealed partial class ContentClient
             agent.Learn(stars, Host.NowMs);
     }
 
-    private void Rate(Entry entry, PeerId player, byte stars)
+    private void Rate(ContentId id, ImmutableArray<string> tags, PeerId player, byte stars)
     {
-        _taste.Rate(player, TrustOf(player), entry.Id, entry.Tags, stars);
+        _taste.Rate(player, TrustOf(player), id, tags, stars);
         if (player == Host.Self)
         {
             _ownReviews++;
-            Learn(entry.Id, stars);
+            Learn(id, stars);
         }
 
         _isChanged = true;

@@ -16,6 +16,7 @@ public sealed partial class PreferenceModel
     private const double CreationsShare = 0.6;
     private const double FactorsShare = 0.6;
     private const double TagShrinkage = 2;
+    private const double BaselineShrinkage = 20;
 
     private readonly FactorSolver _solver = new();
     private readonly PreferenceNeighbours _players = new();
@@ -24,6 +25,7 @@ public sealed partial class PreferenceModel
     private TagLiking _crowd = TagLiking.None;
     private TagLiking _liking = TagLiking.None;
     private Rater? _liked;
+    private (Rater Of, TagLiking Liking)? _own;
 
     /// <summary>Learns from all ratings anew. It also happens by itself; a busy host can choose the time.</summary>
     public void Learn()
@@ -45,6 +47,7 @@ public sealed partial class PreferenceModel
         _players.Forget();
         _alike.Forget();
         _liked = null;
+        _own = null;
     }
 
     private void LearnBiases()
@@ -147,6 +150,21 @@ public sealed partial class PreferenceModel
             + (FactorsShare * factors)
             + (PlayersShare * _players.Ask(rater, rated))
             + (CreationsShare * _alike.Ask(rated, rater));
+    }
+
+    /// <summary>
+    /// Learns from the player's stars themselves. <see cref="LikingOf"/> learns only what the biases leave, which is
+    /// almost nothing if nobody else has rated the same assets. The baseline moves from neutral to the player's mean.
+    /// </summary>
+    private TagLiking OwnLikingOf(Rater rater)
+    {
+        if (_own?.Of != rater)
+        {
+            var excess = rater.Ratings.Sum(rating => rating.Stars - TagLiking.NeutralStars);
+            var baseline = TagLiking.NeutralStars + (excess / (rater.Ratings.Count + BaselineShrinkage));
+            _own = (rater, new([.. rater.Ratings.Select(rating => (rating.Of.Tags, rating.Stars - baseline, 1.0))]));
+        }
+        return _own.Value.Liking;
     }
 
     private TagLiking LikingOf(Rater rater)

@@ -25,7 +25,6 @@ public sealed partial class PreferenceModel
     public const int TagLengthMax = 40;
 
     private const int WishesMax = 12;
-    private const double WishStarsMin = 0.1;
     private const double ChangedShare = 0.1;
 
     private readonly PreferenceOptions _options;
@@ -108,19 +107,15 @@ public sealed partial class PreferenceModel
     }
 
     /// <summary>The tags that a player likes, the most liked first, for <see cref="Recipe.Wanted"/>.</summary>
-    public ImmutableArray<string> Wishes(PeerId player)
+    public ImmutableArray<string> Wishes(PeerId player) => [.. Likes(player).Select(like => like.Tag).Take(WishesMax)];
+
+    /// <summary>The tags that a player likes, with the stars that each adds, the most liked first.</summary>
+    internal IEnumerable<(string Tag, double Stars)> Likes(PeerId player)
     {
         LearnIfDue();
-        var liking = _raters.GetValueOrDefault(player) is { Ratings.Count: >= PersonalMin } rater
-            ? LikingOf(rater)
-            : _crowd;
-        return
-        [
-            .. liking
-                .Best(WishStarsMin)
-                .Where(tag => !tag.StartsWith("kind:", StringComparison.Ordinal))
-                .Take(WishesMax),
-        ];
+        return _raters.GetValueOrDefault(player) is { Ratings.Count: >= PersonalMin } rater
+            ? OwnLikingOf(rater).Liked()
+            : _crowd.Liked();
     }
 
     /// <summary>Creations that the player has not rated and would probably like most, the best first.</summary>

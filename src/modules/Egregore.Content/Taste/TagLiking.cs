@@ -5,7 +5,10 @@ namespace Egregore.Content.Taste;
 /// <summary>How many stars each tag adds to a creation, for one player or for all.</summary>
 internal sealed class TagLiking
 {
+    public const double NeutralStars = 3;
+
     private const int Sweeps = 4;
+    private const double LikedStarsMin = 0.1;
 
     /// <summary>So many ratings with a tag show half of its liking.</summary>
     private const double Shrinkage = 4;
@@ -49,13 +52,13 @@ internal sealed class TagLiking
         }
     }
 
-    /// <summary>The tags that add at least some stars, the best first.</summary>
-    public IEnumerable<string> Best(double starsMin) =>
+    /// <summary>The tags that clearly add stars, the best first, without the kinds of assets.</summary>
+    public IEnumerable<(string Tag, double Stars)> Liked() =>
         _stars
-            .Where(one => one.Value >= starsMin)
+            .Where(one => one.Value >= LikedStarsMin && !one.Key.StartsWith("kind:", StringComparison.Ordinal))
             .OrderByDescending(one => one.Value)
             .ThenBy(one => one.Key, StringComparer.Ordinal)
-            .Select(one => one.Key);
+            .Select(one => (one.Key, one.Value));
 
     /// <summary>The stars that some tags add together, -1 to 1.</summary>
     public double Of(ImmutableArray<string> tags)

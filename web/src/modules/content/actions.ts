@@ -58,7 +58,7 @@ function fill(card: HTMLElement, thing: Thing): void {
   const focus = [...actions.querySelectorAll('button')].indexOf(document.activeElement as HTMLButtonElement);
   // A refused asset can be changed, or shared again when more players answer.
   if (thing.standing === Standing.Draft || thing.standing === Standing.Refused)
-    actions.replaceChildren(...draftActions(card, thing), ...uses(card, thing));
+    actions.replaceChildren(...draftActions(card, thing), ...uses(card, thing), stars(thing));
   else if (thing.standing === Standing.Accepted)
     actions.replaceChildren(
       stars(thing),
@@ -172,7 +172,11 @@ function stars(thing: Thing): HTMLElement {
   group.ariaLabel = 'Your stars';
   for (let count = 1; count <= 5; count++) {
     const star = button('★', () => {
+      const isDraft = thing.standing !== Standing.Accepted;
+      // The module can rate only the drafts that it has seen lately, and it sends no event for them.
+      if (isDraft) ask(open(thing.creation));
       ask(review(thing.idBytes, count));
+      if (isDraft) updateCards({ ...thing, ownStars: count });
       showTaste(ask(profile()));
     });
     star.ariaLabel = `${count} ${count === 1 ? 'star' : 'stars'}`;

@@ -21,5 +21,5 @@ export function showTaste({ wishes, text }: Reply): void {
     text ||
     (wishes.length
       ? `You seem to like ${wishes.slice(0, 6).map(plain).join(', ')}.`
-      : 'Rate what others have made, and what you make comes closer to your taste.');
+      : 'Rate five drafts or assets, and new drafts come closer to your taste.');
 }

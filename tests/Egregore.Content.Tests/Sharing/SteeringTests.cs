@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Egregore.Content.Sharing;
+using Egregore.Wire;
+using Xunit.Abstractions;
+
+namespace Egregore.Content.Tests.Sharing;
+
+/// <summary>Ratings of drafts steer what the studio generates, and no tag takes over.</summary>
+public sealed class SteeringTests(ITestOutputHelper output)
+{
+    private const int Drafts = 240;
+
+    private ulong _seed;
+
+    public enum Shape
+    {
+        Ball,
+        Cone,
+        Cube,
+        Disc,
+        Ring,
+        Star,
+    }
+
+    public sealed record Gem(string Name, Shape Shape, Element Element, [Between(0, 1_000_000)] int Price);
+
+    public static TheoryData<string, int, int> Ratings()
+    {
+        var data = new TheoryData<string, int, int>();
+        foreach (var kind in (string[])["character", "item", "quest", "map", "dialog"])
+        {
+            data.Add(kind, 5, 0);
+            data.Add(kind, 5, 7);
+            data.Add(kind, 4, 0);
+        }
+        return data;
+    }
+
+    [Theory]
+    [MemberData(nameof(Ratings))]
+    public void Five_high_ratings_double_the_share_of_a_theme(string kind, int stars, int lowRatings)
+    {
+        foreach (var theme in ContentGenerator.Themes)
+            AssertSteered(new Town().Add("Ada"), kind, ["theme:" + theme], stars, lowRatings);
+    }
+
+    [Theory]
+    [InlineData("character", "class:bard")]
+    [InlineData("item", "rarity:common")]
+    [InlineData("item", "rarity:uncommon")]
+    [InlineData("quest", "difficulty:hard")]
+    public void A_tag_that_all_liked_drafts_have_does_not_take_over(string kind, string tag) =>
+        AssertSteered(new Town().Add("Ada"), kind, ["theme:sea", tag], stars: 5, lowRatings: 7);
+
+    [Fact]
+    public void Ratings_steer_the_generator_of_a_game()
+    {
+        var gems = new Content<Gem>
+        {
+            Generate = random => new("Gem", (Shape)random.Next(6), (Element)random.Next(2), random.Next(1_000_000)),
+        };
+        AssertSteered(new Town { Kinds = [gems] }.Add("Ada"), "gem", ["shape:ring"], stars: 5, lowRatings: 0);
+    }
+
+    [Fact]
+    public void Ratings_of_drafts_are_private_and_outlive_the_page()
+    {
+        var town = new Town();
+        var (ada, bob) = (town.Add("Ada"), town.Add("Bob"));
+        foreach (var draft in Generate(ada, "map", 4, "sea").Concat(Generate(ada, "item", 4, "sea")))
+            Assert.Equal("", Rate(ada, draft, 5));
+        town.Run(1_000);
+        Assert.Empty(Ask(bob, Request.MyTaste(new MyTaste())).Wishes);
+        Assert.NotEqual("", Rate(bob, Generate(ada, "map", 4)[0], 5));
+        Assert.NotEqual("", Rate(ada, Generate(ada, "map", 4)[0], 6));
+
+        var reloaded = town.Add("Ada again");
+        reloaded.Part.Restore(ada.Kept);
+        Assert.InRange(Shares(Generate(reloaded, "quest", Drafts))["theme:sea"], 0.4, 0.6);
+        Assert.All(Generate(reloaded, "quest", 12, "city"), draft => Assert.Contains("theme:city", draft.Tags));
+    }
+
+    /// <summary>Rates five drafts that have all of some tags, and checks how the shares of tags change.</summary>
+    private void AssertSteered(Villager player, string kind, string[] tags, int stars, int lowRatings)
+    {
+        var drafts = Generate(player, kind, Drafts * tags.Length);
+        var liked = drafts.Where(draft => tags.All(draft.Tags.Contains)).TakeLast(5).ToArray();
+        Assert.Equal(5, liked.Length);
+        Assert.All(liked, draft => Assert.Equal("", Rate(player, draft, stars)));
+        foreach (var draft in drafts.Where(draft => !draft.Tags.Contains(tags[0])).TakeLast(lowRatings))
+            Assert.Equal("", Rate(player, draft, 1));
+
+        var (before, after) = (Shares(drafts), Shares(Generate(player, kind, Drafts)));
+        var other = after.Where(share => share.Key != tags[0]).MaxBy(share => share.Value);
+        output.WriteLine(
+            $"{kind}, {stars} stars, {lowRatings} low: {tags[0]} {before[tags[0]]:P0} to {after[tags[0]]:P0}; "
+                + $"{other.Key} {other.Value:P0}"
+        );
+        Assert.InRange(after[tags[0]], 2 * before[tags[0]], 0.6);
+        Assert.InRange(other.Value, 0, 0.6);
+        // Generation still explores everything that was not rare.
+        Assert.All(before.Where(share => share.Value > 0.1), share => Assert.Contains(share.Key, after.Keys));
+    }
+
+    private static Dictionary<string, double> Shares(ImmutableArray<Listed> drafts) =>
+        drafts
+            .SelectMany(draft => draft.Tags.Skip(1))
+            .CountBy(tag => tag)
+            .ToDictionary(count => count.Key, count => count.Value / (double)drafts.Length);
+
+    /// <summary>Four at a time, as the page asks.</summary>
+    private ImmutableArray<Listed> Generate(Villager player, string kind, int count, string theme = "")
+    {
+        var make = new Make
+        {
+            Kind = kind,
+            Theme = theme,
+            Level = 1,
+            Count = 4,
+        };
+        return
+        [
+            .. Enumerable
+                .Range(0, count / 4)
+                .SelectMany(_ => Ask(player, Request.Make(make with { Seed = _seed += 4 })).Listed),
+        ];
+    }
+
+    private static string Rate(Villager player, Listed draft, int stars) =>
+        Ask(player, Request.Review(new Review { Creation = draft.Id, Stars = (byte)stars })).Text;
+
+    private static Answer Ask(Villager player, Request request) =>
+        ContentRules.Read<Answer>(player.Part.HandleRequest(new Question { Request = request }.ToArray()));
+}
