@@ -58,7 +58,7 @@ public sealed partial class Skirmish
         protected static void Run(Mind npc, Vec direction)
         {
             var (x, y) = direction.Unit() * sbyte.MaxValue;
-            npc.Hold(new TopDownInput((sbyte)x, (sbyte)y));
+            npc.Hold(new TopDownInput((sbyte)DeterministicMath.ToInt(x), (sbyte)DeterministicMath.ToInt(y)));
         }
 
         /// <summary>Null while it is dead, and between rounds.</summary>

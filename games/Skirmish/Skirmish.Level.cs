@@ -52,11 +52,11 @@ public sealed partial class Skirmish
     // A door opens early enough for the row to reach a running player's client before the player reaches the door.
     private void OpenDoors(ReducerContext ctx, List<Target> living)
     {
-        foreach (var door in Level.Find('+').Select(Vec.Of))
+        foreach (var door in Level.Find('+'))
         {
             var tile = TileId((int)door.X, (int)door.Y);
             var staysOpen = Doors.Find(tile)?.OpenUntilMs > ctx.WorldTimeMs + (DoorOpenMs / 2);
-            if (!staysOpen && living.Any(one => one.Team != Team.Monsters && IsNear(one.At - door)))
+            if (!staysOpen && living.Any(one => one.Team != Team.Monsters && IsNear(one.At - Vec.Of(door))))
                 Doors.Put(new Door(tile, ctx.WorldTimeMs + DoorOpenMs));
         }
 

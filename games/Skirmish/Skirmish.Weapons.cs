@@ -139,8 +139,9 @@ public sealed partial class Skirmish
         foreach (var enemy in living.Where(one => one.Team != TeamOf(seat) && one.At.DistanceTo(at) < BlastRadius))
         {
             var force = Force(enemy.At);
+            var damage = DeterministicMath.ToInt(80 * force);
             if (IsClear(ctx, at, enemy.At))
-                Hurt(ctx, seat, enemy, (int)(80 * force), (enemy.At - awayFrom).Unit() * (20 * force));
+                Hurt(ctx, seat, enemy, damage, (enemy.At - awayFrom).Unit() * (20 * force));
         }
 
         PushCrates(at, BlastRadius, crate => (crate - awayFrom).Unit() * (9 * Force(crate)));

@@ -16,8 +16,8 @@ public readonly record struct Vec(float X, float Y)
 
     internal static Vec OfAngle(ushort angle) => new Vec(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
 
-    // Atan2 may round differently on another machine, so only minds use this, and no reducer.
-    internal ushort ToAngle() => (ushort)(int)Math.Round(Math.Atan2(Y, X) / Math.Tau * 65_536);
+    internal ushort ToAngle() =>
+        (ushort)DeterministicMath.ToInt(Math.Round(DeterministicMath.Atan2(Y, X) / Math.Tau * 65_536));
 
     internal Position ToPosition() => Position.At(X, Y);
 

@@ -32,7 +32,7 @@ internal sealed class Bot : NpcKind
             var dx = npc.Here.X - npc.Home.X - random.Next(-RoamBlocks, RoamBlocks);
             var dz = npc.Here.Z - npc.Home.Z - random.Next(-RoamBlocks, RoamBlocks);
             // Yaw 0 looks to -z, a quarter turn to -x.
-            var yaw = (ushort)(int)(Math.Atan2(dx, dz) / Math.Tau * 65_536);
+            var yaw = (ushort)DeterministicMath.ToInt(DeterministicMath.Atan2(dx, dz) / Math.Tau * 65_536);
             npc.Hold(new VoxelInput(yaw, 0, MoveButtons.Forward | MoveButtons.Sprint));
             var isDue = (npc.Id.High + (ulong)(npc.TimeMs / 1_000)) % 3 == 0;
             return !isDue || Build(npc, game.Terrain) is not { } call || npc.Call(call);

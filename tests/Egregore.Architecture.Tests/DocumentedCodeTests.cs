@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Egregore.Architecture.Tests;
 
@@ -60,12 +61,14 @@ public sealed partial class DocumentedCodeTests
 
     [Theory]
     [MemberData(nameof(Pages))]
-    public void The_code_of_a_page_compiles(string page)
+    public async Task The_code_of_a_page_compiles(string page)
     {
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.NotEmpty(Block().Matches(text));
-        var errors = Compile(page, text, out _);
+        var errors = Compile(page, text, out var compilation);
         Assert.True(errors.Length == 0, string.Join('\n', errors));
+        var refused = await compilation.WithAnalyzers([new DeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+        Assert.True(refused.IsEmpty, string.Join('\n', refused));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -91,6 +92,108 @@ public sealed class DeterminismTests
     }
 
     [Theory]
+    [InlineData("Math.Sin(d)", "use DeterministicMath.Sin")]
+    [InlineData("Math.Atan2(d, 1)", "use DeterministicMath.Atan2")]
+    [InlineData("MathF.Exp(f)", "use DeterministicMathF.Exp")]
+    [InlineData("double.Pow(d, 2)", "use DeterministicMath.Pow")]
+    [InlineData("float.Lerp(f, 1, f)", "use DeterministicMathF.Lerp")]
+    [InlineData("Math.Acos(d)", "write DeterministicMath.Atan2(")]
+    [InlineData("Math.Cbrt(d)", "compute it with")]
+    [InlineData("MathF.ReciprocalSqrtEstimate(f)", "compute it with")]
+    [InlineData("Vector3.Lerp(v, v, f)", "use DeterministicMath.Lerp")]
+    [InlineData("Vector3.Reflect(v, v)", "write v - 2 * Dot")]
+    [InlineData("Vector3.Transform(v, Quaternion.Identity)", "compute it with")]
+    [InlineData("Quaternion.Identity * Quaternion.Identity", "compute it with")]
+    [InlineData("Vector<float>.Count", "compute it with")]
+    [InlineData("new[] { d }.Select(Math.Cos)", "use DeterministicMath.Cos")]
+    [InlineData("(int)d", "use DeterministicMath.ToInt")]
+    [InlineData("(byte)Math.Clamp(f, 0, 9)", "use DeterministicMath.ToInt")]
+    [InlineData("(int?)(double?)d", "use DeterministicMath.ToInt")]
+    [InlineData("(DayOfWeek)f", "use DeterministicMath.ToInt")]
+    [InlineData("(int)(s.Length * 1.5)", "use DeterministicMath.ToInt")]
+    [InlineData("(int)(p.X / p.Y)", "use DeterministicMath.ToInt")]
+    [InlineData("(int)(p.X / 0.0)", "use DeterministicMath.ToInt")]
+    [InlineData("(uint)p.X", "use DeterministicMath.ToInt")]
+    [InlineData("0; foreach (int i in new[] { d }) { }", "use DeterministicMath.ToInt")]
+    [InlineData("int.CreateSaturating(d)", "use DeterministicMath.ToInt")]
+    [InlineData("(nint)s.Length", "use int or long")]
+    [InlineData("s.CompareTo(s)", "pass StringComparison.Ordinal")]
+    [InlineData("s.StartsWith(s)", "pass StringComparison.Ordinal")]
+    [InlineData("s.Equals(s, StringComparison.CurrentCultureIgnoreCase)", "pass StringComparison.Ordinal")]
+    [InlineData("s.ToUpper()", "use ToUpperInvariant")]
+    [InlineData("new[] { s }.OrderBy(name => (1, name))", "pass StringComparer.Ordinal")]
+    [InlineData("new SortedSet<string>()", "pass StringComparer.Ordinal")]
+    [InlineData("ImmutableHashSet.Create(s).First()", "use Dictionary, HashSet")]
+    public async Task What_differs_between_machines_is_refused_with_a_replacement(string expression, string advice)
+    {
+        var error = Assert.Single(await AnalyzeAsync(WithValues($"_ = {expression};")));
+        Assert.Equal("EGGAME107", error.Id);
+        Assert.Contains(advice, error.GetMessage(CultureInfo.InvariantCulture), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("EGGAME108", "AppContext.BaseDirectory")]
+    [InlineData("EGGAME108", "typeof(H).GetMethods()")]
+    [InlineData("EGGAME108", "new WeakReference(s)")]
+    [InlineData("EGGAME108", "IntPtr.Size")]
+    [InlineData("EGGAME108", "s.Normalize()")]
+    [InlineData("EGGAME108", "System.Runtime.Intrinsics.X86.Fma.IsSupported")]
+    [InlineData("EGGAME103", "new System.IO.StreamReader(s)")]
+    [InlineData("EGGAME102", "new[] { s }.Shuffle()")]
+    [InlineData("EGGAME102", "string.GetHashCode(s)")]
+    [InlineData("EGGAME101", "DateTime.UnixEpoch.ToUniversalTime()")]
+    public async Task What_is_not_on_the_list_is_refused(string id, string expression) =>
+        Assert.Equal(id, Assert.Single(await AnalyzeAsync(WithValues($"_ = {expression};"))).Id);
+
+    [Fact]
+    public async Task Ordinary_code_is_allowed() =>
+        Assert.Empty(
+            await AnalyzeAsync(
+                WithValues(
+                    """
+                    _ = (Math.Sqrt(d) % 2, MathF.Floor(f), Math.Round(d, 2), double.IsNaN(d), Math.PI, int.Log2(8));
+                    _ = (DeterministicMath.ToInt(DeterministicMath.Sin(d)), checked((int)d), Convert.ToInt32(d));
+                    _ = ((int)p.X, (int)Math.Floor((p.Y + 0.5) / 16), (long)(s.Length * 1.5), (int)2.5);
+                    _ = Vector3.Normalize(Vector3.Cross(v, Vector3.UnitY) + (v * Vector3.Dot(v, v))).Length() + v.X;
+                    _ = s.Trim().ToLowerInvariant().Split(' ')[0][1..].StartsWith("a", StringComparison.Ordinal);
+                    _ = (s.IndexOf('a'), s.Contains("a"), s == "a", $"{s} {d:0.0}", int.Parse(s), char.IsLetter(s[0]));
+                    _ = new System.Text.StringBuilder().Append($"{f}").ToString() + string.Join(",", 1, 2);
+                    _ = new System.IO.StreamReader(typeof(H).Assembly.GetManifestResourceStream(s)!).ReadToEnd();
+                    Span<int> span = stackalloc int[4];
+                    span[1..].Sort();
+                    var counts = new Dictionary<string, List<int>> { [s] = [1, .. span] };
+                    foreach (var (name, list) in counts)
+                        list.Sort((a, b) => b.CompareTo(a) + name.Length);
+                    _ = counts.Keys.Order(StringComparer.Ordinal).GroupBy(name => name.Length).Max(group => group.Key);
+                    _ = new[] { s }.MaxBy(name => name.Length) + new PriorityQueue<string, int>().Dequeue();
+                    _ = ImmutableDictionary<string, int>.Empty.Add(s, 1).GetValueOrDefault(s);
+                    _ = ImmutableArray.Create(1).First() + TimeSpan.FromSeconds(1).Ticks;
+                    _ = (DateTimeOffset.FromUnixTimeMilliseconds(ctx.WorldTimeMs).DayOfWeek, BitOperations.PopCount(3));
+                    _ = (Enum.GetValues<DayOfWeek>().Length, ((int?)1).Value, (1, 2).Item1, new { A = 1 }.A);
+                    Func<int> next = () => throw new InvalidOperationException(nameof(next));
+                    ArgumentOutOfRangeException.ThrowIfNegative(next());
+                    """
+                )
+            )
+        );
+
+    [Theory]
+    [InlineData(
+        "class V { Action<double, Egregore.Content.ContentCheck> _v = (x, check) => Math.Sin(x); }",
+        "A validator in V"
+    )]
+    [InlineData(
+        "class K : Egregore.Npcs.NpcKind { K() { Fact(\"f\", npc => Math.Sin(npc.TimeMs) > 0); } }",
+        "A mind in K"
+    )]
+    public async Task Validators_and_minds_must_agree_across_machines_too(string code, string subject) =>
+        Assert.StartsWith(
+            $"{subject} uses Math.Sin,",
+            Assert.Single(await AnalyzeAsync(code)).GetMessage(CultureInfo.InvariantCulture),
+            StringComparison.Ordinal
+        );
+
+    [Theory]
     [InlineData("EGGAME101", "[Reducer] void R(ReducerContext ctx) => _ = DateTime.UtcNow;")]
     [InlineData("EGGAME102", "protected override void OnJoin(ReducerContext ctx) => Guid.NewGuid();")]
     [InlineData("EGGAME105", "int _count; [Reducer] void R(ReducerContext ctx) => _count++;")]
@@ -106,7 +209,7 @@ public sealed class DeterminismTests
     public async Task An_error_in_a_helper_names_the_reducer_and_what_to_use(string statement, string advice)
     {
         var error = Assert.Single(await AnalyzeAsync(InGame("Help();", $"int _count; void Help() {{ {statement} }}")));
-        var message = error.GetMessage(System.Globalization.CultureInfo.InvariantCulture);
+        var message = error.GetMessage(CultureInfo.InvariantCulture);
         Assert.StartsWith("Go ", message, StringComparison.Ordinal);
         Assert.Contains(advice, message, StringComparison.Ordinal);
     }
@@ -114,6 +217,7 @@ public sealed class DeterminismTests
     [Theory]
     [InlineData("EGGAME101", "s + DateTime.Now.Second")]
     [InlineData("EGGAME105", "s + _steps++")]
+    [InlineData("EGGAME107", "s + Math.Sign(Math.Sin(s))")]
     public async Task The_step_of_a_motion_is_checked(string id, string next)
     {
         var code = $$"""
@@ -140,7 +244,7 @@ public sealed class DeterminismTests
     public async Task The_mind_of_an_NPC_is_checked(string constructor, string used)
     {
         var error = Assert.Single(await AnalyzeAsync(InKind(constructor)));
-        var message = error.GetMessage(System.Globalization.CultureInfo.InvariantCulture);
+        var message = error.GetMessage(CultureInfo.InvariantCulture);
         Assert.StartsWith($"EGGAME106 A mind in K uses {used},", $"{error.Id} {message}", StringComparison.Ordinal);
     }
 
@@ -192,6 +296,10 @@ public sealed class DeterminismTests
             """;
         Assert.Empty(await AnalyzeAsync(InGame(Body, Members)));
     }
+
+    private static string WithValues(string body) =>
+        "using System.Linq; using System.Numerics; static class H { "
+        + $"static void M(ReducerContext ctx, double d, float f, string s, Vector3 v, Position p) {{ {body} }} }}";
 
     private static string InKind(string constructor) =>
         $$"""

@@ -21,6 +21,9 @@ public sealed partial class Meadow : Game
     [Reducer]
     private void Graze(ReducerContext ctx) => Meals.Insert(new(0));
 
+    [Query]
+    private string MathHashes() => MathSamples.Deterministic() + "\n" + MathSamples.Allowed();
+
     private sealed class Sheep : NpcKind
     {
         public Sheep()

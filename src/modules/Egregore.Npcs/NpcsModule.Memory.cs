@@ -46,7 +46,9 @@ public sealed partial class NpcsModule
             : null;
 
         internal static long EndOf(double seconds, long nowMs) =>
-            Bounds.Within(seconds, 0, 1e9, nameof(seconds)) == 0 ? 0 : nowMs + (long)Math.Ceiling(seconds * 1_000);
+            Bounds.Within(seconds, 0, 1e9, nameof(seconds)) == 0
+                ? 0
+                : nowMs + DeterministicMath.ToLong(Math.Ceiling(seconds * 1_000));
 
         internal bool IsAlive(long nowMs) => UntilMs == 0 || UntilMs > nowMs;
 

@@ -154,7 +154,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
             && (Math.Abs(dx) > Math.Abs(dz) ? body.VelocityX : body.VelocityZ) == 0;
         var jump = isStopped || (body.Flags & MoveFlags.Swimming) != 0 ? MoveButtons.Jump : MoveButtons.None;
         // Yaw 0 looks to -z, and a quarter turn to -x.
-        var yaw = (ushort)(int)(Math.Atan2(-dx, -dz) / Math.Tau * 65_536);
+        var yaw = (ushort)DeterministicMath.ToInt(DeterministicMath.Atan2(-dx, -dz) / Math.Tau * 65_536);
         MemoryMarshal.Write(input, new VoxelInput(yaw, 0, MoveButtons.Forward | jump));
     }
 

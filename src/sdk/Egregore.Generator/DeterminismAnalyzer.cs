@@ -8,9 +8,10 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Refuses a clock, randomness, I/O, threads and state outside the tables in a game's rules (docs/guides/game.md). The
-/// rules are the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes,
-/// a motion's step, NPCs' minds, and all code of the same project that they reach.
+/// Refuses code in a game's rules that can give another result on another host, or in a replay (docs/guides/game.md).
+/// Rules may use the engine, the members in <see cref="AllowedApis"/>, and no state outside the tables. The rules are
+/// the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes, a
+/// motion's methods, NPCs' minds, assets' validators, and all code of the same project that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -64,14 +65,14 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             // A kind's constructor runs once, and the functions that it declares run in every thought.
             var function = (operation as IAnonymousFunctionOperation)?.Symbol
                 ?? (operation as ILocalFunctionOperation)?.Symbol;
-            if (function is not null && Nondeterminism.IsThought(function))
+            if (function is not null && (Nondeterminism.IsThought(function) || Nondeterminism.IsValidator(function)))
             {
                 Read(function, [.. operation.ChildOperations], compilation, bodies, mutations);
                 continue;
             }
             if (Nondeterminism.FindCapturedWrite(operation, owner) is { } captured)
             {
-                body.Findings.Add((Nondeterminism.State, captured.Name, operation.Syntax.GetLocation()));
+                body.Findings.Add(new(Nondeterminism.State, captured.Name, operation));
             }
             // What a constructor assigns to a member counts as that member's initializer.
             if (
@@ -83,9 +84,9 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 Read(Definition(target.Member), [assignment.Value], compilation, bodies, mutations);
             }
             mutations.Read(operation, owner);
-            if (Nondeterminism.Find(operation, compilation) is var (rule, name))
+            if (Nondeterminism.Find(operation, compilation) is { } finding)
             {
-                body.Findings.Add((rule, name, operation.Syntax.GetLocation()));
+                body.Findings.Add(finding);
             }
             body.Uses.AddRange(Uses(operation).OfType<ISymbol>().Select(Definition));
             foreach (var child in operation.ChildOperations)
@@ -114,14 +115,9 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 Nondeterminism.IsWritten(operation) ? property.SetMethod : null,
             ],
             IMemberReferenceOperation reference => [reference.Member],
-            IConversionOperation conversion => [conversion.OperatorMethod],
-            IBinaryOperation binary => [binary.OperatorMethod],
-            IUnaryOperation unary => [unary.OperatorMethod],
-            ICompoundAssignmentOperation compound => [compound.OperatorMethod],
-            IIncrementOrDecrementOperation step => [step.OperatorMethod],
             IForEachLoopOperation loop => [.. Named(loop.Collection, "GetEnumerator")],
             IDeconstructionAssignmentOperation parts => [.. Named(parts.Value, "Deconstruct")],
-            _ => [],
+            _ => [Nondeterminism.OperatorOf(operation)],
         };
 
     private static bool IsStored(ISymbol member) => member is IFieldSymbol or IPropertySymbol;
@@ -164,16 +160,17 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             {
                 continue;
             }
-            var changes = changed[member].Select(at => (Nondeterminism.State, at.Member.Name, at.Syntax.GetLocation()));
-            foreach (var (rule, name, location) in bodies[member].SelectMany(body => body.Findings).Concat(changes))
+            var changes = changed[member].Select(at => new Finding(Nondeterminism.State, at.Member.Name, at));
+            foreach (var (rule, name, at, advice) in bodies[member].SelectMany(body => body.Findings).Concat(changes))
             {
+                var location = at.Syntax.GetLocation();
+                var isMind =
+                    Nondeterminism.IsThought(root) && rule != Nondeterminism.Host && rule != Nondeterminism.Unlisted;
                 // One error for a chain such as Stopwatch.StartNew().Elapsed.
                 if (reported.Add((rule.Id, location.SourceTree, location.SourceSpan.Start)))
                 {
                     context.ReportDiagnostic(
-                        Nondeterminism.IsThought(root)
-                            ? Diagnostic.Create(Nondeterminism.Mind, location, root.ContainingType.Name, name)
-                            : Diagnostic.Create(rule, location, NameOf(root), name)
+                        Diagnostic.Create(isMind ? Nondeterminism.Mind : rule, location, NameOf(root), name, advice)
                     );
                 }
             }
@@ -210,11 +207,15 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         && (
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
             || Nondeterminism.IsThought(method)
+            || Nondeterminism.IsValidator(method)
             || RuleAttributes.Any(name => GameReader.Find(method.AssociatedSymbol ?? method, name) is not null)
-            || (method is { Name: "Step", IsOverride: true } && Nondeterminism.IsMotion(method.ContainingType))
+            || (method.IsOverride && Nondeterminism.IsMotion(method.ContainingType))
         );
 
-    private static string NameOf(ISymbol rule) => ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
+    private static string NameOf(ISymbol rule) =>
+        Nondeterminism.IsThought(rule) ? $"A mind in {rule.ContainingType.Name}"
+        : Nondeterminism.IsValidator(rule) ? $"A validator in {rule.ContainingType.Name}"
+        : ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;
@@ -226,6 +227,6 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
 
         public List<ISymbol> Uses { get; } = [];
 
-        public List<(DiagnosticDescriptor Rule, string Name, Location Location)> Findings { get; } = [];
+        public List<Finding> Findings { get; } = [];
     }
 }

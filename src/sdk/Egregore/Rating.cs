@@ -50,9 +50,9 @@ public readonly record struct Rating(double Mu, double Sigma)
         if (!double.IsFinite(c + mus.Sum()))
             throw new ArgumentException("A rating is not a finite number.", nameof(teams));
 
-        // Relative to the best team, so that no power overflows.
+        // Relative to the best team, so that no power overflows. The lower bound keeps each above 0.
         var best = mus.DefaultIfEmpty().Max();
-        double[] strengths = [.. mus.Select(mu => Exp((mu - best) / c))];
+        double[] strengths = [.. mus.Select(mu => DeterministicMath.Exp(Math.Max((mu - best) / c, -700)))];
         double[] rivals = [.. ranks.Select(rank => strengths.Where((_, i) => ranks[i] >= rank).Sum())];
         int[] ties = [.. ranks.Select(rank => ranks.Count(other => other == rank))];
         return [.. before.Select(UpdateTeam)];
@@ -86,18 +86,5 @@ public readonly record struct Rating(double Mu, double Sigma)
     {
         var (mu, sigma) = rating == default ? New : rating;
         return new Rating(mu, Math.Sqrt((sigma * sigma) + (Tau * Tau)));
-    }
-
-    /// <summary>For x of at most 0. The last bits of <c>Math.Exp</c> differ between platforms.</summary>
-    private static double Exp(double x)
-    {
-        const double Ln2 = 0.6931471805599453;
-        x = Math.Max(x, -700);
-        var power = Math.Round(x / Ln2);
-        var rest = x - (power * Ln2);
-        double sum = 1;
-        for (var n = 14; n > 0; n--)
-            sum = 1 + (sum * rest / n);
-        return Math.ScaleB(sum, (int)power);
     }
 }

@@ -22,12 +22,14 @@ internal sealed class Bot : NpcKind
             var random = new DeterministicRandom(npc.Id.Low + (ulong)(npc.TimeMs / 8_000));
             var (x, z) = (home.X + random.Next(-RoamBlocks, RoamBlocks), home.Z + random.Next(-RoamBlocks, RoamBlocks));
             // It turns once a second. Yaw 0 looks to -z, a quarter turn to -x.
-            var yaw = npc.Recall("yaw")?.Value ?? Math.Atan2(npc.Here.X - x, npc.Here.Z - z) / Math.Tau * 65_536;
+            var yaw = npc.Recall("yaw")?.Value
+                ?? DeterministicMath.Atan2(npc.Here.X - x, npc.Here.Z - z) / Math.Tau * 65_536;
             if (npc.Recall("yaw") is null)
                 npc.Remember("yaw", value: yaw, seconds: 0.75);
-            npc.Hold(new VoxelInput((ushort)(int)yaw, 0, MoveButtons.Forward | MoveButtons.Sprint));
+            npc.Hold(new VoxelInput((ushort)DeterministicMath.ToInt(yaw), 0, MoveButtons.Forward | MoveButtons.Sprint));
             // The nearest home is its own.
-            var homes = npc.Rows<Firefight.Home>().OrderBy(other => double.Hypot(other.X - home.X, other.Z - home.Z));
+            var homes = npc.Rows<Firefight.Home>()
+                .OrderBy(other => Position.At(other.X, 0, other.Z).DistanceTo(home.X, 0, home.Z));
             return homes.Skip(1).Take(Targets).ToArray() is not { Length: > 0 } targets
                 || npc.Call(Firefight.Calls.Shoot(npc.Random.Pick(targets).Player));
         });

@@ -6,6 +6,8 @@ using System.Reflection;
 
 namespace Egregore.Content;
 
+#pragma warning disable EGGAME108 // It reflects only on the game's records, which are the same on every host.
+
 /// <summary>
 /// Converts between a C# value and a <see cref="FieldValue"/>, and describes its field for the studio.
 /// </summary>

@@ -271,7 +271,11 @@ public sealed partial class Mind
         Bounds.Within(within, 0.25, 1_000, nameof(within));
         if (BeginStep() || (_motion.GroundDistance(Here, target) <= within && FinishStep()))
             return true;
-        var route = new Route(target.ToPoint(), (int)Math.Floor(within * Position.RawPerUnit), gait);
+        var route = new Route(
+            target.ToPoint(),
+            DeterministicMath.ToInt(Math.Floor(within * Position.RawPerUnit)),
+            gait
+        );
         if (_view.Route.Gait == Gait.Blocked && !Walker.IsNew(_view.Route, route))
             return null;
         _route = route;

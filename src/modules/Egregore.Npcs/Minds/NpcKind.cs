@@ -166,7 +166,9 @@ public abstract class NpcKind : IClientMindFactory
         where TInput : unmanaged =>
         Steering = (npc, input) =>
         {
+#pragma warning disable EGGAME108 // An input has no pointers, so its size is the same on every host.
             Mind.RequireInput(Unsafe.SizeOf<TInput>(), input.Length);
+#pragma warning restore EGGAME108
             MemoryMarshal.Write(input, change(npc, MemoryMarshal.Read<TInput>(input)));
         };
 

@@ -124,12 +124,13 @@ public static class Deeds
     }
 
     private static int Sum(IEnumerable<NpcMemory> memories, PeerId of) =>
-        (int)
+        DeterministicMath.ToInt(
             Math.Clamp(
                 memories.Where(one => IsDeed(one) && one.About == of).Sum(one => one.Value),
                 -WeightMax,
                 WeightMax
-            );
+            )
+        );
 
     internal static bool IsDeed(NpcMemory memory) =>
         !memory.IsClaim && memory.Topic.StartsWith(Prefix, StringComparison.Ordinal);

@@ -49,6 +49,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
     public object? Invoke(string name, object[] arguments)
     {
         var method = script.Methods[name];
+#pragma warning disable EGGAME108 // The methods take a ReducerContext, so the game's build checks them.
         var missing = Enumerable.Repeat(Type.Missing, method.GetParameters().Length - 1 - arguments.Length);
         return method.Invoke(
             method.DeclaringType == typeof(DialogRun) ? this : game,
@@ -57,6 +58,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
             [context, .. arguments, .. missing],
             CultureInfo.InvariantCulture
         );
+#pragma warning restore EGGAME108
     }
 
     [YarnFunction]

@@ -9,6 +9,8 @@ using Egregore.Language;
 
 namespace Egregore.Npcs;
 
+#pragma warning disable EGGAME108 // It reflects only on the game's own class, and caches the result.
+
 /// <summary>Checked Yarn files, and the methods that they call. Immutable.</summary>
 [ServerOnly]
 internal sealed class DialogScript

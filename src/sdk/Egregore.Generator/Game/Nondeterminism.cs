@@ -43,8 +43,21 @@ internal static class Nondeterminism
     public static readonly DiagnosticDescriptor Mind = Describe(
         "EGGAME106",
         "An NPC's mind depends on more than it perceives",
-        "A mind in {0} uses {1}, but all NPCs of a kind share its code, and each thought may run on another machine: "
+        "{0} uses {1}, but all NPCs of a kind share its code, and each thought may run on another machine: "
             + "use npc.TimeMs, npc.Random and npc.Remember, or call a reducer"
+    );
+
+    public static readonly DiagnosticDescriptor Host = Describe(
+        "EGGAME107",
+        "A rule's result depends on the machine",
+        "{0} uses {1}, which can give another result on another machine: {2}"
+    );
+
+    public static readonly DiagnosticDescriptor Unlisted = Describe(
+        "EGGAME108",
+        "A rule uses code that is not known to be deterministic",
+        "{0} uses {1}, which is not known to give the same result on every machine: call it in an [Effect], or pass "
+            + "its result as an argument. If you know that it does, write #pragma warning disable EGGAME108"
     );
 
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
@@ -55,90 +68,76 @@ internal static class Nondeterminism
         Threads,
         State,
         Mind,
+        Host,
+        Unlisted,
     ];
 
-    /// <summary>By member, type or namespace; the most specific entry counts, and null allows it.</summary>
-    private static readonly Dictionary<string, DiagnosticDescriptor?> Apis = new()
-    {
-        ["System.DateTime.Now"] = Clock,
-        ["System.DateTime.UtcNow"] = Clock,
-        ["System.DateTime.Today"] = Clock,
-        ["System.DateTime.ToLocalTime"] = Clock,
-        ["System.DateTimeOffset.LocalDateTime"] = Clock,
-        ["System.DateTimeOffset.ToLocalTime"] = Clock,
-        ["System.DateTimeOffset.Now"] = Clock,
-        ["System.DateTimeOffset.UtcNow"] = Clock,
-        ["System.Diagnostics.Stopwatch"] = Clock,
-        ["System.Environment.TickCount"] = Clock,
-        ["System.Environment.TickCount64"] = Clock,
-        ["System.TimeProvider"] = Clock,
-        ["System.TimeZoneInfo.Local"] = Clock,
-        ["System.Guid.CreateVersion7"] = Randomness,
-        ["System.Guid.NewGuid"] = Randomness,
-        ["System.HashCode"] = Randomness,
-        ["System.IO.Path.GetRandomFileName"] = Randomness,
-        ["System.Random.Shared"] = Randomness,
-        ["System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode"] = Randomness,
-        ["System.Security.Cryptography.RandomNumberGenerator"] = Randomness,
-        ["System.Console"] = InputOutput,
-        ["System.Data.Common"] = InputOutput,
-        ["System.Diagnostics.Process"] = InputOutput,
-        ["System.Environment"] = InputOutput,
-        ["System.GC"] = InputOutput,
-        ["System.GC.KeepAlive"] = null,
-        ["System.GC.SuppressFinalize"] = null,
-        ["System.Globalization.CultureInfo.CurrentCulture"] = InputOutput,
-        ["System.IO.Compression.ZipFile"] = InputOutput,
-        ["System.IO.Directory"] = InputOutput,
-        ["System.IO.DirectoryInfo"] = InputOutput,
-        ["System.IO.DriveInfo"] = InputOutput,
-        ["System.IO.File"] = InputOutput,
-        ["System.IO.FileInfo"] = InputOutput,
-        ["System.IO.FileStream"] = InputOutput,
-        ["System.IO.MemoryMappedFiles"] = InputOutput,
-        ["System.IO.Path.Exists"] = InputOutput,
-        ["System.IO.Path.GetTempFileName"] = InputOutput,
-        ["System.IO.Pipes"] = InputOutput,
-        ["System.IO.RandomAccess"] = InputOutput,
-        ["System.OperatingSystem"] = InputOutput,
-        ["System.Net"] = InputOutput,
-        ["System.Net.IPAddress"] = null,
-        ["System.Net.WebUtility"] = null,
-        ["System.Linq.ParallelEnumerable"] = Threads,
-        ["System.Threading"] = Threads,
-        ["System.Threading.Interlocked"] = null,
-        ["System.Threading.Lock"] = null,
-        ["System.Threading.Volatile"] = null,
-        ["System.Timers"] = Threads,
-    };
+    /// <summary>
+    /// Chooses the message for a member that <see cref="AllowedApis"/> lacks, by the start of its name below
+    /// <c>System</c>. The first match counts.
+    /// </summary>
+    private static readonly (DiagnosticDescriptor Rule, string[] Prefixes)[] Reasons =
+    [
+        (Clock, ["DateTime", "Diagnostics.Stopwatch", "Environment.TickCount", "TimeProvider", "TimeZoneInfo"]),
+        (Randomness, ["Guid", "HashCode", "Linq.Enumerable.Shuffle", "Random", "Security.Cryptography.Random"]),
+        (InputOutput, ["Console", "Data.", "Diagnostics.Process", "Environment", "GC.", "IO.", "Net.", "Operating"]),
+        (Threads, ["Linq.Parallel", "Threading.", "Timers."]),
+    ];
 
-    /// <summary>The rule that an operation breaks, and the name of what it uses; null: none.</summary>
-    public static (DiagnosticDescriptor Rule, string Name)? Find(IOperation operation, Compilation compilation)
+    /// <summary>The rule that an operation breaks; null: none.</summary>
+    public static Finding? Find(IOperation operation, Compilation compilation)
     {
         var member = operation switch
         {
             IInvocationOperation call => call.TargetMethod,
             IObjectCreationOperation creation => creation.Constructor,
+            ICollectionExpressionOperation collection => collection.ConstructMethod,
             IMemberReferenceOperation reference => reference.Member,
+            _ => (ISymbol?)OperatorOf(operation),
+        };
+        if (operation is { Type.TypeKind: TypeKind.Dynamic })
+        {
+            return new(Unlisted, "dynamic", operation);
+        }
+        if (HostDifferences.Find(operation, member) is var (name, advice))
+        {
+            return new(Host, name, operation, advice);
+        }
+        if (member?.ContainingType is null)
+        {
+            return null;
+        }
+        var isOwn = SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly);
+        var rule = member switch
+        {
+            IMethodSymbol { IsAsync: true } when isOwn => Threads,
+            IMethodSymbol { IsExtern: true } when isOwn => InputOutput,
+            { Name: nameof(GetHashCode) } => IsStableHash(member, isOwn) ? null : Randomness,
+            _ when isOwn => IsLongLived(operation, compilation) && IsAssignable(member) ? State : null,
+            IMethodSymbol { Name: ".ctor", ContainingType.Name: "Random", Parameters.IsEmpty: true } => Randomness,
+            IMethodSymbol { Name: ".ctor", ContainingType.Name: "StreamReader" } reader
+                when reader.Parameters[0].Name == "path" => InputOutput,
+            _ => AllowedApis.Contains(member) ? null : ReasonFor(member),
+        };
+        return rule is null
+            ? null
+            : new(rule, rule == State ? member.Name : NameOf(member), operation, HostDifferences.Replace(member));
+    }
+
+    /// <summary>The user-defined operator that an operation calls, or null.</summary>
+    public static IMethodSymbol? OperatorOf(IOperation operation) =>
+        operation switch
+        {
+            IConversionOperation conversion => conversion.OperatorMethod,
+            IBinaryOperation binary => binary.OperatorMethod,
+            IUnaryOperation unary => unary.OperatorMethod,
+            ICompoundAssignmentOperation compound => compound.OperatorMethod,
+            IIncrementOrDecrementOperation step => step.OperatorMethod,
             _ => null,
         };
-        if (member?.ContainingType is { } type && RuleOf(member) is { } rule)
-        {
-            return (rule, operation is IObjectCreationOperation ? type.Name : $"{type.Name}.{member.Name}");
-        }
-        if (
-            operation is IInvocationOperation { TargetMethod.Name: nameof(GetHashCode) } hash
-            && IsSeeded(hash.Instance)
-        )
-        {
-            return (Randomness, $"{hash.Instance!.Type!.Name}.GetHashCode");
-        }
-        if (IsLongLived(operation, compilation) && IsAssignable(member!))
-        {
-            return (State, member!.Name);
-        }
-        return null;
-    }
+
+    public static string NameOf(ISymbol member) =>
+        member.Name == ".ctor" ? member.ContainingType.Name : $"{member.ContainingType.Name}.{member.Name}";
 
     public static bool IsWritten(IOperation operation) =>
         operation.Parent switch
@@ -156,6 +155,11 @@ internal static class Nondeterminism
     /// <summary>Whether a method or a lambda runs in an NPC's thought.</summary>
     public static bool IsThought(ISymbol member) =>
         member is IMethodSymbol method && method.Parameters.Any(parameter => IsNpcType(parameter.Type, "Mind"));
+
+    /// <summary>Whether a method or a lambda validates an asset, which all hosts must do alike.</summary>
+    public static bool IsValidator(ISymbol member) =>
+        member is IMethodSymbol method
+        && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.Content.ContentCheck");
 
     /// <summary>The variable of a kind's constructor that one of its lambdas assigns, or null.</summary>
     public static ISymbol? FindCapturedWrite(IOperation operation, ISymbol owner)
@@ -177,43 +181,19 @@ internal static class Nondeterminism
     private static bool IsNpcType(ITypeSymbol type, string name) =>
         type.Name == name && type.ContainingAssembly?.Name == "Egregore.Npcs";
 
-    /// <summary>Whether its hash code can depend on the process, as for strings, classes and tuples.</summary>
-    private static bool IsSeeded(IOperation? value) =>
-        value?.Type is { } type && (type.IsReferenceType || type.IsTupleType);
+    /// <summary>Other hash codes can depend on the process. A game's own method is analyzed like others.</summary>
+    private static bool IsStableHash(ISymbol method, bool isOwn) =>
+        isOwn ? !method.IsImplicitlyDeclared : HostDifferences.IsInteger(method.ContainingType);
 
-    private static DiagnosticDescriptor? RuleOf(ISymbol member)
+    private static DiagnosticDescriptor ReasonFor(ISymbol member)
     {
-        var type = member.ContainingType.ToDisplayString();
-        if (member is IMethodSymbol { IsAsync: true, DeclaringSyntaxReferences.IsEmpty: false })
-        {
-            return Threads;
-        }
-        if (member is IMethodSymbol { IsExtern: true, DeclaringSyntaxReferences.IsEmpty: false })
-        {
-            return InputOutput;
-        }
-        if (member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
-        {
-            var first = constructor.Parameters.FirstOrDefault()?.Type.SpecialType;
-            // With a seed, Random is deterministic; with a string, a reader or writer opens a file.
-            if (type == "System.Random" && first is null)
-            {
-                return Randomness;
-            }
-            if (type is "System.IO.StreamReader" or "System.IO.StreamWriter" && first == SpecialType.System_String)
-            {
-                return InputOutput;
-            }
-        }
-        var name = $"{member.ContainingNamespace.ToDisplayString()}.{member.ContainingType.Name}.{member.Name}";
-        for (; name.LastIndexOf('.') is >= 0 and var dot; name = name.Substring(0, dot))
-        {
-            if (Apis.TryGetValue(name, out var rule))
-            {
-                return rule;
-            }
-        }
-        return null;
+        var name = $"{AllowedApis.OwnerOf(member)}.{member.Name}";
+        return Reasons
+            .FirstOrDefault(reason =>
+                reason.Prefixes.Any(prefix => name.StartsWith("System." + prefix, StringComparison.Ordinal))
+            )
+            .Rule
+            ?? (HostDifferences.Replace(member) is null ? Unlisted : Host);
     }
 
     /// <summary>Whether it is a field or auto-property of this project that outlives a transaction.</summary>
@@ -237,3 +217,6 @@ internal static class Nondeterminism
             customTags: WellKnownDiagnosticTags.CompilationEnd
         );
 }
+
+/// <summary>An operation that breaks a rule, the name of what it uses, and what to write instead.</summary>
+internal sealed record Finding(DiagnosticDescriptor Rule, string Name, IOperation At, string? Advice = null);

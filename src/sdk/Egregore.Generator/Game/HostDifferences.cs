@@ -1,0 +1,221 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>
+/// Finds what a list of members cannot express: conversions, and uses of allowed members, whose result depends on the
+/// processor, the culture or the process.
+/// </summary>
+internal static class HostDifferences
+{
+    private const string Convert =
+        "use DeterministicMath.ToInt or ToLong, which define the result for NaN and for values out of range";
+
+    private const string Ordinal = "pass StringComparison.Ordinal, or compare with StringComparer.Ordinal";
+
+    /// <summary>The largest coordinate of a <c>Position</c>.</summary>
+    private const double CoordinateMax = 1 << 23;
+
+    /// <summary>What differs in an operation, and what to write instead; null if nothing does.</summary>
+    public static (string Name, string Advice)? Find(IOperation operation, ISymbol? member)
+    {
+        if (IsUndefinedCast(operation))
+        {
+            return ("a cast from floating point to an integer", Convert);
+        }
+        if (
+            operation is IConversionOperation
+            {
+                Type.SpecialType: SpecialType.System_IntPtr or SpecialType.System_UIntPtr
+            }
+        )
+        {
+            return ("a native integer", "use int or long");
+        }
+        if (IsHashOrdered(operation.Type) && IsEnumerated(operation))
+        {
+            return ($"the order of {operation.Type!.Name}", "use Dictionary, HashSet or a sorted collection");
+        }
+        if (member?.ContainingNamespace?.ToDisplayString().StartsWith("System", StringComparison.Ordinal) != true)
+        {
+            return null;
+        }
+        var advice =
+            IsUndefinedConversion(member) ? Convert
+            : ComparesByCulture(member) ? Ordinal
+            : SortsByCulture(operation, member) ? "pass StringComparer.Ordinal"
+            : member is IMethodSymbol { Name: "ToUpper" or "ToLower" } method && !Takes(method, "CultureInfo")
+                ? $"use {member.Name}Invariant"
+            : null;
+        return advice is null ? null : (Nondeterminism.NameOf(member), advice);
+    }
+
+    /// <summary>What to write instead of a floating-point function that is refused; null for other members.</summary>
+    public static string? Replace(ISymbol member)
+    {
+        var owner = AllowedApis.OwnerOf(member);
+        var math = owner is "System.MathF" or "System.Single" ? "DeterministicMathF" : "DeterministicMath";
+        var isScalar = owner is "System.Math" or "System.MathF" or "System.Single" or "System.Double";
+        if (!isScalar && !owner.StartsWith("System.Numerics.", StringComparison.Ordinal))
+        {
+            return null;
+        }
+        return member.Name switch
+        {
+            "Lerp" when member.ContainingType.Name.StartsWith("Vector", StringComparison.Ordinal) => $"use {math}.Lerp",
+            "Sin" or "Cos" or "Atan2" or "Exp" or "Log" or "Pow" or "Lerp" when isScalar => $"use {math}.{member.Name}",
+            "SinCos" => $"use {math}.Sin and Cos",
+            "Tan" => $"write {math}.Sin(x) / {math}.Cos(x)",
+            "Atan" => $"write {math}.Atan2(x, 1)",
+            "Asin" => $"write {math}.Atan2(x, Sqrt(1 - x * x))",
+            "Acos" => $"write {math}.Atan2(Sqrt(1 - x * x), x)",
+            "Log2" or "Log10" => $"write {math}.Log(x) / {math}.Log({member.Name.Substring(3)})",
+            "Hypot" => "write Sqrt(x * x + y * y)",
+            "Reflect" => "write v - 2 * Dot(v, normal) * normal",
+            "ConvertToInteger" or "ConvertToIntegerNative" => Convert,
+            _ => $"compute it with + - * /, Sqrt and {math}",
+        };
+    }
+
+    private static bool IsUndefinedCast(IOperation operation) =>
+        operation switch
+        {
+            // A checked cast throws on every host.
+            IConversionOperation { IsChecked: false, OperatorMethod: null, ConstantValue.HasValue: false } cast =>
+                Truncates(cast.Operand.Type, cast.Type) && !(Bound(cast.Operand) < Range(cast.Type)),
+            IForEachLoopOperation { Syntax: ForEachStatementSyntax syntax, Locals.Length: > 0 } loop => Truncates(
+                loop.SemanticModel.GetForEachStatementInfo(syntax).ElementType,
+                loop.Locals[0].Type
+            ),
+            _ => false,
+        };
+
+    private static bool Truncates(ITypeSymbol? from, ITypeSymbol? to) =>
+        (Unwrap(from), Unwrap(to)) switch
+        {
+            (INamedTypeSymbol { IsTupleType: true } a, INamedTypeSymbol { IsTupleType: true } b) => a
+                .TupleElements.Zip(b.TupleElements, (one, other) => Truncates(one.Type, other.Type))
+                .Contains(true),
+            var (a, b) => IsFloat(a) && (IsInteger(b) || b?.TypeKind == TypeKind.Enum),
+        };
+
+    /// <summary>An upper bound of an expression's magnitude; null if there is none, or if it can be NaN.</summary>
+    private static double? Bound(IOperation value) =>
+        value switch
+        {
+            { ConstantValue: { HasValue: true, Value: double or float or int or long } constant } => Math.Abs(
+                System.Convert.ToDouble(constant.Value, null)
+            ),
+            IPropertyReferenceOperation { Property: { Name: "X" or "Y" or "Z", ContainingType: var type } }
+                when type.ToDisplayString() == "Egregore.Position" => CoordinateMax,
+            { Type.SpecialType: >= SpecialType.System_Char and <= SpecialType.System_UInt16 } => ushort.MaxValue,
+            { Type.SpecialType: SpecialType.System_Int32 } => -(double)int.MinValue,
+            IConversionOperation { OperatorMethod: null } conversion when IsFloat(conversion.Type) => Bound(
+                conversion.Operand
+            ),
+            IInvocationOperation
+            {
+                TargetMethod: { Name: "Abs" or "Ceiling" or "Floor" or "Round" or "Truncate" } method,
+                Arguments.Length: 1,
+            } call when AllowedApis.OwnerOf(method) is "System.Math" or "System.MathF" => Bound(call.Arguments[0].Value)
+                + 1,
+            IBinaryOperation { LeftOperand: var a, RightOperand: var b } binary when IsFloat(binary.Type) =>
+                binary.OperatorKind switch
+                {
+                    BinaryOperatorKind.Add or BinaryOperatorKind.Subtract => Bound(a) + Bound(b),
+                    BinaryOperatorKind.Multiply => Bound(a) * Bound(b),
+                    BinaryOperatorKind.Divide when b.ConstantValue.HasValue => Bound(a) / Bound(b),
+                    _ => null,
+                },
+            _ => null,
+        };
+
+    /// <summary>The magnitude below which a cast to a type is defined for both signs.</summary>
+    private static double Range(ITypeSymbol? type) =>
+        type?.SpecialType switch
+        {
+            SpecialType.System_Int32 => int.MaxValue,
+            SpecialType.System_Int64 => long.MaxValue,
+            _ => 0,
+        };
+
+    private static bool IsUndefinedConversion(ISymbol member) =>
+        member is IMethodSymbol { Name: "CreateSaturating" or "CreateTruncating", TypeArguments.Length: 1 } method
+        && Truncates(method.TypeArguments[0], method.ReturnType);
+
+    private static bool ComparesByCulture(ISymbol member) =>
+        member switch
+        {
+            IFieldSymbol { ContainingType.Name: "StringComparison" }
+            or IPropertySymbol { ContainingType.Name: "StringComparer" } => !member.Name.StartsWith(
+                "Ordinal",
+                StringComparison.Ordinal
+            ),
+            IPropertySymbol { Name: "Default", ContainingType: { Name: "Comparer" } comparer } => HasText(
+                comparer.TypeArguments[0]
+            ),
+            IMethodSymbol
+            {
+                Name: "Compare" or "CompareTo" or "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf"
+            } method => HasText(method.ContainingType) && !Takes(method, "StringComparison") && !Takes(method, "Char"),
+            _ => false,
+        };
+
+    /// <summary>Whether it orders strings with the default comparer.</summary>
+    private static bool SortsByCulture(IOperation operation, ISymbol member)
+    {
+        if (member is not IMethodSymbol method)
+        {
+            return false;
+        }
+        var name = method.MethodKind == MethodKind.Constructor ? method.ContainingType.Name : method.Name;
+        var types = method.IsGenericMethod ? method.TypeArguments : method.ContainingType.TypeArguments;
+        var key = name switch
+        {
+            "Sort" or "BinarySearch" or "SortedDictionary" or "SortedList" or "SortedSet" or "ToImmutableSortedSet" =>
+                types.FirstOrDefault(),
+            "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" =>
+                types.LastOrDefault(),
+            "MinBy" or "MaxBy" or "PriorityQueue" => types.LastOrDefault(),
+            "Min" or "Max" => method.ReturnType,
+            _ => null,
+        };
+        var arguments = (operation as IInvocationOperation)?.Arguments
+            ?? (operation as IObjectCreationOperation)?.Arguments
+            ?? [];
+        return HasText(key)
+            && !arguments.Any(argument =>
+                argument is { ArgumentKind: ArgumentKind.Explicit, Parameter.Type.Name: "IComparer" or "Comparison" }
+            );
+    }
+
+    private static bool IsHashOrdered(ITypeSymbol? type) =>
+        type?.Name is "FrozenDictionary" or "FrozenSet" or "ImmutableDictionary" or "ImmutableHashSet";
+
+    private static bool IsEnumerated(IOperation value) =>
+        value.Parent
+            is ISpreadOperation
+                or IForEachLoopOperation
+                or IConversionOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" or "ICollection" };
+
+    private static bool Takes(IMethodSymbol method, string type) =>
+        method.Parameters.Any(parameter => parameter.Type.Name == type);
+
+    private static bool HasText(ITypeSymbol? type) =>
+        type?.SpecialType == SpecialType.System_String
+        || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TupleElements.Any(one => HasText(one.Type)));
+
+    private static ITypeSymbol? Unwrap(ITypeSymbol? type) =>
+        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
+            ? nullable.TypeArguments[0]
+            : type;
+
+    private static bool IsFloat(ITypeSymbol? type) =>
+        type?.SpecialType is SpecialType.System_Single or SpecialType.System_Double;
+
+    public static bool IsInteger(ITypeSymbol? type) =>
+        type?.SpecialType is >= SpecialType.System_Char and <= SpecialType.System_UInt64;
+}

@@ -1,0 +1,18 @@
+using Egregore.Games;
+
+namespace Egregore.EndToEnd.Tests;
+
+[Trait("Suite", "Full")]
+public sealed class FloatingPointTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    [Fact]
+    public async Task What_rules_may_use_gives_the_same_bits_in_a_browser()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
+        await using var ada = await browser.VisitAsync(server.Address + "/health");
+        var inBrowser = await ada.Page.EvaluateAsync<string>(
+            "async () => (await (await import('/egregore.js')).join()).mathHashes()"
+        );
+        Assert.Equal($"{MathSamples.Deterministic()}\n{MathSamples.Allowed()}".Split('\n'), inBrowser.Split('\n'));
+    }
+}
