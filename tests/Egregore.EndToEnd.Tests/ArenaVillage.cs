@@ -24,7 +24,8 @@ internal sealed class ArenaVillage : IDisposable
     public static string Npc(string name) => $"egregore.npcs().find((npc) => npc.name === `{name}`)";
 
     /// <summary>Walks around the well to the point that a JavaScript expression gives, and faces it.</summary>
-    public static async Task WalkAsync(Player player, string place, double within)
+    /// <remarks>The walk ends when the player is there, and the expression <paramref name="arrive"/> is true.</remarks>
+    public static async Task WalkAsync(Player player, string place, double within, string arrive = "true")
     {
         await player.UntilAsync(place);
         await player.HoldAsync(
@@ -37,7 +38,7 @@ internal sealed class ArenaVillage : IDisposable
               const isBlocked = !isThere && toWell < Math.min(4, Math.hypot(dx, dz)) && me.x * dx + me.z * dz < 0;
               const side = me.x * dz - me.z * dx < 0 ? -1 : 1;
               egregore.look(isBlocked ? Math.atan2(side * me.z, -side * me.x) : Math.atan2(-dx, -dz), 0);
-              return isThere;
+              return isThere && {{arrive}};
             })(egregore.position(), {{place}})
             """
         );
@@ -47,17 +48,13 @@ internal sealed class ArenaVillage : IDisposable
     public static async Task TalkAsync(Player player, string name, params string[] options)
     {
         var box = player.Page.Locator(".egregore-dialog");
-        var prompt = player.Page.Locator("#near").Filter(new() { HasText = name });
-        // The NPC may walk on before the key is down.
-        for (var attempt = 0; attempt < 20 && !await box.Locator("header").IsVisibleAsync(); attempt++)
-        {
-            await WalkAsync(player, Npc(name), within: 2);
-            if (!await prompt.IsVisibleAsync())
-                continue;
-            await player.Page.Keyboard.PressAsync("t");
-            await box.WaitForAsync();
-        }
-
+        await Assertions.Expect(box.Locator("header")).ToBeHiddenAsync();
+        // The page presses the key while the prompt names the NPC, which could walk on during a round trip to the test.
+        var talk = $$"""
+            document.querySelector('#near:not([hidden])')?.textContent.includes(`{{name}}`)
+              && (dispatchEvent(new KeyboardEvent('keydown', { key: 't', code: 'KeyT' })), true)
+            """;
+        await WalkAsync(player, Npc(name), within: 2, talk);
         await Assertions.Expect(box.Locator("header")).ToContainTextAsync(name);
         foreach (var option in options)
         {

@@ -80,25 +80,18 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         await viewer.UntilAsync($"{where} !== null");
         var before = await viewer.EvaluateAsync<double[]?>(where);
         Assert.NotNull(before);
-        for (var turn = 0; turn < 8; turn++)
-        {
-            // In case something stands in the way, another direction each time.
-            await walker.Page.EvaluateAsync(
-                $"() => {{ window.egregore.look({turn} * 1.1, 0); window.egregore.press(['forward'], 1500); }}"
-            );
-            try
-            {
-                await viewer.Page.WaitForFunctionAsync(
-                    $"() => {{ const at = {where}; return at && Math.hypot(at[0] - {before[0]}, at[1] - "
-                        + $"{before[1]}) > 0.7; }}",
-                    null,
-                    new() { Timeout = 5_000 }
-                );
-                return;
+        // The walker keeps turning, in case something stands in its way.
+        await walker.Page.EvaluateAsync(
+            """
+            () => {
+              let turns = 0;
+              const walk = () => (egregore.look(1.1 * turns++, 0), egregore.press(['forward'], 1500));
+              window.walking = setInterval(walk, 2000);
+              walk();
             }
-            catch (TimeoutException) { }
-        }
-
-        Assert.Fail($"{name} was never seen to move from {before[0]}, {before[1]}");
+            """
+        );
+        await viewer.UntilAsync($"((at) => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({where})");
+        await walker.Page.EvaluateAsync("clearInterval(window.walking)");
     }
 }

@@ -80,12 +80,14 @@ internal sealed class VillageWorld : TestWorld
     /// <summary>Goes to an NPC, starts a dialog, and takes the options that begin with these words.</summary>
     public void Say(string name, params string[] options)
     {
-        for (var tries = 0; Refusal(DialogsModule.Calls.StartDialog(Named(name))) is not "" and var why; tries++)
+        if (Ada.Position.DistanceTo(Where(name)) > 3)
         {
-            Assert.True(tries < 5, $"{why} {Ada.Position} {Where(name)} {string.Join('\n', Log)}");
-            Put(Where(name));
+            // Too short a time for the NPC to walk out of range.
+            Call(VoxelArenaGame.Calls.MovePlayer(Ada.Id, Where(name)));
+            Advance(seconds: 0.3);
         }
 
+        Ada.Call(DialogsModule.Calls.StartDialog(Named(name)));
         foreach (var option in options)
             Ada.Call(Choice(option));
     }
