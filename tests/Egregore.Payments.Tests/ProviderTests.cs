@@ -58,6 +58,19 @@ public class ProviderTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_checkout_stays_open_during_a_bank_debit_and_ends_when_that_fails()
+    {
+        await Node.Deposits.BeginAsync(Ada, "a", 500);
+        foreach (var (hasFailed, state) in new[] { (false, DepositState.Open), (true, DepositState.Expired) })
+        {
+            Stripe.Debit(Stripe.Payments[0], hasFailed);
+            await PassAsync();
+            Assert.Equal(state, Assert.Single((await WalletAsync(Ada)).Deposits).State);
+        }
+        await AssertHasAsync(Ada);
+    }
+
+    [Fact]
     public async Task Expired_checkouts_wait_behind_a_paid_one()
     {
         for (var i = 0; i < 10; i++)

@@ -17,6 +17,9 @@ internal sealed record FakePayment(int Number, string Deposit, long Amount, stri
 
     public long PaidMs { get; set; }
 
+    /// <summary>Of a bank debit's charge until it is paid: <c>pending</c> or <c>failed</c>.</summary>
+    public string? DebitStatus { get; set; }
+
     public long Refunded { get; set; }
 
     public long Disputed { get; set; }
@@ -106,6 +109,13 @@ internal sealed class FakeStripe(TimeProvider time)
     /// <summary>Announces the end of a checkout that has been unpaid for a day.</summary>
     public void Expire(FakePayment payment) => Emit("checkout.session.expired", Session(payment));
 
+    /// <summary>Completes a checkout with a bank debit, or lets that debit fail.</summary>
+    public void Debit(FakePayment payment, bool hasFailed)
+    {
+        payment.DebitStatus = hasFailed ? "failed" : "pending";
+        Emit(hasFailed ? "checkout.session.async_payment_failed" : "checkout.session.completed", Session(payment));
+    }
+
     public void Refund(FakePayment payment, long amount)
     {
         payment.Refunded += amount;
@@ -192,7 +202,7 @@ internal sealed class FakeStripe(TimeProvider time)
             id = $"ch_{one.Number}",
             @object = "charge",
             payment_intent = $"pi_{one.Number}",
-            status = "succeeded",
+            status = one.PaidMs == 0 ? one.DebitStatus : "succeeded",
             currency = "usd",
             amount = one.Amount,
             amount_refunded = one.Refunded,
@@ -219,9 +229,9 @@ internal sealed class FakeStripe(TimeProvider time)
             created = one.CreatedMs / 1_000,
             metadata = new { owner = one.Owner },
             url = $"{PagesUrl}pay/{one.Number}",
-            payment_intent = one.PaidMs == 0 ? null : $"pi_{one.Number}",
+            payment_intent = one is { PaidMs: 0, DebitStatus: null } ? null : $"pi_{one.Number}",
             payment_status = one.PaidMs == 0 ? "unpaid" : "paid",
-            status = one.PaidMs != 0 ? "complete"
+            status = one.PaidMs != 0 || one.DebitStatus is not null ? "complete"
             : NowMs - one.CreatedMs < DayMs ? "open"
             : "expired",
         };

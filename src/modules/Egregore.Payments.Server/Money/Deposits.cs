@@ -37,7 +37,7 @@ internal sealed class Deposits(
     private const int PollMsMin = 10_000;
     private const int PollsAtOnce = 4;
 
-    /// <summary>A failed bank debit leaves its checkout unpaid for good.</summary>
+    /// <summary>After this long, only a notice leads to another check of an unpaid checkout.</summary>
     private const long OpenMsMax = 30 * Times.DayMs;
 
     public static void Note(Sql sql, Notice notice)

@@ -20,6 +20,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         "checkout.session.completed",
         "checkout.session.expired",
         "checkout.session.async_payment_succeeded",
+        "checkout.session.async_payment_failed",
         "charge.refunded",
         "charge.refund.updated",
         "charge.dispute.created",
@@ -62,9 +63,17 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     public async Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes)
     {
         var session = await Ask(_api.Checkout.Sessions.GetAsync(checkout));
-        if (session.PaymentStatus != "paid")
+        var isPaid = session.PaymentStatus == "paid";
+        if (!isPaid && (session.Status != "complete" || session.PaymentIntentId is null))
             return new(session.Status == "expired" ? DepositState.Expired : DepositState.Open);
         var charges = await Ask(_api.Charges.ListAsync(new() { PaymentIntent = session.PaymentIntentId }));
+        // A bank debit takes days. If it fails, its checkout stays complete and unpaid.
+        if (!isPaid)
+        {
+            return new(
+                charges.Any() && charges.All(one => one.Status == "failed") ? DepositState.Expired : DepositState.Open
+            );
+        }
         var charge = charges.FirstOrDefault(one => one.Status == "succeeded" && one.Currency == options.Currency)
             ?? throw new ProviderException(
                 $"{checkout} has no charge in {options.Currency}",

@@ -101,6 +101,8 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public bool IsFrozen { get; } = sql.IsFrozen(player);
 
+    public bool IsPaused { get; } = sql.IsPaused();
+
     public string? Payee { get; } = payments.Payouts.PayeeOf(sql, player);
 
     public long Claimable { get; } = payments.Shop.Claimable(sql, player);
