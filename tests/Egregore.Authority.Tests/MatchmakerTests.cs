@@ -13,6 +13,7 @@ public sealed class MatchmakerTests : IMatchHost
     private readonly List<MatchResult> _results = [];
     private readonly Dictionary<ulong, (int Party, double Skill, long SinceMs)> _players = [];
     private Matchmaker _queue;
+    private RoomAnswer _answer = new();
     private int _parties;
 
     public MatchmakerTests() => _queue = new Matchmaker(new MatchmakingOptions(), _clock, this);
@@ -163,6 +164,27 @@ public sealed class MatchmakerTests : IMatchHost
         Assert.Equal(["m-1", "m-1"], _results.Select(result => result.Room));
     }
 
+    [Fact]
+    public void A_search_says_that_its_party_is_incomplete_or_that_no_room_opens()
+    {
+        var terms = new MatchRules { Players = 2 }.ToTerms([], roomPlayersMax: 2);
+        var (ada, party) = (new PeerId(1, 1), new MatchParty("our-secret", Size: 2));
+        var bob = new MatchWait(_results.Add);
+        _answer = new RoomAnswer { Code = (int)RefusalCode.StorageUnavailable, Text = "the disk is full" };
+        _queue.Add(new MatchRequest(ada, "a", "1", [], party), terms, new MatchWait(_results.Add));
+        _queue.Add(new MatchRequest(new PeerId(1, 2), "b", "1", [], party), terms, bob);
+        Assert.Null(_queue.ReasonFor(ada));
+
+        _queue.Round([]);
+        _clock.Run(_clock.NowUs + 1_000_000);
+        Assert.Equal("No room could be opened: the disk is full.", _queue.ReasonFor(ada));
+
+        bob.End(_clock.NowMs);
+        _clock.Run(_clock.NowUs + 11_000_000);
+        _queue.Round([]);
+        Assert.Equal("Only 1 of the party's 2 players are searching.", _queue.ReasonFor(ada));
+    }
+
     void IMatchHost.After(int delayMs, Action action) { }
 
     void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
@@ -172,7 +194,7 @@ public sealed class MatchmakerTests : IMatchHost
         Assert.Equal(VerifyError.None, MatchPlacement.TryRead(order.Placement.Span, out var placement));
         _matches.Add([.. placement!.Members]);
         room = $"m-{_matches.Count}";
-        _clock.After(1, () => done(room, new RoomAnswer()));
+        _clock.After(1, () => done(room, _answer));
     }
 
     private void Add(MatchRules rules, int size, double skill, string? address = null)

@@ -93,6 +93,17 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         host.After(0, BeginRound);
     }
 
+    /// <summary>What holds a player's search up, as a sentence; null if it only lacks suitable players.</summary>
+    public string? ReasonFor(PeerId player)
+    {
+        lock (_gate)
+        {
+            return _searches.GetValueOrDefault(player) is { Result: null, Party: var party }
+                ? ReasonFor(party, party.Members.Count)
+                : null;
+        }
+    }
+
     /// <summary>Ends the searches whose time is over, matches the others, and asks rooms for their seats.</summary>
     public void Round(IReadOnlyList<MatchVacancy> listed)
     {
@@ -270,14 +281,17 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         return new Candidate(party, skill / party.Size, sinceMs, Math.Min(window, party.Terms.WindowMax));
     }
 
+    private static string? ReasonFor(SearchParty party, int searching) =>
+        party.Size > 1 && searching < party.Size
+            ? $"Only {searching} of the party's {party.Size} players are searching."
+        : party.Retry is { } retry ? $"No room could be opened: {retry.Why}."
+        : null;
+
     private static MatchResult TimedOut(SearchParty party)
     {
-        var why =
-            party.Retry is { } retry ? $" No room could be opened: {retry.Why}."
-            : party.Members.Count(member => member.Wait.EndedMs == 0) is var count && count < party.Size
-                ? $" Only {count} of the party's {party.Size} players were searching."
-            : "";
-        return MatchResult.Failed("no-match", $"No match was found in {party.Terms.TimeoutMs / 1_000} s.{why}");
+        var reason = ReasonFor(party, party.Members.Count(member => member.Wait.EndedMs == 0));
+        var text = $"No match was found in {party.Terms.TimeoutMs / 1_000} s. {reason}";
+        return MatchResult.Failed("no-match", text.TrimEnd());
     }
 
     private IEnumerable<MatchVacancy> Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)

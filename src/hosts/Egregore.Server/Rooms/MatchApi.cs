@@ -18,7 +18,8 @@ internal sealed record SearchRequest(string? Ticket, string? Search, byte[]? Opt
 
 /// <summary>The state of a search.</summary>
 /// <param name="Room">The match in which a seat is reserved; null: ask again within 10 s.</param>
-internal sealed record SearchReply(string? Room);
+/// <param name="Reason">What holds the search up, for the player; null if it only lacks suitable players.</param>
+internal sealed record SearchReply(string? Room, string? Reason = null);
 
 /// <summary>Matchmaking, by long polling. A player is matched only while its request is open.</summary>
 internal static class MatchApi
@@ -73,7 +74,7 @@ internal static class MatchApi
         wait.End(time.GetUtcNow().ToUnixTimeMilliseconds());
         place?.Enter(address);
         if (!done.Task.IsCompleted)
-            return TypedResults.Ok(new SearchReply(null));
+            return TypedResults.Ok(new SearchReply(null, matchmaker.ReasonFor(player)));
         var result = await done.Task;
         var status = result.Code switch
         {
