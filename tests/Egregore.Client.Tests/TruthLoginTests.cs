@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text;
 using Egregore.Wire;
 
 namespace Egregore.Client.Tests;
@@ -38,6 +40,29 @@ public sealed class TruthLoginTests
         using var key = EcdsaP256.Create();
         var error = await Record.ExceptionAsync(() => new TruthLogin(http).TicketAsync(key, CancellationToken.None));
         Assert.Equal(refusal, ((HttpRequestException?)error)?.StatusCode);
+    }
+
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(60, HttpStatusCode.TooManyRequests)]
+    public async Task A_short_rate_limit_is_waited_out_and_a_long_one_is_reported(int seconds, HttpStatusCode? refusal)
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var http = TruthLogin.CreateHttpClient(new Uri($"http://{server.LocalEndpoint}"));
+        var seed = new TruthLogin(http).SeedAsync(CancellationToken.None);
+        await AnswerAsync($"429 Too Many Requests\r\nRetry-After: {seconds}", "{}");
+        await Task.WhenAny(seed, AnswerAsync("200 OK", """{"seed":"7"}"""));
+        Assert.Equal(refusal, ((HttpRequestException?)await Record.ExceptionAsync(() => seed))?.StatusCode);
+
+        async Task AnswerAsync(string head, string body)
+        {
+            using var client = await server.AcceptTcpClientAsync();
+            using var request = new StreamReader(client.GetStream());
+            while (await request.ReadLineAsync() is { Length: > 0 }) { }
+            var response = $"HTTP/1.1 {head}\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
+            await request.BaseStream.WriteAsync(Encoding.ASCII.GetBytes(response));
+        }
     }
 
     /// <summary>Passes a login on to a server, with a host name of its own choice.</summary>

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Egregore.Npcs.Server;
 using Egregore.Server;
 using Egregore.Server.Access;
@@ -9,6 +11,22 @@ namespace Egregore.Npcs.Tests;
 public sealed class MachineTests
 {
     private const string Key = "a-key-of-a-worker-for-tests";
+
+    [Fact]
+    public async Task A_server_that_accepts_the_connection_and_never_answers_is_reported()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var host = new MachineHost(typeof(Forge), _ => { })
+        {
+            Url = new Uri($"http://{silent.LocalEndpoint}"),
+            Name = "test",
+            Count = 1,
+            ConnectTimeout = TimeSpan.FromMilliseconds(100),
+        };
+        var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => host.RunAsync(CancellationToken.None));
+        Assert.EndsWith("the server does not answer", error.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     [Trait("Suite", "Full")]

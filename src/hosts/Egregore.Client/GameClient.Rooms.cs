@@ -50,7 +50,7 @@ public sealed partial class GameClient
 
     private static async Task<T> AskAsync<T>(Uri server, Func<TruthLogin, Task<T>> ask, CancellationToken cancel)
     {
-        using var http = new HttpClient { BaseAddress = server, Timeout = TimeSpan.FromMilliseconds(JoinTimeoutMs) };
+        using var http = TruthLogin.CreateHttpClient(server);
         try
         {
             return await ask(new TruthLogin(http));

@@ -170,7 +170,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
         var key = PlayerKey.Load(options.KeyFile);
-        var http = new HttpClient { BaseAddress = server, Timeout = TimeSpan.FromMilliseconds(JoinTimeoutMs) };
+        var http = TruthLogin.CreateHttpClient(server);
         GameClient? client = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(JoinTimeoutMs);

@@ -20,12 +20,19 @@ public sealed class TruthLogin(HttpClient http)
     private const int NodesMax = 16;
     private const int RetryMs = 2_000;
     private const int RetriesMax = 15;
+    private const int TimeoutMs = 20_000;
 
     private Uri _node = Folder(http.BaseAddress!);
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
     /// <summary>The host name of the current node, or its IP address as a URL has it.</summary>
     internal string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
+
+    /// <summary>
+    /// Creates an HTTP client for a server. A request times out after 20 s, and waits up to 10 s for a rate limit.
+    /// </summary>
+    public static HttpClient CreateHttpClient(Uri server) =>
+        new(new RetryAfterHandler()) { BaseAddress = Folder(server), Timeout = TimeSpan.FromMilliseconds(TimeoutMs) };
 
     /// <summary>
     /// Asks all known nodes where a world runs, and uses the first answer. Later tickets come from that node.

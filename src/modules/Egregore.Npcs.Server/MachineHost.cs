@@ -28,6 +28,9 @@ internal sealed class MachineHost(Type game, Action<string> log)
     /// <summary>Null or empty: it is an untrusted host.</summary>
     public string? ApiKey { get; init; }
 
+    /// <summary>How long the server may take to answer the handshake.</summary>
+    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
     /// <summary>Runs until it is cancelled.</summary>
     /// <exception cref="EgregoreEnvironmentException">
     /// The first connection fails, the server runs another game, or it has dismissed this host.
@@ -36,9 +39,10 @@ internal sealed class MachineHost(Type game, Action<string> log)
     {
         // Loading the game takes long enough to miss the deadline of the first thought.
         _ = new MindHost(TablesFor(seed: 0));
-        for (var (wasConnected, isConnected) = (false, false); ; isConnected = false)
+        for (var (wasConnected, logged) = (false, ""); ; )
         {
             using var socket = new ClientWebSocket();
+            var (isConnected, problem) = (false, "the connection is lost");
             try
             {
                 await ConnectAsync(socket, cancel);
@@ -46,17 +50,20 @@ internal sealed class MachineHost(Type game, Action<string> log)
                 log($"running up to {Count} minds for {Url}");
                 await ServeAsync(socket, cancel);
             }
-            catch (WebSocketException e) when (!wasConnected)
+            catch (Exception e)
+                when (e is WebSocketException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
-                throw new EgregoreEnvironmentException($"{Url}: {Explain(socket.HttpStatusCode) ?? e.Message}", e);
-            }
-            catch (WebSocketException)
-            {
-                // The server is restarting, or the network is down.
+                if (!isConnected)
+                {
+                    problem = Explain(socket.HttpStatusCode)
+                        ?? (e is WebSocketException ? e.Message : "the server does not answer");
+                }
+                if (!wasConnected && socket.HttpStatusCode != HttpStatusCode.TooManyRequests)
+                    throw new EgregoreEnvironmentException($"{Url}: {problem}", e);
             }
 
-            if (isConnected)
-                log("the connection is lost; trying again");
+            if (isConnected || problem != logged)
+                log($"{logged = problem}; trying again");
             _worlds.Clear();
             await Task.Delay(Retry, cancel);
         }
@@ -67,6 +74,7 @@ internal sealed class MachineHost(Type game, Action<string> log)
         {
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden =>
                 "the API key is unknown, or lacks the role worker",
+            HttpStatusCode.TooManyRequests => "too many requests came from this address",
             HttpStatusCode.NotFound => "the server's game has no NPCs",
             HttpStatusCode.ServiceUnavailable when string.IsNullOrEmpty(ApiKey) =>
                 "the server takes no more hosts without an API key (Npcs:UntrustedHostsMax): set "
@@ -75,7 +83,7 @@ internal sealed class MachineHost(Type game, Action<string> log)
             _ => null,
         };
 
-    private Task ConnectAsync(ClientWebSocket socket, CancellationToken cancel)
+    private async Task ConnectAsync(ClientWebSocket socket, CancellationToken cancel)
     {
         var options = socket.Options;
         (options.CollectHttpResponseDetails, options.KeepAliveTimeout) = (true, HostSockets.KeepAlive);
@@ -85,7 +93,9 @@ internal sealed class MachineHost(Type game, Action<string> log)
         address.Scheme = Url.Scheme == "https" ? "wss" : "ws";
         var path = string.IsNullOrEmpty(ApiKey) ? HostSockets.UntrustedPath : HostSockets.TrustedPath;
         address.Path = $"{address.Path.TrimEnd('/')}/{path}";
-        return socket.ConnectAsync(address.Uri, cancel);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ConnectTimeout);
+        await socket.ConnectAsync(address.Uri, deadline.Token);
     }
 
     private async Task ServeAsync(ClientWebSocket socket, CancellationToken cancel)

@@ -40,7 +40,7 @@ internal sealed class LedgerCommand : Command
             return ExitCodes.Success;
         }
         using var csv = new StreamReader(await server.GetStreamAsync("api/payments/ledger.csv"));
-        while (await csv.ReadLineAsync() is { } line)
+        while (await csv.ReadLineAsync().WaitAsync(server.Timeout) is { } line)
             await output.WriteAsync(line + "\r\n");
         return ExitCodes.Success;
     }
@@ -67,6 +67,12 @@ internal sealed class LedgerCommand : Command
             {
                 using var http = result.GetValue<string?>("--url") is null ? null : server.Connect(result, "auditor");
                 http?.Timeout = TimeSpan.FromHours(1);
+                if (http is not null)
+                {
+                    await result.InvocationConfiguration.Error.WriteLineAsync(
+                        $"waiting for {http.BaseAddress} to read its ledger, for an hour at most"
+                    );
+                }
                 try
                 {
                     return await run(result, http, result.InvocationConfiguration.Output);
@@ -78,6 +84,8 @@ internal sealed class LedgerCommand : Command
                                 or HttpRequestException
                                 or InvalidDataException
                                 or ArgumentException
+                                or TaskCanceledException
+                                or TimeoutException
                     )
                 {
                     throw new EgregoreEnvironmentException($"the ledger cannot be read: {e.Message}", e);

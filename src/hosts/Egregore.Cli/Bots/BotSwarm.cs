@@ -88,7 +88,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         _url = url;
         _library = library;
         _options = options;
-        _http = new HttpClient { BaseAddress = url, Timeout = TimeSpan.FromSeconds(20) };
+        _http = TruthLogin.CreateHttpClient(url);
     }
 
     /// <summary>Runs until cancelled.</summary>

@@ -106,9 +106,13 @@ internal sealed class BotsCommand : Command
             );
             await swarm.RunAsync(figures => Report(figures, json), limit.Token);
         }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
             // The asked time is over.
+        }
+        catch (OperationCanceledException e) when (!limit.IsCancellationRequested)
+        {
+            throw new EgregoreEnvironmentException($"{url}: the server does not answer", e);
         }
         catch (HttpRequestException e)
         {

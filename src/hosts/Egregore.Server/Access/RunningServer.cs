@@ -55,7 +55,10 @@ internal sealed class RunningServer
                 $"this needs an API key with the role {role}: set {KeyVariable}, use --api-key-file, or name the "
                     + "data folder of a server on this machine with --data"
             );
-        var http = new HttpClient { BaseAddress = url };
+        var handler = new RetryAfterHandler(delay =>
+            result.InvocationConfiguration.Error.WriteLine($"too many requests; trying again in {delay.TotalSeconds} s")
+        );
+        var http = new HttpClient(handler) { BaseAddress = url };
         http.DefaultRequestHeaders.Authorization = new("Bearer", key);
         return http;
     }

@@ -49,7 +49,11 @@ internal static class CrossOrigin
             context => IsForPlayers(context) || (hasNodes && context.Request.Headers.Origin != OriginPolicy.Opaque),
             allowed =>
                 allowed.UseCors(policy =>
-                    policy.SetIsOriginAllowed(origins.IsAllowed).AllowAnyHeader().AllowAnyMethod()
+                    policy
+                        .SetIsOriginAllowed(origins.IsAllowed)
+                        .AllowAnyHeader()
+                        .AllowAnyMethod()
+                        .WithExposedHeaders(HeaderNames.RetryAfter)
                 )
         );
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Egregore.Client;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Wire;
@@ -157,11 +158,7 @@ internal sealed class LendCommand : Command
             return Usage("the url is http://HOST:PORT or https://HOST");
         }
 
-        using var http = new HttpClient
-        {
-            BaseAddress = new Uri(url.AbsoluteUri.TrimEnd('/') + "/"),
-            Timeout = TimeSpan.FromSeconds(20),
-        };
+        using var http = TruthLogin.CreateHttpClient(url);
         if (result.GetValue(_worlds))
             return await ListWorldsAsync(http, result.GetValue(_json), cancel);
         if (result.GetValue(_payTo) is not null && result.GetValue(_identity) is null)

@@ -65,7 +65,10 @@ internal sealed class LendSocket : IAsyncDisposable
                 Scheme = url.Scheme == "https" ? "wss" : "ws",
                 Path = url.AbsolutePath.TrimEnd('/') + "/work",
             };
-            await socket.ConnectAsync(address.Uri, cancel);
+            // The handshake has the deadline of any other request.
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(http.Timeout);
+            await socket.ConnectAsync(address.Uri, deadline.Token);
             return (new LendSocket(socket), ticket);
         }
         catch

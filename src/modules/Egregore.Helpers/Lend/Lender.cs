@@ -174,7 +174,10 @@ internal sealed class Lender : IAsyncDisposable
                 || (e is OperationCanceledException && !cancel.IsCancellationRequested)
             )
         {
-            _status.Become("away", LendLedger.Clean(e.Message));
+            _status.Become(
+                "away",
+                e is OperationCanceledException ? "the server does not answer" : LendLedger.Clean(e.Message)
+            );
         }
 
         return (int)(
