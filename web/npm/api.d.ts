@@ -112,7 +112,8 @@ export function load(
 
 /**
  * Joins a world: loads the game, connects, and resolves when the player and all tables have arrived. Rejects with an
- * {@link EgregoreError}. Until that world has ended, further calls return the same one.
+ * {@link EgregoreError}. Until that world has ended, further calls resolve with the same one. A call waits for
+ * earlier ones to settle, so an effect may join, and abort or leave in its clean-up.
  */
 export function join(options?: JoinOptions): Promise<World>;
 
@@ -376,7 +377,10 @@ export interface Members {
    * tracing.
    */
   trace(): Trace;
-  /** Leaves the world; `join` can then enter another one. */
+  /**
+   * Leaves the world; `join` can then enter another one. It does nothing while a second `join`, which has waited for
+   * this world together with the first, is about to resolve.
+   */
   leave(): void;
 }
 

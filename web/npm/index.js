@@ -85,7 +85,10 @@ async function importClient(server) {
 /** A failed import does not say why; the server does. */
 async function whyNoClient(address) {
   const failure = (code, message) => Object.assign(new Error(message), { name: 'EgregoreError', code });
-  const response = await fetch(`${address}where`, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
+  const ask = (path) => fetch(address + path, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
+  const [response, script] = await Promise.all([ask('where'), ask('egregore.js')]);
+  if (response?.status === 429 || script?.status === 429)
+    return failure('rate-limited', 'Too many requests came from your network. Try again in a moment.');
   if (!response || response.status >= 500)
     return failure('unreachable', `The server does not answer at ${address}. Try again in a moment.`);
   const problem = await response.json().catch(() => null);

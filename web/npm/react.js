@@ -17,9 +17,6 @@ const snapshots = new WeakMap();
 
 const CONNECTING = { status: 'connecting', text: '' };
 
-/** An abandoned join must end before the next one begins. It cannot end while the client is still being loaded. */
-let lastJoin = Promise.resolve();
-
 export function WorldProvider({ children, fallback = defaultFallback, ...options }) {
   const [attempt, setAttempt] = useState(0);
   const key = keyOf([options, attempt]);
@@ -30,16 +27,11 @@ export function WorldProvider({ children, fallback = defaultFallback, ...options
     const { signal } = abandoned;
     let own = { key };
     const update = (more) => signal.aborted || setState((own = { ...own, ...more }));
-    const enter = async () => {
-      if (signal.aborted) return;
-      const world = await join({ ...latest.current, signal, onStatus: (change) => update({ change }) });
-      if (signal.aborted) world.leave();
-      else update({ world });
-    };
-    // Strict mode runs each effect twice at once, which must not create two rooms.
-    const timer = setTimeout(() => (lastJoin = lastJoin.then(enter).catch((error) => update({ error }))));
+    join({ ...latest.current, signal, onStatus: (change) => update({ change }) }).then(
+      (world) => (signal.aborted ? world.leave() : update({ world })),
+      (error) => update({ error }),
+    );
     return () => {
-      clearTimeout(timer);
       abandoned.abort();
       own.world?.leave();
       setState({});

@@ -49,7 +49,12 @@ beforeEach(() => {
   vi.useFakeTimers();
   vi.stubGlobal('IS_REACT_ACT_ENVIRONMENT', true);
   worlds = [];
-  client.join.mockReset().mockImplementation(async ({ room }) => worlds[worlds.push(fakeWorld(room)) - 1]);
+  client.join.mockReset().mockImplementation(async ({ room, signal }) => {
+    // As the client does.
+    await null;
+    signal.throwIfAborted();
+    return worlds[worlds.push(fakeWorld(room)) - 1];
+  });
   document.body.innerHTML = '<div></div>';
   root = createRoot(document.body.firstElementChild!);
 });
@@ -69,13 +74,12 @@ it('joins once in strict mode, and again only when the content of an option chan
   expect([text(), ...worlds.map((world) => world.leave.mock.calls.length)]).toEqual(['blue', 1, 0]);
 });
 
-it('leaves a world that arrives too late before it joins the next', async () => {
+it('leaves a world that arrives too late', async () => {
   const late = fakeWorld('red');
   let arrive = () => {};
   client.join.mockReturnValueOnce(new Promise((resolve) => (arrive = () => resolve(late))));
   await render(provide(Room));
   await render(provide(Room, { room: 'blue' }));
-  expect(client.join).toHaveBeenCalledOnce();
   arrive();
   await settle();
   expect(late.leave).toHaveBeenCalledOnce();

@@ -2,16 +2,23 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Connection } from '../src/client/connection';
 import type { Core, Identity } from '../src/client/core';
 import { clockNow } from '../src/edge/clock';
+import { closeDeadConnections } from '../src/edge/http';
 import type { SocketListener } from '../src/edge/socket';
 import { Kind } from '../src/wire/egregore_generated';
 import { envelope } from '../src/wire/messages';
 
-beforeEach(() => void vi.useFakeTimers());
+vi.mock('../src/edge/http');
+
+beforeEach(() => void (vi.useFakeTimers(), vi.clearAllMocks()));
 afterEach(() => void vi.useRealTimers());
 
 function create(ticket: () => Promise<string>) {
   const core = { opened() {}, receive() {}, closed() {} } as unknown as Core;
-  const connection = new Connection({ room: null } as Identity, { ticket, address: (path) => path }, () => core);
+  const connection = new Connection(
+    { room: null } as Identity,
+    { ticket, address: (path) => `https://play.example${path}` },
+    () => core,
+  );
   const sockets: SocketListener[] = [];
   connection.socket.open = (_, listener) => void sockets.push(listener);
   connection.socket.send = vi.fn();
@@ -52,4 +59,5 @@ test.each([
   if (answers) sockets[0]!.message(envelope(Kind.Pong, new Uint8Array()));
   await run(1_000);
   expect(sockets).toHaveLength(opened);
+  expect(closeDeadConnections).toHaveBeenCalledTimes(opened - 1);
 });

@@ -1,5 +1,6 @@
 import { readRefusal, type Refusal } from '../edge/away';
 import { clockNow } from '../edge/clock';
+import { closeDeadConnections } from '../edge/http';
 import { Refused } from '../edge/session';
 import { Socket } from '../edge/socket';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
@@ -78,7 +79,7 @@ export class Connection {
 
   /** Runs the timers. */
   step(nowMs: number): void {
-    if (this.state === 'live' && nowMs > this.#probeEndsMs) this.drop();
+    if (this.state === 'live' && nowMs > this.#probeEndsMs) this.dropSilent();
     if (this.state !== 'down') return;
     if (nowMs - this.#dialedMs > HANDSHAKE_MS_MAX) this.#fail(null);
     else if (this.retryAtMs && nowMs >= this.retryAtMs) void this.#connect();
@@ -102,6 +103,12 @@ export class Connection {
     this.stop();
     [this.state, this.retryAtMs, this.#dialedMs] = ['down', 1, Infinity];
     if (wasOpen) this.#core().closed();
+  }
+
+  /** As {@link drop}, for a socket that has stopped answering. */
+  dropSilent(): void {
+    closeDeadConnections(this.#login.address(''));
+    this.drop();
   }
 
   /** Closes the socket for good. The first reason stands. */

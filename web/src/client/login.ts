@@ -1,16 +1,21 @@
-import { clockNow } from '../edge/clock';
-import { Refused, request, sessionAddress, sessionFind, sessionTicket, unreachable } from '../edge/session';
+import { clockNow, sleep } from '../edge/clock';
+import type { SendOptions } from '../edge/http';
+import { Refused, request, sessionAddress, sessionFind, sessionTicket } from '../edge/session';
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Login } from './connection';
 import type { GameDescription } from './description';
 
 /** For this long after the page has begun to load the game, a login relies on what it learned then. */
 const FRESH_MS = 2_000;
+/** A page that is still here this long after it has asked for a reload has had that cancelled. */
+const RELOAD_MS_MAX = 30_000;
+
+const UPGRADING = 'the server is being upgraded, and this world still runs another version than this page';
 
 let early: { isAlone: Promise<boolean>; ticket: Promise<string>; atMs: number } | null = null;
 
 /** Asks a node for its game; by default, the server that this page loads from. */
-export function describe(node = '', init: RequestInit = {}): Promise<GameDescription> {
+export function describe(node = '', init: SendOptions = {}): Promise<GameDescription> {
   return request<GameDescription>('/_egregore/game.json', { cache: 'no-cache', ...init }, node);
 }
 
@@ -44,15 +49,17 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => b
       await sessionFind(path);
       const ticket = await sessionTicket();
       const game = await describe(sessionAddress('/')).catch((error: unknown) => {
-        if (error instanceof Refused) return null;
+        if (error instanceof Refused && error.errorCode !== 'rate-limited') return null;
         throw error;
       });
       if (!game || game.hash === hash) return ticket;
       // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
-      if ((await describe()).hash !== game.hash) throw unreachable();
-      if (wouldLose()) throw new Refused(RefusalCode.VersionMismatch, 'another version');
-      location.reload();
-      return new Promise(() => {});
+      if ((await describe()).hash !== game.hash) throw new Refused(RefusalCode.Overloaded, UPGRADING, 'unreachable');
+      if (!wouldLose()) {
+        location.reload();
+        await sleep(RELOAD_MS_MAX);
+      }
+      throw new Refused(RefusalCode.VersionMismatch, 'another version');
     },
   };
 }

@@ -1,8 +1,9 @@
 import type { Account, Helping } from '../../npm/api';
 import { startError } from '../edge/away';
 import { carryBy } from '../edge/carry';
+import { sleep } from '../edge/clock';
 import { cryptoStart, playerKey } from '../edge/crypto';
-import { EgregoreError, type ErrorCode } from '../edge/errors';
+import { EgregoreError, isTransient, type ErrorCode } from '../edge/errors';
 import {
   sessionFindPlayer,
   sessionRoom,
@@ -12,6 +13,7 @@ import {
   type RoomRequest,
 } from '../edge/session';
 import { accountSession, checkAccount, logIn } from './accounts';
+import { showBanner } from './banner';
 import { importBundle } from './bundles';
 import type { GameDescription } from './description';
 import { describe, logInEarly, pageLogin } from './login';
@@ -74,6 +76,16 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
 
 type Named = Pick<RoomInfo, 'room'>;
 
+/** The join that has begun to enter a world, until it fails or that world ends. */
+interface Joined {
+  world: Promise<World>;
+  wanted: string;
+  spectates: boolean;
+  progress: Progress;
+  /** Whether the last `leave` did nothing, because another call was about to resolve with the world. */
+  isLeft?: boolean;
+}
+
 const TIMEOUT_MS = 600_000;
 
 /** A server that went while the page was loading is asked again after so many milliseconds. */
@@ -81,8 +93,6 @@ const BACK_EVERY_MS = 2_000;
 
 /** The page draws its first frames before .NET competes for the processor. */
 const FIRST_FRAMES_MS = 200;
-
-const SEARCHING = 'Looking for a match…';
 
 /** In `sessionStorage`: the room in which a match put this tab. */
 const MATCH = 'match';
@@ -103,7 +113,7 @@ const SCRIPT = import.meta.url;
 let server = new URL('.', SCRIPT).href;
 let prepared: Promise<unknown> | null = null;
 let loaded: Promise<GameDescription> | null = null;
-let joined: { world: Promise<World>; wanted: string; spectates: boolean } | null = null;
+let joined: Joined | null = null;
 let world: World | null = null;
 /** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
 let player: string | null = null;
@@ -136,6 +146,22 @@ export async function load(options: LoadOptions & { onProgress?: (share: number)
  * {@link EgregoreError}. Until that world has ended, another call gives the same one.
  */
 export function join(options: JoinOptions = {}): Promise<World> {
+  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
+  return Promise.race([joinInTurn(options, progress), progress.timeout]).then(
+    (entered) => (progress.finish(), entered),
+    (cause: unknown) => {
+      const error = startError(cause);
+      progress.fail(error);
+      throw error;
+    },
+  );
+}
+
+/**
+ * A framework may call `join`, clean up and call it again, all at once. The clean-up aborts the first call, or leaves
+ * when that resolves. So a call lets the earlier one settle, and its caller react, before it decides what to do.
+ */
+async function joinInTurn(options: JoinOptions, progress: Progress): Promise<World> {
   const wanted =
     options.room ||
     (options.private || options.load !== undefined
@@ -145,25 +171,37 @@ export function join(options: JoinOptions = {}): Promise<World> {
         : options.match
           ? '?match'
           : '');
-  if (joined) {
-    const isSameRoom = !wanted || wanted === joined.wanted || wanted === world?.room;
-    if (isSameRoom && (options.spectate ?? joined.spectates) === joined.spectates) return joined.world;
-    return Promise.reject(
-      new EgregoreError('already-joined', 'This page is in a world already: leave that one first.'),
-    );
+  const fits = (earlier: Joined) =>
+    (!wanted || wanted === earlier.wanted || wanted === world?.room) &&
+    (options.spectate ?? earlier.spectates) === earlier.spectates;
+  // A call that is aborted at once sends nothing.
+  await null;
+  for (let earlier; (earlier = joined) && !progress.signal.aborted;) {
+    if (!world && fits(earlier)) progress.follow(earlier.progress);
+    else progress.begin('Waiting for an earlier join to end…');
+    await earlier.world.catch((error: unknown) => {
+      // The earlier call's signal and deadline are its own.
+      if (fits(earlier) && !earlier.progress.signal.aborted) throw error;
+    });
+    await sleep(0);
+    if (joined === earlier && earlier.isLeft && progress.signal.aborted) world!.leave();
+    if (joined !== earlier || progress.signal.aborted) continue;
+    if (!fits(earlier))
+      throw new EgregoreError('already-joined', 'This page is in a world already: leave that one first.');
+    earlier.isLeft = false;
+    if (options.onStatus) world!.onStatus(options.onStatus);
+    if (world!.status === 'live') options.onStatus?.({ status: 'live', text: '' });
+    return world!;
   }
-  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
-  const entered = Promise.race([enter(options, progress), progress.timeout]).then(
-    (entered) => (progress.finish(), entered),
-    (cause: unknown) => {
-      const error = startError(cause);
-      if (joined?.world === entered) forget(error.code);
-      if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
-      progress.fail(error);
-      throw error;
-    },
-  );
-  joined = { world: entered, wanted, spectates: options.spectate ?? false };
+  progress.signal.throwIfAborted();
+  showBanner('');
+  const entered = Promise.race([enter(options, progress), progress.timeout]).catch((cause: unknown) => {
+    const error = startError(cause);
+    if (joined?.world === entered) forget(error.code);
+    if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
+    throw error;
+  });
+  joined = { world: entered, wanted, spectates: options.spectate ?? false, progress };
   return entered;
 }
 
@@ -221,20 +259,6 @@ export async function helping(options: LoadOptions = {}): Promise<Helping> {
 /** A world belongs to one player, and so does whatever the page has built on it. */
 function followPlayer(id: string): void {
   if (player && player !== id) location.reload();
-}
-
-/** In a game with accounts, resolves to the id of this device's player. Waits out an outage. */
-async function signIn(game: GameDescription, options: JoinOptions, progress: Progress): Promise<string | null> {
-  while (options.token !== undefined || game.modules.includes('accounts')) {
-    try {
-      return await logIn(accountSession(game, followPlayer), options.token, options.early ?? false);
-    } catch (error) {
-      if (startError(error).code !== 'unreachable') throw error;
-    }
-    progress.tell('Server unreachable. Trying again…');
-    await pause(progress);
-  }
-  return null;
 }
 
 /** The player's used save slots. It does not load the game. */
@@ -295,16 +319,17 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const roomOptions = writeRoomOptions(game, options.options);
   // A token may change the player, which is no reason to reload before this join.
   player = null;
-  player = await signIn(game, options, progress);
+  if (options.token !== undefined || game.modules.includes('accounts'))
+    player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, early));
+  progress.signal.throwIfAborted();
   // Last, since a place in a match is kept for some seconds only.
   const asked = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
   const wanted: RoomRequest =
     options.load !== undefined ? await savedRoom(options.load) : !asked.room && invited ? { room: invited } : asked;
-  const search = options.match ? matchSearch(roomOptions, options.party, progress.signal) : null;
-  if (search) progress.tell(SEARCHING);
-  const room = await findRoom({ ...wanted, spectate: options.spectate }, search, progress, onStatus !== undefined);
+  const search = options.match ? matchSearch(roomOptions, options.party, progress) : null;
+  const room = await retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!onStatus);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
   const self = await playerId(playerKey());
@@ -318,6 +343,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     early,
     onStatus,
     progress,
+    isAwaited: () => joined?.progress === progress && (joined.isLeft = progress.isFollowed),
     onEnd: (code) => {
       if (code === 'left' || code === 'room-closed' || code === 'room-locked' || code === 'removed') {
         invited = null;
@@ -332,32 +358,27 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   return entered;
 }
 
-/** Null: the server's own world. Waits out an outage, and a full room if the page asks for that. */
-async function findRoom(
-  wanted: RoomRequest,
-  search: (() => Promise<string>) | null,
-  progress: Progress,
-  waitsForSeat: boolean,
-): Promise<Named | null> {
+/** Null: the server's own world. */
+async function findRoom(wanted: RoomRequest, search: (() => Promise<string>) | null): Promise<Named | null> {
+  if (wanted.room) return sessionRoom(wanted);
+  if (wanted.private || wanted.create)
+    return rejoin(wanted.private ? PRIVATE : CREATED, (previous) => ownRoom(previous, wanted));
+  return search && rejoin(MATCH, (previous) => ownMatch(previous, search));
+}
+
+/** Waits out an outage or a rate limit, and tells the player. With `waitsForSeat`, also a full room. */
+async function retry<T>(progress: Progress, attempt: () => Promise<T>, waitsForSeat = false): Promise<T> {
   for (;;) {
     try {
-      if (wanted.room) return await sessionRoom(wanted);
-      if (wanted.private || wanted.create)
-        return await rejoin(wanted.private ? PRIVATE : CREATED, (previous) => ownRoom(previous, wanted));
-      if (!search) return null;
-      progress.begin(SEARCHING);
-      return await rejoin(MATCH, (previous) => ownMatch(previous, search));
+      return await attempt();
     } catch (error) {
       const { code, message } = startError(error);
-      if (code === 'unreachable') progress.tell('Server unreachable. Trying again…');
-      else if (code === 'room-full' && waitsForSeat) progress.tell(`${message} Trying again…`);
-      else throw error;
+      if (!isTransient(code) && !(code === 'room-full' && waitsForSeat)) throw error;
+      progress.tell(`${code === 'unreachable' ? 'Server unreachable.' : message} Trying again…`);
     }
     await pause(progress);
   }
 }
-
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Waits before the next attempt; rejects when the time for joining is up. */
 async function pause(progress: Progress): Promise<void> {
@@ -389,6 +410,11 @@ async function startWhenBack(options: JoinOptions, progress: Progress): Promise<
       if (runtimeOf(game, options) === 'first') await loadRuntime(game);
       return game;
     } catch (error) {
+      if (startError(error).code === 'rate-limited') {
+        progress.tell(`${startError(error).message} Trying again…`);
+        await pause(progress);
+        continue;
+      }
       if (!isOutage(error) && !(dotnet.loading && (await isAway()))) throw error;
     }
     progress.tell('Server unreachable. The game begins when it is back.');

@@ -15,12 +15,12 @@ export class Progress {
   readonly #onStatus: ((change: StatusChange) => void) | undefined;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #slow: ReturnType<typeof setTimeout> | undefined;
+  readonly #followers: Progress[] = [];
   #text = '';
   #isOver = false;
 
   constructor(timeoutMs: number, onStatus?: (change: StatusChange) => void, cancel?: AbortSignal) {
     this.#onStatus = onStatus;
-    showBanner('');
     this.timeout = new Promise((_, reject) => {
       const giveUp = (error: EgregoreError) => {
         reject(error);
@@ -45,6 +45,17 @@ export class Progress {
     return this.#abort.signal;
   }
 
+  /** Whether a follower still waits. */
+  get isFollowed(): boolean {
+    return this.#followers.some((follower) => !follower.#isOver);
+  }
+
+  /** Reports what another join reports, since both wait for the same world. */
+  follow(leader: Progress): void {
+    leader.#followers.push(this);
+    this.tell(leader.#text);
+  }
+
   /** A step begins; the player reads `text` if it is slow. */
   begin(text: string): void {
     clearTimeout(this.#slow);
@@ -58,11 +69,12 @@ export class Progress {
     this.#text = text;
     if (this.#onStatus) this.#onStatus({ status: 'connecting', text });
     else showBanner(text);
+    for (const follower of this.#followers) follower.tell(text);
   }
 
   /** The wait is over. */
   finish(): void {
-    if (!this.#isOver) showBanner('');
+    if (!this.#isOver && this.#text) showBanner('');
     this.#isOver = true;
     clearTimeout(this.#slow);
     clearTimeout(this.#deadline);

@@ -1,3 +1,4 @@
+import { startError } from '../edge/away';
 import type { ByteView } from '../edge/bytes';
 import { carry } from '../edge/carry';
 import { cryptoSign, ownKey, playerKey } from '../edge/crypto';
@@ -10,6 +11,8 @@ import { describe } from './login';
 
 /** While .NET loads, the page checks this often that the server is still there, in milliseconds. */
 const CHECK_MS = 5_000;
+/** On a slow connection, the downloads delay the answer to that check. */
+const CHECK_MS_MAX = 120_000;
 
 /** .NET starts once in a page, and only a reload repairs a failure. */
 export const dotnet: {
@@ -21,10 +24,10 @@ export const dotnet: {
 
 export function loadRuntime(game: GameDescription): Promise<Runtime> {
   return (dotnet.loading ??= new Promise((resolve, reject) => {
-    // .NET's loader sometimes waits for ever if the server goes. The request has no time limit, since on a slow
-    // connection the downloads delay its answer.
+    // .NET's loader sometimes waits for ever if the server goes.
     const fail = (error: Error) => (clearInterval(timer), reject(error));
-    const timer = setInterval(() => describe('', { signal: null }).catch(fail), CHECK_MS);
+    const onError = (error: Error) => startError(error).code === 'rate-limited' || fail(error);
+    const timer = setInterval(() => describe('', { timeoutMs: CHECK_MS_MAX }).catch(onError), CHECK_MS);
     boot(game).then((runtime) => (clearInterval(timer), resolve((dotnet.loaded = runtime))), fail);
   }));
 }

@@ -24,7 +24,7 @@ export const loadSave = (save: number | Blob) =>
 async function ask<T>(path: string, init: Parameters<typeof request>[1] = {}): Promise<T> {
   try {
     const headers = { 'egregore-ticket': await sessionTicket() };
-    return await request<T>(`/api/saves${path}`, { ...init, headers, signal: AbortSignal.timeout(FILE_MS_MAX) });
+    return await request<T>(`/api/saves${path}`, { ...init, headers, timeoutMs: FILE_MS_MAX });
   } catch (error) {
     throw startError(error);
   }

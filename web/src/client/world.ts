@@ -1,6 +1,6 @@
 import { awayText, endMessage, endText, readRefusal } from '../edge/away';
 import { clockNow } from '../edge/clock';
-import { callCode, EgregoreError, messageOf, type ErrorCode } from '../edge/errors';
+import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../edge/errors';
 import type { LinkStats } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
 import type { StateTrace, TabExports } from '../runtime/frame';
@@ -88,6 +88,8 @@ export interface EnterOptions {
   onStatus: ((change: StatusChange) => void) | undefined;
   /** Reports the wait until the player is in, and ends it when the time is up. */
   progress: Progress;
+  /** Whether `leave` is to do nothing, because another `join` is about to resolve with this world. */
+  isAwaited?: () => boolean;
   /** Called once, when the world has ended for this page. */
   onEnd?: (code: ErrorCode) => void;
 }
@@ -445,7 +447,7 @@ export class World {
 
   /** Ends it for this page; `join` can then enter another world. */
   leave(): void {
-    if (this.status === 'refused') return;
+    if (this.status === 'refused' || this.#options.isAwaited?.()) return;
     this.#core.leave(false);
     this.#end('left', 'You have left');
   }
@@ -518,7 +520,7 @@ export class World {
       this.#end('game-error', 'The game stopped', `${messageOf(error)}.`);
       return;
     }
-    if (frame.isSilent) this.#connection.drop();
+    if (frame.isSilent) this.#connection.dropSilent();
     this.#show(frame);
   }
 
@@ -571,10 +573,10 @@ export class World {
     this.#wasOpen ||= state !== 'down';
   }
 
-  /** Whether `join` rejects after a failed attempt. It waits out an outage, and a full server if the page asks. */
+  /** Whether `join` rejects after a failed attempt. It waits for a full server if the page asks. */
   #givesUp(code: ErrorCode): boolean {
     if (code === 'server-full' || code === 'room-full') return !this.#options.onStatus;
-    this.#refusals = code === 'unreachable' ? 0 : this.#refusals + 1;
+    this.#refusals = isTransient(code) ? 0 : this.#refusals + 1;
     return this.#refusals >= REFUSALS_MAX;
   }
 

@@ -1,3 +1,8 @@
+import { send } from '../edge/http';
+
+/** Some reports read a whole table or ledger. */
+const TIMEOUT_MS = 60_000;
+
 const KEY = 'egregore.inspect.key';
 
 /** Takes the key out of the link that the server printed (`#key=…`). Browsers send no fragment to any server. */
@@ -26,10 +31,11 @@ export function sendKeyWith(link: HTMLAnchorElement): void {
 /** Asks for what only operators may see. */
 export function askAsOperator(path: string, posted?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
-  return fetch(`.${path}`, {
+  return send(`.${path}`, {
     headers: { ...(key && { authorization: `Bearer ${key}` }), ...(posted && { 'content-type': 'application/json' }) },
     ...(posted && { method: 'POST', body: JSON.stringify(posted) }),
     cache: 'no-store',
+    timeoutMs: TIMEOUT_MS,
   });
 }
 

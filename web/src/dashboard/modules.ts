@@ -1,3 +1,4 @@
+import { importScript, send } from '../edge/http';
 import { formatLabel, labelledValues } from './model';
 import { showValues } from './table';
 import type { WorldReport } from './types';
@@ -47,8 +48,8 @@ class Panel {
 }
 
 async function load(name: string): Promise<Render> {
-  const names = (await (await fetch('api/panels')).json()) as string[];
+  const names = (await (await send('api/panels')).json()) as string[];
   if (!names.includes(name)) return renderValues;
   const script = new URL(`modules/${encodeURIComponent(name)}/panel.js`, location.href).href;
-  return ((await import(/* @vite-ignore */ script)) as { render: Render }).render;
+  return (await importScript<{ render: Render }>(script)).render;
 }

@@ -1,3 +1,4 @@
+import { send } from '../edge/http';
 import { askAsOperator, keepKey, needsKey, sendKeyWith } from './key';
 import { formatCount, formatDuration } from './model';
 import { table } from './table';
@@ -35,7 +36,7 @@ export async function showNodes(): Promise<void> {
 }
 
 async function hasNodes(): Promise<boolean> {
-  const answer = await fetch('where').catch(() => null);
+  const answer = await send('where').catch(() => null);
   return answer?.ok === true && ((await answer.json()) as { nodes: string[] }).nodes.length > 0;
 }
 

@@ -3,6 +3,8 @@ export function clockNow(): number {
   return performance.timeOrigin + performance.now();
 }
 
+export const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+
 /** How often {@link clockTicker} calls if nobody says otherwise, in milliseconds. */
 export const TICK_MS = 50;
 

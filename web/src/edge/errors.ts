@@ -47,6 +47,9 @@ export function callCode(code: number): ErrorCode {
   return code === RefusalCode.Overloaded ? 'rate-limited' : sessionCode(code);
 }
 
+/** Whether `join` waits and tries again after this error, instead of rejecting. */
+export const isTransient = (code: ErrorCode) => code === 'unreachable' || code === 'rate-limited';
+
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

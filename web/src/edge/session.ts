@@ -1,10 +1,9 @@
 import { RefusalCode } from '../wire/egregore_generated';
 import { fromBase64, toBase64Url } from './bytes';
 import { cryptoPublicKey, playerKey, sign } from './crypto';
-import { EgregoreError, sessionCode, type ErrorCode } from './errors';
+import { sessionCode, type ErrorCode } from './errors';
+import { send, unreachable, type SendOptions } from './http';
 
-/** How long the server may take to answer one request. */
-const TIMEOUT_MS = 10_000;
 const NODES_MAX = 16;
 
 const CODE_OF_STATUS: Readonly<Record<number, number>> = {
@@ -176,12 +175,12 @@ export function post<T>(path: string, body: unknown, at = node): Promise<T> {
 }
 
 /** Asks a node for JSON, or for a `Blob`. Rejects as {@link sessionTicket} does. */
-export async function request<T>(path: string, init: RequestInit & { isFile?: boolean }, at = node): Promise<T> {
+export async function request<T>(path: string, init: SendOptions & { isFile?: boolean }, at = node): Promise<T> {
   const address = sessionAddress(path, at);
   let response: Response;
   let text: string;
   try {
-    response = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS), cache: 'no-store', ...init });
+    response = await send(address, { cache: 'no-store', ...init });
     if (init.isFile && response.ok) return (await response.blob()) as T;
     text = await response.text();
   } catch {
@@ -202,10 +201,6 @@ export async function request<T>(path: string, init: RequestInit & { isFile?: bo
     `${address} answers with ${what}. Check the server's address, and that the proxy passes this path on`,
     'bad-response',
   );
-}
-
-export function unreachable(): EgregoreError {
-  return new EgregoreError('unreachable', 'The server does not answer. Try again in a moment.');
 }
 
 function parsed(text: string): unknown {

@@ -1,6 +1,7 @@
 import './inspect.css';
 import { camelCase, type GameDescription } from '../client/description';
 import type { World } from '../client/main';
+import { importScript, send } from '../edge/http';
 import { askAsOperator, keepKey, needsKey, takeKeyFromLink } from '../dashboard/key';
 import type { SessionInfo } from '../dashboard/types';
 import { formatCount, formatMs } from '../dashboard/model';
@@ -54,10 +55,10 @@ let rows = new Rows('');
 let readAt = -1;
 
 takeKeyFromLink();
-void begin();
+begin().catch((error: Error) => close(error.message));
 
 async function begin(): Promise<void> {
-  const answer = await fetch('_egregore/game.json', { cache: 'no-cache' });
+  const answer = await send('_egregore/game.json', { cache: 'no-cache' });
   if (!answer.ok) {
     close('This page looks into games whose class derives from Egregore.Game. For this one, there is the ');
     const link = document.createElement('a');
@@ -304,7 +305,7 @@ async function callReducer(): Promise<void> {
 /** Reducers have a sender, so the first call makes this page a player; until then nobody notices it. */
 async function joined(): Promise<World> {
   const client = new URL('egregore.js', location.href).href;
-  const { join } = (await import(/* @vite-ignore */ client)) as typeof import('../client/main');
+  const { join } = await importScript<typeof import('../client/main')>(client);
   const player = await join({ name: 'Inspector' });
   text('caller', 'This page is a player named Inspector until you close it.');
   return player;

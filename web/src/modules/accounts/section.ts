@@ -1,5 +1,6 @@
 import { describe } from '../../client/login';
 import { device } from '../../edge/device';
+import { importScript } from '../../edge/http';
 
 /** Another module's part of `/account`. */
 export interface AccountSection {
@@ -23,5 +24,5 @@ export interface AccountPage {
 export async function loadWallet(page: AccountPage): Promise<AccountSection | null> {
   if (!(await describe()).modules.includes('payments')) return null;
   const script = device.address('/modules/wallet.js');
-  return ((await import(/* @vite-ignore */ script)) as typeof import('../payments/wallet')).createSection(device, page);
+  return (await importScript<typeof import('../payments/wallet')>(script)).createSection(device, page);
 }

@@ -1,3 +1,4 @@
+import { send } from '../../edge/http';
 import { block } from './blocking';
 import { createCard, nameOf } from './card';
 import { button, h, isTyping, link, reconcile, tell } from './dom';
@@ -13,11 +14,12 @@ import { appeal, open, profile, report, review, share, type Thing } from './wire
 const REASON_MAX = 300;
 /** The server's language model. */
 const PROSE = 'api/prose';
+const PROSE_MS_MAX = 120_000;
 let hasProse = false;
 const shown = new WeakMap<Element, Thing>();
 
 export async function findProse(): Promise<void> {
-  hasProse = await fetch(PROSE)
+  hasProse = await send(PROSE)
     .then(async (answer) => (await answer.text()) === 'true')
     .catch(() => false);
 }
@@ -159,10 +161,15 @@ async function retell(card: HTMLElement, thing: Thing): Promise<void> {
   tell(card, 'The server thinks of better words…');
   const type = 'application/octet-stream';
   const body = thing.creation as Uint8Array<ArrayBuffer>;
-  const response = await fetch(PROSE, { method: 'POST', headers: { 'content-type': type }, body }).catch(() => null);
-  const told = response?.status === 200 && ask(open(new Uint8Array(await response.arrayBuffer()))).things[0];
-  if (told) card.replaceWith(show(told));
-  else tell(card, response?.status === 429 ? 'Too many ask for words. Wait a minute.' : 'It found none. Try again.');
+  try {
+    const init = { method: 'POST', headers: { 'content-type': type }, body, timeoutMs: PROSE_MS_MAX };
+    const response = await send(PROSE, init);
+    const told = response.status === 200 && ask(open(new Uint8Array(await response.arrayBuffer()))).things[0];
+    if (told) card.replaceWith(show(told));
+    else tell(card, response.status === 429 ? 'Too many ask for words. Wait a minute.' : 'It found none. Try again.');
+  } catch {
+    tell(card, 'The server does not answer. Try again.');
+  }
 }
 
 function stars(thing: Thing): HTMLElement {

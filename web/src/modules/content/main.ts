@@ -1,5 +1,6 @@
 import './studio.css';
 import type { World } from '../../client/main';
+import { importScript } from '../../edge/http';
 import { findProse, show, updateCards } from './actions';
 import { showAppeals } from './appeals';
 import { beginBlocking } from './blocking';
@@ -40,7 +41,7 @@ function makerName(): string {
 async function begin(): Promise<void> {
   try {
     const client = new URL('egregore.js', location.href).href;
-    const { join } = (await import(/* @vite-ignore */ client)) as { join: (options: object) => Promise<World> };
+    const { join } = await importScript<{ join: (options: object) => Promise<World> }>(client);
     const world = await join({
       name: makerName(),
       early: true,

@@ -6,8 +6,10 @@ interface FetchEvent extends Event {
   respondWith(response: Promise<Response>): void;
 }
 
-/** What a proxy says for a server that is away. */
-const AWAY = [502, 503, 504];
+/** A rate limit, and what a proxy says for a server that is away. */
+const AWAY = [429, 502, 503, 504];
+/** After this long without an answer, a stored file is used. */
+const WAIT_MS = 8_000;
 
 self.addEventListener('fetch', (event) => {
   const { request, respondWith } = event as FetchEvent;
@@ -16,7 +18,9 @@ self.addEventListener('fetch', (event) => {
 
 async function answer(request: Request): Promise<Response> {
   const kept = () => caches.match(request, { ignoreSearch: request.mode === 'navigate', ignoreVary: true });
-  const response = await fetch(request).catch(
+  const fetched = fetch(request);
+  const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS)).then(async () => (await kept()) ?? fetched);
+  const response = await Promise.race([fetched, late]).catch(
     async (error: unknown) => (await kept()) ?? Promise.reject(error as Error),
   );
   return AWAY.includes(response.status) ? ((await kept()) ?? response) : response;

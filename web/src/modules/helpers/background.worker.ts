@@ -1,3 +1,4 @@
+import { send as sendRequest } from '../../edge/http';
 import { Refused } from '../../edge/session';
 import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background';
 import { Kernels } from './kernels';
@@ -24,7 +25,7 @@ let reportedBusyMs = 0;
 
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
-const kernels = new Kernels((path, signal) => fetch(server + path, { signal }));
+const kernels = new Kernels((path, options) => sendRequest(server + path, options));
 const lender = new Lender(link, pool, kernels, SETTINGS, receiptHolds, () => performance.now());
 lender.asked = true;
 

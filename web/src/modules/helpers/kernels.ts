@@ -1,3 +1,4 @@
+import { send, type SendOptions } from '../../edge/http';
 import { kernelProblem } from './problem';
 import { hex } from './wire';
 
@@ -11,7 +12,7 @@ const KEPT_MAX = 64;
 const CACHE = 'egregore-kernels-1';
 const TIMEOUT_MS = 20_000;
 
-export type Fetch = (path: string, signal: AbortSignal) => Promise<Response>;
+export type Fetch = (path: string, options: SendOptions) => Promise<Response>;
 
 /**
  * Kernels by their name, which is the SHA-256 of their bytes: fetched once, checked before they are compiled, compiled
@@ -21,7 +22,7 @@ export class Kernels {
   private readonly compiled = new Map<string, Promise<WebAssembly.Module>>();
   private readonly get: Fetch;
 
-  constructor(get: Fetch = (path, signal) => fetch(`.${path}`, { signal })) {
+  constructor(get: Fetch = (path, options) => send(`.${path}`, options)) {
     this.get = get;
   }
 
@@ -45,7 +46,7 @@ export class Kernels {
 
   /** The input of a task that the server has for trying the kernel; null where it has none. */
   async sample(name: string): Promise<Uint8Array<ArrayBuffer> | null> {
-    const response = await this.get(`/kernels/${name}.sample`, AbortSignal.timeout(TIMEOUT_MS));
+    const response = await this.get(`/kernels/${name}.sample`, { timeoutMs: TIMEOUT_MS });
     return response.ok && response.body
       ? read(response.body, SAMPLE_BYTES_MAX, `the sample of kernel ${name.slice(0, 8)}`)
       : null;
@@ -64,7 +65,7 @@ export class Kernels {
   }
 
   private async download(path: string, name: string): Promise<Uint8Array<ArrayBuffer>> {
-    const response = await this.get(path, AbortSignal.timeout(TIMEOUT_MS));
+    const response = await this.get(path, { timeoutMs: TIMEOUT_MS });
     if (!response.ok || !response.body)
       throw new Error(`the server has no kernel ${name.slice(0, 8)} (${response.status})`);
     return read(response.body, MODULE_BYTES_MAX, `kernel ${name.slice(0, 8)}`);

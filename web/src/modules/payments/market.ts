@@ -5,6 +5,7 @@ import { fromBase64 } from '../../edge/bytes';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
+import { importScript } from '../../edge/http';
 import { Refused } from '../../edge/session';
 import { DETOUR, tabValue } from '../../edge/store';
 import { connect } from './client';
@@ -148,7 +149,7 @@ function preview(asset: AssetView['asset']): Cell {
   if (asset.preview) return h('img', { alt: '', src: `data:image/svg+xml,${encodeURIComponent(svg)}` });
   if (!asset.bytes) return false;
   const canvas = h('canvas', { ariaHidden: 'true' });
-  void import(/* @vite-ignore */ device.address('/content.js')).then((content: typeof import('../content/content')) =>
+  void importScript<typeof import('../content/content')>(device.address('/content.js')).then((content) =>
     content.drawThing(canvas, fromBase64(asset.bytes)),
   );
   return canvas;

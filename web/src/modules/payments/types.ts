@@ -72,6 +72,7 @@ export interface Wallet {
   terms: Terms;
   balances: Balances;
   isFrozen: boolean;
+  isPaused: boolean;
   payee: string | null;
   claimable: number;
   payable: number;

@@ -1,9 +1,10 @@
 import { button, h } from '../../dashboard/dom';
 import type { Device } from '../../edge/device';
+import { messageOf } from '../../edge/errors';
 import type { AccountPage, AccountSection } from '../accounts/section';
 import { chart } from './chart';
 import { connect } from './client';
-import type { Deposit, HistoryLine, Order, Wallet } from './types';
+import type { Deposit, HistoryLine, Order, Payout, Wallet } from './types';
 import {
   afterHold,
   askToReturn,
@@ -21,7 +22,10 @@ import {
 } from './widgets';
 
 const POLL_MS = 2_000;
-const POLLS_MAX = 60;
+/** After so many polls, they slow down. */
+const QUICK_POLLS = 60;
+const SLOW_POLL_MS = 30_000;
+const HOUR_MS = 3_600_000;
 const PAGE_SIZE = 50;
 const PHASES = { Immediate: '', Pending: ', pending', Posted: ', completed', Voided: ', cancelled' };
 
@@ -29,17 +33,29 @@ const PHASES = { Immediate: '', Pending: ', pending', Posted: ', completed', Voi
 export function createSection(device: Device, { run, confirmThen }: AccountPage): AccountSection {
   const { ask, askOnce } = connect(device);
   const element = h('div', { id: 'wallet', className: 'payments' });
+  const problem = h('p', { className: 'warning', role: 'status' });
   const opened = new Set<string>();
   let wallet: Wallet | undefined;
   let timer: ReturnType<typeof setTimeout>;
 
-  async function refresh(polls = POLLS_MAX): Promise<void> {
+  async function refresh(polls = 0): Promise<void> {
     const next = await ask<Wallet>('wallet');
+    problem.remove();
     // Drawing anew would take the focus and the text of a field.
     if (JSON.stringify(next, withoutSchedule) !== JSON.stringify(wallet, withoutSchedule)) draw((wallet = next));
     clearTimeout(timer);
-    if (polls > 0 && [...next.deposits, ...next.payouts].some(({ state }) => state === 'Open' || state === 'Pending'))
-      timer = setTimeout(() => refresh(polls - 1).catch(() => {}), POLL_MS);
+    const isOpen = [...next.deposits, ...next.payouts].some(({ state }) => state === 'Open' || state === 'Pending');
+    if (isOpen || next.purchases.some(({ isDelivered }) => !isDelivered)) poll(polls + 1);
+  }
+
+  function poll(polls: number): void {
+    const onError = (error: unknown) => {
+      problem.textContent = `Your wallet may be out of date. ${messageOf(error)}`;
+      element.prepend(problem);
+      poll(polls + 1);
+    };
+    clearTimeout(timer);
+    timer = setTimeout(() => refresh(polls).catch(onError), polls > QUICK_POLLS ? SLOW_POLL_MS : POLL_MS);
   }
 
   /** Runs a request, and goes to the provider's page if the answer names one. */
@@ -93,11 +109,15 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
             ? [h('a', { href: open.url }, 'Open the checkout')]
             : [`${terms.instructions} `, h('br', {}), `Reference: ${open.id}`]),
         ),
+      deposits[0]?.state === 'Expired' && warning('Your last checkout has expired, or its payment has failed.'),
       h('a', { href: `market${location.search}` }, terms.hasMarket ? 'Go to the marketplace' : 'Go to the shop'),
     ];
   }
 
-  function payouts({ terms, payee, payable, payouts: past }: Wallet): Cell[] {
+  function payouts(shown: Wallet): Cell[] {
+    const { terms, payee, payable, payouts: past } = shown;
+    const details = (one: Payout) =>
+      `${day(one.atMs)} ${one.state === 'Pending' ? whyPending(one, shown) : one.reference}`;
     const onboard = (text = '') => act(() => ask('onboard', { text }));
     return [
       note(`Earnings can be paid out ${afterHold(terms)}, from ${price(terms.payoutMin, terms)}.`),
@@ -110,7 +130,7 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
         button(`Pay out ${price(payable, terms)}`, () => act(() => askOnce('payout', { credits: payable })), {
           className: 'primary',
         }),
-      h('ul', {}, ...past.map((one) => entry(one.state, `${day(one.atMs)} ${one.reference}`, number(one.credits)))),
+      h('ul', {}, ...past.map((one) => entry(one.state, details(one), number(one.credits)))),
     ];
   }
 
@@ -195,6 +215,17 @@ function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
           ['Held', held],
         ]),
   ];
+}
+
+function whyPending({ atMs, reference }: Payout, { terms, isPaused, isFrozen }: Wallet): string {
+  const dueMs = atMs + terms.payoutDelayHours * HOUR_MS;
+  if (reference) return `It is being cancelled: ${reference}`;
+  if (isFrozen) return 'It waits while your wallet is frozen.';
+  if (isPaused) return 'It waits while the operator has paused payments.';
+  if (Date.now() < dueMs) return `It is sent after ${new Date(dueMs).toLocaleString()}.`;
+  return terms.hasManualPayouts
+    ? 'It waits for the operator to send it.'
+    : 'The payment provider has not confirmed it yet. The server keeps asking.';
 }
 
 function sale({ title, atMs, state, releaseMs, note: why, credits }: Order): HTMLElement {
