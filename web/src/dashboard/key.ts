@@ -1,3 +1,8 @@
+import { send, type SendOptions } from '../edge/http';
+
+/** Some reports read a whole table or ledger. */
+const TIMEOUT_MS = 60_000;
+
 const KEY = 'egregore.inspect.key';
 
 /** Takes the key out of the link that the server printed (`#key=…`). Browsers send no fragment to any server. */
@@ -26,14 +31,15 @@ export function sendKeyWith(link: HTMLAnchorElement): void {
 /** Asks for what only operators may see. */
 export async function askAsOperator(path: string, posted?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
-  const request: RequestInit = {
+  const request: SendOptions = {
     headers: { ...(key && { authorization: `Bearer ${key}` }), ...(posted && { 'content-type': 'application/json' }) },
     ...(posted && { method: 'POST', body: JSON.stringify(posted) }),
     cache: 'no-store',
+    timeoutMs: TIMEOUT_MS,
   };
-  const answer = await fetch(`.${path}`, request);
+  const answer = await send(`.${path}`, request);
   // A node redirects to the main world's node, and browsers drop the key on the way.
-  return answer.redirected && answer.status === 401 ? fetch(answer.url, request) : answer;
+  return answer.redirected && answer.status === 401 ? send(answer.url, request) : answer;
 }
 
 /** Remembers a key until the tab is closed, for all pages of this server. */

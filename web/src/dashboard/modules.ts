@@ -1,3 +1,4 @@
+import { importScript } from '../edge/http';
 import { askAsOperator } from './key';
 import { formatLabel, labelledValues } from './model';
 import { showValues } from './table';
@@ -51,5 +52,5 @@ async function load(name: string): Promise<Render> {
   const names = (await (await askAsOperator('/api/panels')).json()) as string[];
   if (!names.includes(name)) return renderValues;
   const script = new URL(`modules/${encodeURIComponent(name)}/panel.js`, location.href).href;
-  return ((await import(/* @vite-ignore */ script)) as { render: Render }).render;
+  return (await importScript<{ render: Render }>(script)).render;
 }
