@@ -27,11 +27,13 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         // Whole areas take a quarter of an hour in all, so the others stop after their first measure.
         ["bench cluster"] = new("--repeats 1 --quick"),
         ["bench"] = new("--repeats 1", Says: """(?m)^(\w+\.\w+ +\d|\{"name":.*"value":\d)"""),
+        // Its first measure takes minutes, so it only starts.
+        ["bench room"] = new(Says: "each figure is the median"),
         ["bots"] = new("--count 2 --seconds 2", Bare: "URL"),
         ["browser"] = new(),
-        ["call crowd_village"] = new("--url URL --data DATA"),
-        ["call set_hour"] = new("--url URL --data DATA"),
-        ["call found_village"] = new("--url URL --data DATA", HasVillage: false),
+        ["call crowd_village"] = new("--url URL --data DATA", HasVillage: true),
+        ["call set_hour"] = new("--url URL --data DATA", HasVillage: true),
+        ["call found_village"] = new("--url URL --data DATA"),
         ["content try"] = new(),
         ["doctor"] = new(Says: "Node"),
         ["ledger"] = new("--data DATA", Game: "Labyrinth"),
@@ -42,7 +44,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["restore"] = new("--data NEW", Bare: "STOPPED"),
         ["schema"] = new(),
         ["serve"] = new("--url LISTEN --data NEW"),
-        ["simulate"] = new("--seeds 1 --peers 10"),
+        ["simulate"] = new(),
         ["simulate cheats"] = new("--seeds 1 --games prize --cheaters rewrite-batch"),
         ["simulate cluster"] = new("--seeds 1 --players 10000 --worlds 100 --nodes 3"),
         ["simulate content"] = new("--seeds 1 --peers 50 --warmup 10000 --things 2 --seeks 0"),
@@ -118,6 +120,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
             ["EGREGORE_GAME"] = ServerProcess.Game(run.Game),
             ["TMPDIR"] = _folder,
         };
+        if (name == "npcs")
+            environment["EGREGORE_API_KEY"] = (await servers.RunningAsync(run)).Key;
         using var command = new MakerCommand(_folder, _folder, [ServerProcess.Cli, .. words], variables: environment);
         if (run.OnlyParses)
             Assert.True(await command.ExitAsync() != ExitCodes.Usage, command.Output);
@@ -174,7 +178,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
             "https://play.example" when name == "lend" => (await servers.RunningAsync(run)).Address,
             "DATA" when name != "replay" => (await servers.RunningAsync(run)).DataPath,
             "DATA" or "STOPPED" or "/var/lib/egregore/old" => (await servers.StoppedAsync()).DataPath,
-            "MyGame.dll" or "GAME.dll" => ServerProcess.Game("CoinRush"),
+            "MyGame.dll" or "bin/Release/net10.0/MyGame.dll" or "GAME.dll" => ServerProcess.Game("CoinRush"),
             "PAGES" => $"{Guide.Root()}/games/CoinRush/wwwroot",
             "PLAYER" => Player,
             "in.wasm" => $"{Guide.Root()}/tools/bench/kernels/fib/fib.wasm",
@@ -205,7 +209,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         string Bare = "",
         string? Says = null,
         string Game = Arena,
-        bool HasVillage = true,
+        bool HasVillage = false,
         bool OnlyParses = false
     );
 
@@ -222,13 +226,17 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
                 server.Dispose();
         }
 
-        internal async Task<ServerProcess> RunningAsync(ShortRun run) =>
-            _running[(run.Game, run.HasVillage)] = _running.GetValueOrDefault((run.Game, run.HasVillage))
-                ?? await ServerProcess.StartAsync(
-                    ServerProcess.Game(run.Game),
-                    "--set",
-                    $"Config:Village={(run.HasVillage ? "on" : "off")}"
-                );
+        internal async Task<ServerProcess> RunningAsync(ShortRun run)
+        {
+            if (_running.TryGetValue((run.Game, run.HasVillage), out var server))
+                return server;
+            server = _running[(run.Game, run.HasVillage)] = await ServerProcess.StartAsync(
+                ServerProcess.Game(run.Game)
+            );
+            if (run.HasVillage)
+                await Cluster.Tests.Node.RunAsync(["call", "found_village", "--url", server.Address], server.Key);
+            return server;
+        }
 
         internal async Task<ServerProcess> StoppedAsync()
         {
