@@ -43,6 +43,7 @@ public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgre
             // A /56 gets one and a half times the quota, and its /48 twice.
             List<bool> made = [];
             foreach (var network in new[] { "0101", "0102", "0103", "0104", "0201", "0301" })
+            {
                 made.Add(
                     await new NewRooms(data, TimeProvider.System).TryMakeAsync(
                         $"n{network}",
@@ -51,6 +52,8 @@ public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgre
                         perAddressMax: 2
                     )
                 );
+            }
+
             Assert.Equal([true, true, true, false, true, false], made);
         }
 
