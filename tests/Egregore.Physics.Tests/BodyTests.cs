@@ -131,6 +131,8 @@ public sealed class BodyTests
         _world.Call(Calls.Put(3, Box(9.5, 11.5, 5.5)));
         _world.Call(Calls.Put(4, Box(13.5, 15, 5.5) with { IsAsleep = true }));
         Settle();
+        // The kill must not lose the last frame.
+        _world.Advance(seconds: 0.5);
         Assert.Equal(11.35, Body(1).At.Y, 0.05);
         Crate[] others = [.. _world.Rows<Crate>().Skip(1)];
 
