@@ -58,11 +58,42 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
 
     [Theory]
     [InlineData("cross-site")] // on a page
+    [InlineData("same-site")] // on a subdomain
     [InlineData("none")] // in a mail
     public async Task A_link_starts_no_sign_in(string site)
     {
         using var eve = club.NewDevice();
         Assert.Equal(nameof(HttpStatusCode.Unauthorized), await FollowAsync(await BeginAsync(eve, Home), site));
+    }
+
+    [Fact]
+    public async Task A_forged_host_makes_no_other_site_the_servers_own()
+    {
+        using var eve = club.NewDevice();
+        eve.Host = "portal.example";
+        var link = await BeginAsync(eve, page: Portal + "/", home: Portal);
+        Assert.Equal(nameof(HttpStatusCode.BadRequest), await FollowAsync(link, "same-origin"));
+    }
+
+    [Fact]
+    public async Task A_strangers_subdomain_gets_no_passkey_of_the_whole_domain()
+    {
+        var domain = new ClubServer { Settings = { ["Accounts:PasskeyDomain"] = "localhost" } };
+        await domain.InitializeAsync();
+        try
+        {
+            using var eve = domain.NewDevice();
+            await eve.AskAsync("passkey/use/begin");
+            eve.Host = "uploads.localhost";
+            var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
+                eve.AskAsync("passkey/use/begin", origin: "http://uploads.localhost")
+            );
+            Assert.Contains("cannot sign in at", refusal.Message);
+        }
+        finally
+        {
+            await domain.DisposeAsync();
+        }
     }
 
     [Theory]
@@ -86,7 +117,8 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
                 ["id"] = "silent",
                 ["home"] = home,
                 ["page"] = page,
-            }
+            },
+            origin: $"http://{device.Host}"
         );
         return $"{Home}api/account/start?state={begun["state"]}";
     }
@@ -100,6 +132,7 @@ public sealed class TakeoverTests(TakeoverTests.PortalServer club) : IClassFixtu
         browser.DefaultRequestHeaders.Add("Sec-Fetch-Site", site);
         while (!link.Contains('#'))
         {
+            browser.DefaultRequestHeaders.Host = link.StartsWith(Home, StringComparison.Ordinal) ? "localhost" : null;
             using var answer = await browser.GetAsync(
                 link.StartsWith(Home, StringComparison.Ordinal) ? club.Server.Address + link[Home.Length..] : link
             );

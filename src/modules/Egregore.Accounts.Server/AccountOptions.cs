@@ -26,7 +26,8 @@ public sealed record AccountOptions : IValidatableObject
 
     /// <summary>
     /// The domain that passkeys belong to, such as <c>example.com</c> for all its subdomains. Changing it makes
-    /// existing passkeys useless. Empty: the host name of the page.
+    /// existing passkeys useless. With it, the server's own subdomain must be in <c>HostNames</c>. Empty: the host name
+    /// of the page.
     /// </summary>
     public string PasskeyDomain { get; init; } = "";
 

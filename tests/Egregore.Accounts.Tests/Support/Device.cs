@@ -22,6 +22,9 @@ public sealed class Device : IDisposable
 
     public Uri Server { get; set; }
 
+    /// <summary>The host name that its requests claim.</summary>
+    public string Host { get; set; } = "localhost";
+
     public PeerId Id => _key.Peer;
 
     /// <summary>Updates a client until something holds.</summary>
@@ -64,7 +67,7 @@ public sealed class Device : IDisposable
         body ??= [];
         body["ticket"] = await new TruthLogin(http).TicketAsync(_key, CancellationToken.None);
         body["publicKey"] = Base64Url.EncodeToString(_key.PublicKey.Span);
-        http.DefaultRequestHeaders.Host = "localhost";
+        http.DefaultRequestHeaders.Host = Host;
         http.DefaultRequestHeaders.Add("Origin", origin);
         using var response = await http.PostAsJsonAsync($"api/account/{path}", body);
         var answer = (await response.Content.ReadFromJsonAsync<JsonNode>())!;

@@ -33,10 +33,14 @@ export const DETOUR = 'egregore.detour';
 /** For {@link tabValue}: the URL of the page that has left for a sign-in provider. */
 export const SIGN_IN = 'egregore.sign-in';
 
-/** A sign-in returns to a fixed URL. This puts the page's query back, so call it before anything reads that. */
+/**
+ * A sign-in returns to a fixed URL. This puts the page's query back, so call it before anything reads that. If this tab
+ * began no sign-in, an attacker's link has, and its code is discarded.
+ */
 export function restoreQuery(): void {
-  const before = location.hash.startsWith('#egregore-') && tabValue(SIGN_IN);
-  if (before) history.replaceState(history.state, '', before.split('#')[0] + location.hash);
+  if (!location.hash.startsWith('#egregore-')) return;
+  const before = tabValue(SIGN_IN);
+  history.replaceState(history.state, '', before ? before.split('#')[0] + location.hash : location.href.split('#')[0]);
 }
 
 /** Reads a text that survives a reload of this tab, after writing it if given; null where storage is blocked. */

@@ -85,9 +85,11 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     public async Task StartAsync(HttpContext context, string state)
     {
         var (device, name, home, page) = _starts.Open<Start>(state, NowMs).Value;
-        // Browsers tell where a navigation comes from. The server's own pages are never on another site.
+        // The request that began it could name any host. This one comes from the player's browser.
+        _pages.RequirePage(context.Request, home, page);
+        // Browsers tell where a navigation comes from. A link elsewhere must not pass for the server's own page.
         var isOwnPage = page.StartsWith(home + "/", StringComparison.Ordinal);
-        if (isOwnPage && context.Request.Headers["Sec-Fetch-Site"] is ["cross-site" or "none"])
+        if (isOwnPage && context.Request.Headers["Sec-Fetch-Site"] is [not "same-origin"])
             throw AccountRefusal.Failed("This sign-in did not begin here. Go to the game, and sign in there.");
         var title = Find(name).Title;
         var properties = new AuthenticationProperties { RedirectUri = page };

@@ -1,3 +1,4 @@
+using Egregore.Server;
 using Egregore.Server.Security;
 
 namespace Egregore.Accounts.Server.SignIn;
@@ -7,7 +8,7 @@ namespace Egregore.Accounts.Server.SignIn;
 /// <see cref="AccountOptions.SignInPages"/>. An origin that may play is not among them, because a portal's origin also
 /// serves strangers' games.
 /// </summary>
-internal sealed class SignInPages(AccountOptions options)
+internal sealed class SignInPages(AccountOptions options, ServerOptions server)
 {
     private const int UrlLengthMax = 1_000;
 
@@ -27,7 +28,7 @@ internal sealed class SignInPages(AccountOptions options)
             : null;
 
     /// <summary>Checks where a provider's sign-in will end. Addresses match exactly (RFC 9700, section 4.1).</summary>
-    /// <param name="request">The request that begins it.</param>
+    /// <param name="request">The request that begins it, or the navigation that follows.</param>
     /// <param name="home">
     /// This server's URL as the browser knows it, with any path prefix. The provider checks it too, as a part of the
     /// registered redirect URI.
@@ -37,16 +38,16 @@ internal sealed class SignInPages(AccountOptions options)
     /// <exception cref="AccountRefusal">The page is not one for signing in.</exception>
     public (string Home, string Page) RequirePage(HttpRequest request, string? home, string? page)
     {
-        if (Parse(home) is not { } server || Parse(page) is not { } back)
+        if (Parse(home) is not { } url || Parse(page) is not { } back)
         {
             throw AccountRefusal.Bad(
                 $"home and page must be URLs of at most {UrlLengthMax} characters, without a query."
             );
         }
 
-        RequireOrigin(request, server);
-        var root = server.AbsoluteUri.TrimEnd('/');
-        var isOwn = IsOwn(request, server) && OwnPages.Any(path => root + path == back.AbsoluteUri);
+        RequireOrigin(request, url);
+        var root = url.AbsoluteUri.TrimEnd('/');
+        var isOwn = IsOwn(request, url) && OwnPages.Any(path => root + path == back.AbsoluteUri);
         return isOwn || _listed.Any(one => one.AbsoluteUri == back.AbsoluteUri)
             ? (root, back.AbsoluteUri)
             : throw AccountRefusal.Bad($"Players cannot sign in at {back.AbsoluteUri}. {Advice}");
@@ -60,7 +61,17 @@ internal sealed class SignInPages(AccountOptions options)
             throw AccountRefusal.Bad($"Players cannot sign in at {OriginOf(url)}. {Advice}");
     }
 
-    private static bool IsOwn(HttpRequest request, Uri url) => OriginPolicy.IsOwn(OriginOf(url), request.Host);
+    /// <summary>
+    /// An attacker's program can send any <c>Host</c>. That is harmless while a passkey belongs to the name of its
+    /// page, but one for a whole domain could be requested by a stranger's subdomain.
+    /// </summary>
+    private bool IsOwn(HttpRequest request, Uri url) =>
+        OriginPolicy.IsOwn(OriginOf(url), request.Host)
+        && (
+            server.HostNames.Count > 0
+                ? server.HostNames.Contains(url.IdnHost, StringComparer.OrdinalIgnoreCase)
+                : options.PasskeyDomain.Length == 0 || options.PasskeyDomain == url.IdnHost
+        );
 
     private static string OriginOf(Uri url) => url.GetLeftPart(UriPartial.Authority);
 }

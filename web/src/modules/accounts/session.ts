@@ -119,20 +119,20 @@ export function connect(device: Device): AccountSession {
     location.assign(device.address(`/api/account/start?state=${begun.state}`));
   }
 
-  /** Redeems what a provider's sign-in has left in the page's address. If this tab began none, it is discarded. */
+  /** Redeems what a provider's sign-in has left in the page's address, if this tab began one. */
   async function finishSignIn(): Promise<void> {
     const [, kind, value] = /^#egregore-(code|problem)=(.*)/.exec(location.hash) ?? [];
-    if (!value) return;
     const before = tabValue(SIGN_IN);
-    if (before && kind === 'problem') account.problem = decodeURIComponent(value);
-    else if (before)
+    if (!value || !before) return;
+    if (kind === 'problem') account.problem = decodeURIComponent(value);
+    else
       await device.ask('provider/redeem', { state: value }).catch((error: EgregoreError) => {
         // The code is still good for the next attempt.
         if (error.code === 'unreachable') throw error;
         account.problem = error.message;
       });
     tabValue(SIGN_IN, '');
-    const fragment = /#.*/.exec(before ?? '')?.[0] ?? '';
+    const fragment = /#.*/.exec(before)?.[0] ?? '';
     history.replaceState(history.state, '', location.pathname + location.search + fragment);
   }
 }
