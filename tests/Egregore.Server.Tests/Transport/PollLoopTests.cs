@@ -116,6 +116,23 @@ public sealed class PollLoopTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_reset_ends_a_connection_that_is_paused_without_more_bytes()
+    {
+        var (client, connection) = await ConnectAsync();
+        await using var served = connection;
+        var handler = new Collector(connection.Socket, echo: false);
+        connection.TakeOver(handler, prompt: true);
+        client.Send([1]);
+        await handler.ReadAsync();
+        connection.Socket.Pause();
+        client.Send([2]);
+        client.LingerState = new LingerOption(enable: true, seconds: 0);
+        client.Dispose();
+        await handler.WhenEnded.WaitAsync(Patience);
+        Assert.Equal(0, handler.Unread);
+    }
+
     private async Task<(Socket Client, PollConnection Connection)> ConnectAsync()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -137,6 +154,8 @@ public sealed class PollLoopTests : IDisposable
             string? Thread
         )>();
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public int Unread => _bytes.Reader.Count;
 
         public Task WhenEnded => _ended.Task;
 

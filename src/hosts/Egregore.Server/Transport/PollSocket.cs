@@ -23,7 +23,7 @@ internal sealed class PollSocket
     private TaskCompletionSource? _writable;
     private PollLoop? _nextLoop;
     private int _reads;
-    private bool _paused;
+    private volatile bool _paused;
     private bool _removed;
     private bool _ended;
 
@@ -178,6 +178,13 @@ internal sealed class PollSocket
             CompleteWritable();
         if ((events & ~Native.EpollOut) == 0)
             return;
+        // An error or a hang-up is reported even during a pause, when the handler can take no more bytes.
+        if (_paused)
+        {
+            End();
+            return;
+        }
+
         var received = Native.Receive(_socket.SafeHandle, scratch, (nuint)scratch.Length, Native.DontWait);
         if (received > 0)
             _handler.Received(scratch[..(int)received]);
