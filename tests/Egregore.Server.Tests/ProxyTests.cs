@@ -26,6 +26,7 @@ public sealed class ProxyTests
             o with
             {
                 SessionsMax = 640,
+                RequestUnitsPerSecond = new ServerOptions().RequestUnitsPerSecond,
                 HelloTimeoutMs = 60_000,
             }
         );

@@ -85,7 +85,12 @@ public sealed class RouteTests
     [Fact]
     public async Task Every_route_and_file_has_a_rate_limit_that_holds_for_a_whole_IPv6_network_and_no_other()
     {
-        await using var server = await ServerRoute.StartServerAsync();
+        await using var server = await ServerRoute.StartServerAsync(options =>
+            options with
+            {
+                RequestUnitsPerSecond = 1_000,
+            }
+        );
         await ExhaustAsync(server, Attacker);
         string[] files = ["/", "/account", "/_egregore/game.json", "/nowhere"];
         var requests = ServerRoute
@@ -105,7 +110,7 @@ public sealed class RouteTests
     }
 
     [Fact]
-    public async Task The_bytes_of_a_response_count()
+    public async Task The_bytes_of_requests_and_responses_count()
     {
         using var folder = new TestFolder();
         await File.WriteAllBytesAsync(Path.Combine(folder.Path, "small.bin"), new byte[100]);
@@ -118,6 +123,8 @@ public sealed class RouteTests
         // Fifteen units: ten of the burst, and five that a request may wait for.
         Assert.Equal(7, await CountAsync("/small.bin", "203.0.113.1"));
         Assert.Equal(2, await CountAsync("/large.bin", "203.0.113.2"));
+        server.Http.DefaultRequestHeaders.Add("Padding", new string('a', 5_000));
+        Assert.Equal(2, await CountAsync("/small.bin", "203.0.113.3"));
 
         async Task<int> CountAsync(string path, string from)
         {
@@ -126,6 +133,28 @@ public sealed class RouteTests
                 count++;
             return count;
         }
+    }
+
+    [Theory]
+    [InlineData("Accept")]
+    [InlineData("Accept-Encoding")]
+    [InlineData("If-Match")]
+    [InlineData("If-None-Match")]
+    [InlineData("Cookie")]
+    public async Task A_header_that_takes_quadratic_time_to_parse_is_refused(string name)
+    {
+        await using var server = await TestServer.StartAsync();
+        Assert.StartsWith("HTTP/1.1 431 ", await AskAsync($"{name}: {new string(',', 15_000)}x\r\n"));
+        Assert.StartsWith(
+            "HTTP/1.1 431 ",
+            await AskAsync(string.Concat(Enumerable.Repeat($"{name}: ,,,,,,,,,,,,,,,,,,,,x\r\n", 40)))
+        );
+        Assert.StartsWith(
+            "HTTP/1.1 200 ",
+            await AskAsync($"{name}: a, b\r\nCookie: long={new string('a', 4_000)}\r\n")
+        );
+
+        Task<string> AskAsync(string headers) => server.RawAsync("GET /health/live", headers);
     }
 
     [Fact]

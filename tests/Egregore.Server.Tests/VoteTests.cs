@@ -16,7 +16,7 @@ namespace Egregore.Server.Tests;
 /// <summary>Penalties and appeals are stored in a file, and outlive the server.</summary>
 public sealed class VoteTests
 {
-    private const string Secret = "a-secret-of-24-characters";
+    private const string Secret = TestServer.OperatorKey;
     private const StringComparison Ordinal = StringComparison.Ordinal;
 
     [Fact]

@@ -71,6 +71,8 @@ internal sealed class TestServer : IAsyncDisposable
             BrowserFolder = "",
             Authority = AuthorityMode.Server,
             ApiKeys = [new("operator", OperatorKey)],
+            // All test clients have one address.
+            RequestUnitsPerSecond = 100_000,
             // Test clients do not ping.
             SilenceSeconds = 60,
         };

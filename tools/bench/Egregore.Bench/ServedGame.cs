@@ -3,6 +3,9 @@ namespace Egregore.Bench;
 /// <summary><c>egregore serve</c> in a process of its own, with a new world that is gone afterwards.</summary>
 internal sealed class ServedGame : IAsyncDisposable
 {
+    /// <summary>The clients of a benchmark all have one address, and join at once.</summary>
+    public static readonly string[] OneAddress = ["--set", "RequestUnitsPerSecond=1000000"];
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly DirectoryInfo _data;
@@ -23,7 +26,17 @@ internal sealed class ServedGame : IAsyncDisposable
     public static async Task<ServedGame> StartAsync(CancellationToken cancellation, params string[] arguments)
     {
         var data = Directory.CreateTempSubdirectory("egregore-bench-");
-        string[] all = ["serve", "--url", "http://127.0.0.1:0", "--data", data.FullName, "--quiet", .. arguments];
+        string[] all =
+        [
+            "serve",
+            "--url",
+            "http://127.0.0.1:0",
+            "--data",
+            data.FullName,
+            "--quiet",
+            .. arguments,
+            .. OneAddress,
+        ];
         var served = new ServedGame(data, ChildProcess.StartCli(all));
         try
         {

@@ -4,13 +4,14 @@ using System.Net;
 using System.Net.Sockets;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Transport;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;
 
 /// <summary>
-/// Gives each address one budget for all its HTTP traffic: connections, routes, files, unknown paths and the bytes of
-/// the responses. A unit is about 0.1 ms of CPU time. An address that has used its budget is slowed down first, and
+/// Gives each address one budget for all its HTTP traffic: connections, routes, files, unknown paths and the bytes in
+/// both directions. A unit is about 0.1 ms of CPU time. An address that has used its budget is slowed down first, and
 /// refused only if it keeps many requests waiting.
 /// </summary>
 /// <remarks>
@@ -21,9 +22,34 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     /// <summary>The cost of a file, of an unknown path, and of a route that states none.</summary>
     public const int DefaultCost = 2;
 
+    /// <summary>Counted on the connection, since Kestrel also parses bodies and chunks that no route reads.</summary>
+    private const int RequestBytesPerUnit = 1_024;
+
+    /// <summary>
+    /// The most that one request pays for. On a proxy's connection, the bytes may be another client's.
+    /// </summary>
+    private const int RequestBytesMax = 32_768;
+
     private const int ResponseBytesPerUnit = 8_192;
     private const int BurstSeconds = 10;
     private const int MinuteSeconds = 60;
+
+    private const int ListCharsMax = 512;
+    private const int ListCharsPerUnit = 150;
+
+    /// <summary>
+    /// ASP.NET Core parses these in quadratic time when they are malformed: 15,000 commas take a second. So their
+    /// length is bounded, and charged by its square. Browsers send about 200 characters.
+    /// </summary>
+    private static readonly string[] ListHeaders =
+    [
+        "Accept",
+        "Accept-Encoding",
+        "If-Match",
+        "If-None-Match",
+        "If-Range",
+        "Range",
+    ];
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -53,13 +79,24 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     public async Task LimitAsync(HttpContext context, RequestDelegate next)
     {
         var (address, metadata) = (AddressOf(context), context.GetEndpoint()?.Metadata);
+        var listChars = CountListChars(context.Request.Headers);
         var cost = metadata?.GetMetadata<RouteCost>()?.Units ?? DefaultCost;
+        cost += (context.Features.Get<PollConnection>()?.CountNewBytes(RequestBytesMax) ?? 0) / RequestBytesPerUnit;
+        if (listChars <= ListCharsMax)
+            cost += listChars * listChars / (ListCharsPerUnit * ListCharsPerUnit);
         if (
             !await TryPayAsync(address, cost, context.RequestAborted)
             || (metadata?.GetMetadata<RouteLimit>() is { } limit && !RateOf(limit).TryTake(address))
         )
         {
             await RefuseAsync(context);
+            return;
+        }
+
+        if (listChars > ListCharsMax)
+        {
+            var text = $"Accept and the conditional headers may have {ListCharsMax} characters together";
+            await RefuseAsync(context, StatusCodes.Status431RequestHeaderFieldsTooLarge, RefusalCode.TooLarge, text);
             return;
         }
 
@@ -97,18 +134,37 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
 
     public static Task RefuseAsync(HttpContext context)
     {
-        ServerMeter.Refused(RefusalCode.RateLimited);
         var headers = context.Response.Headers;
         headers.RetryAfter = "1";
         // Without these, a page of another origin could not tell the refusal from an outage.
         (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders) = ("*", "Retry-After");
-        return TypedResults
-            .Problem(
-                "too many requests from this address",
-                statusCode: StatusCodes.Status429TooManyRequests,
-                extensions: [new("code", "rate-limited")]
-            )
-            .ExecuteAsync(context);
+        const string Text = "too many requests from this address";
+        return RefuseAsync(context, StatusCodes.Status429TooManyRequests, RefusalCode.RateLimited, Text);
+    }
+
+    private static Task RefuseAsync(HttpContext context, int status, RefusalCode code, string text)
+    {
+        ServerMeter.Refused(code);
+        // Writing the response would parse them, which the client has not paid for.
+        foreach (var name in ListHeaders)
+            context.Request.Headers.Remove(name);
+        var word = code == RefusalCode.RateLimited ? "rate-limited" : "too-large";
+        return TypedResults.Problem(text, statusCode: status, extensions: [new("code", word)]).ExecuteAsync(context);
+    }
+
+    private static int CountListChars(IHeaderDictionary headers)
+    {
+        var chars = 0;
+        foreach (var name in ListHeaders)
+        {
+            foreach (var value in headers[name])
+                chars += value!.Length + 1;
+        }
+
+        // Cookies are long, and only their separators are slow.
+        foreach (var value in headers.Cookie)
+            chars += value.AsSpan().Count(',') + value.AsSpan().Count(' ') + value.AsSpan().Count('\t');
+        return chars;
     }
 
     private static AddressRate PerMinute(int count, TimeProvider time) =>

@@ -51,8 +51,10 @@ public sealed record PlayerPlace(string? Room);
 /// <summary>The lobby, and the way into a room.</summary>
 internal static class RoomApi
 {
-    /// <summary>What it costs to open a room's journal and start its world; see <see cref="RouteLimits"/>.</summary>
-    private const int WakeCost = 100;
+    /// <summary>
+    /// What it costs to open a room's journal and run its world for a moment; see <see cref="RouteLimits"/>.
+    /// </summary>
+    private const int WakeCost = 300;
 
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {

@@ -24,6 +24,8 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
 
     private readonly CancellationTokenSource _closed = new();
     private int _disposed;
+    private long _receivedBytes;
+    private long _countedBytes;
 
     private readonly PollLoop _loop;
     private readonly PollLoop _patient;
@@ -46,6 +48,14 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     }
 
     public PollSocket Socket { get; }
+
+    /// <summary>Counts received bytes that no earlier call has counted. One request at a time may call it.</summary>
+    public int CountNewBytes(int max)
+    {
+        var bytes = (int)Math.Min(max, Volatile.Read(ref _receivedBytes) - _countedBytes);
+        _countedBytes += bytes;
+        return bytes;
+    }
 
     /// <summary>
     /// Gives the socket to <paramref name="handler"/>: first what has come already, then what comes. Nobody may read
@@ -80,6 +90,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
 
     void IPollHandler.Received(Span<byte> data)
     {
+        Interlocked.Add(ref _receivedBytes, data.Length);
         data.CopyTo(_input.Writer.GetSpan(data.Length));
         _input.Writer.Advance(data.Length);
         var flush = _input.Writer.FlushAsync();

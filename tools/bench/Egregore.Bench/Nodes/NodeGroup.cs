@@ -51,7 +51,7 @@ internal sealed class NodeGroup : IAsyncDisposable
                 string[] arguments = ["serve", game.Assembly.Location, "--quiet", "--url", url];
                 string[] data = ["--data", Path.Combine(nodes._folder, $"{i}")];
                 string[] node = ["--cluster", database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}"];
-                string[] key = ["--set", $"ApiKeys:0=bench={ApiKey}"];
+                string[] key = ["--set", $"ApiKeys:0=bench={ApiKey}", .. ServedGame.OneAddress];
                 nodes._nodes.Add(url, ChildProcess.StartCli([.. arguments, .. data, .. node, .. key, .. more]));
             }
 
