@@ -49,10 +49,10 @@ public sealed class RouteCostTests(ITestOutputHelper output)
         }
 
         var rows = all.GroupBy(row => row.Route, (_, rounds) => rounds.MinBy(row => row.Us)).ToList();
-        output.WriteLine($"{plainUs, 6:0} us {RateLimits.DefaultCost, 4} units  an unknown path");
+        output.WriteLine($"{plainUs, 6:0} us {RateLimits.FileCost, 4} units  an unknown path");
         foreach (var (route, us, units) in rows.OrderByDescending(row => row.Us))
             output.WriteLine($"{us, 6:0} us {units, 4:0} units  {route}");
-        Assert.DoesNotContain(rows, row => row.Us / row.Units > RatioMax * plainUs / RateLimits.DefaultCost);
+        Assert.DoesNotContain(rows, row => row.Us / row.Units > RatioMax * plainUs / RateLimits.FileCost);
 
         HttpRequestMessage WithTicket(ServerRoute route)
         {

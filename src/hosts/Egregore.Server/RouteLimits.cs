@@ -2,7 +2,7 @@ namespace Egregore.Server;
 
 /// <summary>
 /// Adjusts the rate limit of routes. Every request counts against its address's
-/// <see cref="ServerOptions.RequestUnitsPerSecond"/>: by default 2 units, and one more for each 8 KiB of its response.
+/// <see cref="ServerOptions.RequestUnitsPerSecond"/>: by default 4 units, and one more for each 8 KiB of its response.
 /// </summary>
 public static class RouteLimits
 {

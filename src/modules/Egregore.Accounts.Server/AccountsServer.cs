@@ -37,7 +37,7 @@ public sealed class AccountsServer : ServerModule
     public override void Map(IEndpointRouteBuilder routes)
     {
         var players = routes.ServiceProvider.GetRequiredService<PlayerApi>();
-        var api = routes.MapGroup("/api").WithTags("accounts").WithCost(10).AddEndpointFilter(players.AnswerAsync);
+        var api = routes.MapGroup("/api").WithTags("accounts").WithCost(15).AddEndpointFilter(players.AnswerAsync);
         players.Map(api.MapGroup("/account"));
         OperatorApi.Map(api.MapGroup("/accounts"), routes.ServiceProvider.GetRequiredService<EgregoreAccounts>());
     }

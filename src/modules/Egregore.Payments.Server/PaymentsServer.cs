@@ -39,7 +39,7 @@ public sealed class PaymentsServer : ServerModule
         var api = routes
             .MapGroup("/api/payments")
             .WithTags("payments")
-            .WithCost(10)
+            .WithCost(25)
             .AddEndpointFilter(new Answers(payments.Failures));
         routes.ServiceProvider.GetRequiredService<WalletApi>().Map(api);
         BooksApi.Map(api, payments);

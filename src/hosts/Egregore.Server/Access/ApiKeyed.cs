@@ -6,6 +6,9 @@ namespace Egregore.Server.Access;
 /// <summary>Restricts endpoints to the holders of an API key.</summary>
 public static class ApiKeyed
 {
+    /// <summary>A request is audited, and a refusal closes its connection; see <see cref="RouteLimits"/>.</summary>
+    private const int Cost = 10;
+
     /// <summary>
     /// Answers only requests with an API key of that role (<c>Authorization: Bearer KEY</c>), and notes who asked. The
     /// key is looked at before a byte of the body is read: bodies are large, and strangers many.
@@ -23,6 +26,8 @@ public static class ApiKeyed
     ) =>
         endpoints.Add(endpoint =>
         {
+            // First, so that a cost which the route states takes precedence.
+            endpoint.Metadata.Insert(0, new RouteCost(Cost));
             var handle = endpoint.RequestDelegate!;
             var what = endpoint.DisplayName ?? "";
             endpoint.RequestDelegate = context =>

@@ -17,6 +17,7 @@ internal static class AppealApi
         var group = api.MapGroup("").WithTags("appeals");
         group
             .MapPost("/penalty", AskAsync)
+            .WithCost(10)
             .WithSummary("The penalty of the player with this ticket; with a text, an appeal against it")
             .Produces<PenaltyInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)

@@ -19,8 +19,11 @@ namespace Egregore.Server.Api;
 /// </remarks>
 internal sealed partial class RateLimits(ServerOptions options, TimeProvider time, ILogger<RateLimits> log)
 {
-    /// <summary>The cost of a file, of an unknown path, and of a route that states none.</summary>
-    public const int DefaultCost = 2;
+    /// <summary>The cost of a file, and of an unknown path.</summary>
+    public const int FileCost = 2;
+
+    /// <summary>The cost of a route that states none.</summary>
+    public const int DefaultCost = 4;
 
     /// <summary>Counted on the connection, since Kestrel also parses bodies and chunks that no route reads.</summary>
     private const int RequestBytesPerUnit = 1_024;
@@ -80,7 +83,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     {
         var (address, metadata) = (AddressOf(context), context.GetEndpoint()?.Metadata);
         var listChars = CountListChars(context.Request.Headers);
-        var cost = metadata?.GetMetadata<RouteCost>()?.Units ?? DefaultCost;
+        var cost = metadata is null ? FileCost : metadata.GetMetadata<RouteCost>()?.Units ?? DefaultCost;
         cost += (context.Features.Get<PollConnection>()?.CountNewBytes(RequestBytesMax) ?? 0) / RequestBytesPerUnit;
         if (listChars <= ListCharsMax)
             cost += listChars * listChars / (ListCharsPerUnit * ListCharsPerUnit);

@@ -32,6 +32,7 @@ internal static class SaveApi
     {
         var saves = api.MapGroup("/saves")
             .WithTags("saves")
+            .WithCost(10)
             .AddEndpointFilter(NodeApi.AnswerOutageAsync)
             .AddEndpointFilter(ExplainAsync);
         saves.MapGet("", ListAsync).WithSummary("The player's save slots").Produces<SlotInfo[]>();
