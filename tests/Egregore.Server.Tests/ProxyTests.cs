@@ -42,7 +42,7 @@ public sealed class ProxyTests
         while (await TryConnectAsync(server) is { } socket)
             silent.Add(socket);
         Assert.InRange(silent.Count, 100, 300);
-        var requests = Enumerable.Range(0, 200).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
+        var requests = Enumerable.Range(0, 400).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
         await refused.Task.WaitAsync(TimeSpan.FromSeconds(60));
 
         for (var i = 0; i < 5; i++)
