@@ -198,7 +198,7 @@ public sealed class ReferenceTests
             "Egregore.Mesh",
             "Egregore.Peer",
         ],
-        ["Egregore.Simulation"] =
+        ["Egregore.Scenarios"] =
         [
             "CoinRush",
             "Skirmish",
@@ -268,7 +268,7 @@ public sealed class ReferenceTests
             "Egregore.Photos.Server",
             "Egregore.Physics.Server",
             "Egregore.Cluster",
-            "Egregore.Simulation",
+            "Egregore.Scenarios",
             "Egregore.Payments.Server",
             "Egregore.Wasm",
             "Egregore.WebRtc",

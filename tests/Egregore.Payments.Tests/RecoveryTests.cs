@@ -2,7 +2,7 @@ using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Tests.Support;
-using Egregore.Simulation.Money;
+using Egregore.Scenarios.Money;
 using Microsoft.Data.Sqlite;
 
 namespace Egregore.Payments.Tests;

@@ -1,7 +1,7 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Tests.Support;
-using Egregore.Simulation.Money;
+using Egregore.Scenarios.Money;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Tests;

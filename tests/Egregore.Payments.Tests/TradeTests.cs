@@ -4,7 +4,7 @@ using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server.Seams;
-using Egregore.Simulation.Money;
+using Egregore.Scenarios.Money;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Tests;

@@ -1,4 +1,4 @@
-using Egregore.Simulation.Work;
+using Egregore.Scenarios.Work;
 
 namespace Egregore.Work.Tests;
 

@@ -5,7 +5,7 @@ using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Seams;
-using Egregore.Simulation.Money;
+using Egregore.Scenarios.Money;
 
 namespace Egregore.Payments.Tests.Support;
 

@@ -1,4 +1,4 @@
-using Egregore.Simulation.Cheats;
+using Egregore.Scenarios.Cheats;
 
 namespace Egregore.Tools;
 

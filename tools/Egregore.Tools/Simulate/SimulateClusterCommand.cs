@@ -1,4 +1,4 @@
-using Egregore.Simulation.Clusters;
+using Egregore.Scenarios.Clusters;
 
 namespace Egregore.Tools;
 

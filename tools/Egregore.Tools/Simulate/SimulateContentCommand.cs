@@ -1,4 +1,4 @@
-using Egregore.Simulation.Sharing;
+using Egregore.Scenarios.Sharing;
 
 namespace Egregore.Tools;
 

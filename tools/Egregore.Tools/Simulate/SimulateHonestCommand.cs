@@ -1,5 +1,5 @@
 using System.Globalization;
-using Egregore.Simulation.Honesty;
+using Egregore.Scenarios.Honesty;
 
 namespace Egregore.Tools;
 

@@ -1,4 +1,4 @@
-using Egregore.Simulation.Immunity;
+using Egregore.Scenarios.Immunity;
 
 namespace Egregore.Tools;
 

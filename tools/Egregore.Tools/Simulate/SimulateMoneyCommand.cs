@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Egregore.Server;
-using Egregore.Simulation.Money;
+using Egregore.Scenarios.Money;
 
 namespace Egregore.Tools;
 

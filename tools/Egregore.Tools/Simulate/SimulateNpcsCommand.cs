@@ -1,4 +1,4 @@
-using Egregore.Simulation.Npcs;
+using Egregore.Scenarios.Npcs;
 
 namespace Egregore.Tools;
 

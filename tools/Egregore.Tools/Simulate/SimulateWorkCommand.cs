@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Egregore.Server;
-using Egregore.Simulation.Work;
+using Egregore.Scenarios.Work;
 using Spectre.Console;
 
 namespace Egregore.Tools;

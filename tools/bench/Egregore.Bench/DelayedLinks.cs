@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Egregore.Simulation;
+using Egregore.Scenarios;
 
 namespace Egregore.Bench;
 

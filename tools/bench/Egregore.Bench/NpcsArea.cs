@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Egregore.Simulation.Npcs;
+using Egregore.Scenarios.Npcs;
 
 namespace Egregore.Bench;
 

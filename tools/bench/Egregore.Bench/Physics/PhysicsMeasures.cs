@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Egregore.Simulation.Work;
+using Egregore.Scenarios.Work;
 
 namespace Egregore.Bench.Physics;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
-using Egregore.Simulation;
+using Egregore.Scenarios;
 
 namespace Egregore.Bench.WebRtc;
 

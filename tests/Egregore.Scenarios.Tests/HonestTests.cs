@@ -1,0 +1,22 @@
+using Egregore.Scenarios.Honesty;
+
+namespace Egregore.Scenarios.Tests;
+
+/// <summary><c>egregore simulate honest</c>.</summary>
+public sealed class HonestTests
+{
+    [Fact]
+    public void Loss_stalls_and_accusations_remove_nobody() => Run(seeds: 2, minutes: 2);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void That_holds_for_every_tick_rate_authority_and_number_of_hostile_keys() => Run(seeds: 40, minutes: 2);
+
+    private static void Run(int seeds, int minutes)
+    {
+        var report = HonestReport.Sum([
+            .. Enumerable.Range(1, seeds).Select(seed => HonestRun.Run((ulong)seed, minutes)),
+        ]);
+        Assert.True(report is { Sanctioned: 0, Disconnected: 0, Stalls: > 0, Corrections: > 0 }, report.ToString());
+    }
+}

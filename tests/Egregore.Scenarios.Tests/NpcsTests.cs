@@ -1,0 +1,25 @@
+using Egregore.Scenarios.Npcs;
+
+namespace Egregore.Scenarios.Tests;
+
+/// <summary>A short version of <c>egregore simulate npcs</c>.</summary>
+public sealed class NpcsTests
+{
+    [Fact]
+    public void No_npc_is_doubled_lost_or_stuck_on_hosts_that_come_go_and_lie()
+    {
+        var settings = new NpcsSettings
+        {
+            Npcs = 60,
+            Hosts = 15,
+            Seconds = 20,
+            Liars = 0.5,
+            StaySeconds = 8,
+        };
+        var report = NpcsReport.Sum([NpcsRun.Run(settings)], settings);
+        Assert.True(
+            report is { Passed: true, HostsLost: > 0, HostsDismissed: > 0, Fenced: > 0, RefusedCalls: > 0 },
+            report.ToString()
+        );
+    }
+}

@@ -1,0 +1,64 @@
+using System.Runtime.InteropServices;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Scenarios.Cheats;
+
+/// <summary>
+/// One match of a game: its rules, its score, and the strategy that cheaters and honest players share.
+/// </summary>
+/// <remarks>Seats 0 and 1 compete. Seat 2 is an honest bystander, who also observes both.</remarks>
+internal abstract class Contest
+{
+    public const int Seats = 3;
+
+    /// <summary>The time from the start of the cheating to the start of the play, in milliseconds.</summary>
+    public virtual int WaitMs => 0;
+
+    /// <summary>The longest play, in milliseconds.</summary>
+    public abstract int PlayMs { get; }
+
+    /// <summary>The games by name. Each takes its random choices from the match's generator.</summary>
+    public static IReadOnlyList<(string Name, Func<DeterministicRandom, Contest> Create)> All { get; } =
+    [
+        ("coins", _ => new CoinContest()),
+        ("platformer", random => new PlatformerRace(random)),
+        ("skirmish", random => new SkirmishDuel(random)),
+        ("arena", random => new ArenaRace(random)),
+        ("shooter", random => new ShooterContest(random)),
+        ("prize", random => new PrizeRace(random)),
+    ];
+
+    public abstract Game NewGame();
+
+    /// <summary>Starts the play.</summary>
+    public virtual void Start(TestWorld world, Contestant bystander) { }
+
+    /// <summary>The strategy's input for a tick, from the state before it and the rows that the player has.</summary>
+    public abstract void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input);
+
+    /// <summary>The strategy's reducer calls. Called in every frame of the play.</summary>
+    public virtual void Act(Contestant player) { }
+
+    /// <summary>Whether the player knows all that its path depends on, so holding inputs back gains nothing.</summary>
+    public virtual bool IsDecided(Contestant player) => false;
+
+    /// <summary>Whether the player's score is final.</summary>
+    public virtual bool HasFinished(Database server, PeerId player) => false;
+
+    /// <summary>The server has computed a step, which takes effect at that time.</summary>
+    public virtual void OnStep(PeerId player, Position from, Position to, long atMs) { }
+
+    /// <summary>More is better.</summary>
+    public abstract double Score(Database server, Contestant player);
+
+    /// <summary>Whether a step crosses an area whose <c>OnEnter</c> calls <see cref="TriggersFired"/> counts.</summary>
+    public virtual bool CrossesTrigger(Position from, Position to) => false;
+
+    public virtual int TriggersFired(Database server, PeerId player) => 0;
+
+    /// <summary>Holds an input. Both flat motions have two bytes.</summary>
+    public virtual void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
+        player.Move(MemoryMarshal.Read<ushort>(input));
+}

@@ -1,0 +1,212 @@
+using Egregore.Npcs;
+using Egregore.Npcs.Protocol;
+using Egregore.Wire;
+
+namespace Egregore.Scenarios.Npcs;
+
+/// <summary>Everything that a run of <c>simulate npcs</c> depends on.</summary>
+public sealed record NpcsSettings
+{
+    private static readonly Knobs<NpcsSettings> s_knobs = new(
+        "simulate npcs",
+        (settings, seed) => settings with { Seed = seed },
+        new("npcs", s => s.Npcs, (s, value) => s with { Npcs = (int)value }),
+        new("hosts", s => s.Hosts, (s, value) => s with { Hosts = (int)value }),
+        new("seconds", s => s.Seconds, (s, value) => s with { Seconds = (int)value }),
+        new("liars", s => s.Liars, (s, value) => s with { Liars = value }),
+        new("stay", s => s.StaySeconds, (s, value) => s with { StaySeconds = value })
+    );
+
+    /// <summary>Determines the run.</summary>
+    public ulong Seed { get; init; } = 1;
+
+    /// <summary>1 to 20,000.</summary>
+    public int Npcs { get; init; } = 1_000;
+
+    /// <summary>The hosts at one time, 1 to 1,000. Together they have room for twice the NPCs.</summary>
+    public int Hosts { get; init; } = 50;
+
+    /// <summary>The virtual time, 1 to 3,600 seconds.</summary>
+    public int Seconds { get; init; } = 30;
+
+    /// <summary>The share of new hosts that lie.</summary>
+    public double Liars { get; init; } = 0.3;
+
+    /// <summary>How long a host stays on average, at least 1 second.</summary>
+    public double StaySeconds { get; init; } = 20;
+
+    /// <summary>Reads the command line's knobs; false with an error for the person.</summary>
+    public static bool TryParse(IReadOnlyList<string> arguments, out NpcsSettings settings, out string error)
+    {
+        settings = new NpcsSettings();
+        error = s_knobs.Parse(arguments, ref settings);
+        if (
+            error.Length == 0
+            && settings
+                is not {
+                    Npcs: >= 1 and <= 20_000,
+                    Hosts: >= 1 and <= 1_000,
+                    Seconds: >= 1 and <= 3_600,
+                    Liars: >= 0 and <= 1,
+                    StaySeconds: >= 1
+                }
+        )
+        {
+            error =
+                "--npcs is 1 to 20000, --hosts 1 to 1000, --seconds 1 to 3600, --liars 0 to 1, and --stay at least 1";
+        }
+        return error.Length == 0;
+    }
+
+    /// <summary>The command that runs these settings again.</summary>
+    public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
+}
+
+/// <summary>One run of <c>simulate npcs</c>: NPCs on hosts that come, go, stall and lie.</summary>
+public sealed class NpcsRun
+{
+    private const int SampleMs = 100;
+
+    private readonly NpcsSettings _settings;
+    private readonly Town _town;
+    private readonly DeterministicRandom _random;
+    private readonly PeerId[] _npcs;
+    private int _hostsLost;
+
+    private NpcsRun(NpcsSettings settings)
+    {
+        (_settings, _random) = (settings, new DeterministicRandom(settings.Seed));
+        _town = Town.OfHamlet(settings.Seed, settings.Npcs);
+        _npcs = [.. _town.World.Rows<NpcsModule.Npc>().Select(npc => npc.Id)];
+    }
+
+    private enum Lie
+    {
+        None,
+
+        /// <summary>Its NPCs stand still.</summary>
+        Idle,
+
+        /// <summary>Its NPCs give all that they can to one of them.</summary>
+        Greed,
+
+        /// <summary>Its NPCs call a reducer that their kind does not allow.</summary>
+        Riot,
+
+        /// <summary>It repeats old decisions, and decides for NPCs that it does not have.</summary>
+        Impersonation,
+
+        /// <summary>It changes a random byte of each answer.</summary>
+        Noise,
+    }
+
+    /// <summary>Runs one seed.</summary>
+    public static NpcsResult Run(NpcsSettings settings, CancellationToken cancel = default) =>
+        new NpcsRun(settings).Run(cancel);
+
+    private static Request Request(ReducerCall call) => new() { Reducer = call.Reducer, Arguments = call.Arguments };
+
+    private NpcsResult Run(CancellationToken cancel)
+    {
+        var world = _town.World;
+        _town.Advance(0.5);
+        for (var i = 0; i < _settings.Hosts; i++)
+            AddHost();
+        var (lostMs, stuckMs) = (new int[_npcs.Length], 0L);
+        var moved = Array.ConvertAll(_npcs, npc => (At: world.PositionOf(npc)!.Value, Ms: world.NowMs));
+        var decidedMs = Array.ConvertAll(_npcs, npc => _town.Npcs.Find(npc)!.DecidedMs);
+        for (var ms = 0; ms < _settings.Seconds * 1_000; ms += SampleMs)
+        {
+            cancel.ThrowIfCancellationRequested();
+            _town.Advance(SampleMs / 1_000.0);
+            for (var i = 0; i < _npcs.Length; i++)
+            {
+                var agent = _town.Npcs.Find(_npcs[i])!;
+                var untilMs = agent.DecidedMs == decidedMs[i] ? world.NowMs : agent.DecidedMs;
+                (lostMs[i], decidedMs[i]) = (Math.Max(lostMs[i], (int)(untilMs - decidedMs[i])), agent.DecidedMs);
+                stuckMs = Math.Max(stuckMs, world.NowMs - moved[i].Ms);
+                if (agent.Here.DistanceTo(moved[i].At) > 1)
+                    moved[i] = (agent.Here, world.NowMs);
+            }
+        }
+
+        var (purses, breaches, counters) = (
+            world.Rows<Hamlet.Purse>(),
+            world.Rows<Hamlet.Breach>(),
+            _town.Npcs.Counters
+        );
+        var almsMax = Hamlet.AlmsPerHourMax * (1 + ((_settings.Seconds + 1) / 3_600.0));
+        return new NpcsResult
+        {
+            Seed = _settings.Seed,
+            Doubled = breaches.Count(breach => breach.IsDouble),
+            RulesBroken =
+                breaches.Count(breach => !breach.IsDouble)
+                + purses.Count(purse => purse.Given > almsMax)
+                + (purses.Sum(purse => purse.Gold) == _npcs.Length * Hamlet.GoldAtFirst ? 0 : 1),
+            LostMs = lostMs,
+            StuckMsMax = stuckMs,
+            HostsLost = _hostsLost,
+            HostsDismissed = counters.Dismissed,
+            Fenced = counters.Fenced,
+            RefusedCalls = counters.RefusedCalls,
+            Thoughts = _town.Thoughts,
+        };
+    }
+
+    private void AddHost()
+    {
+        var clock = _town.World.Clock;
+        var lie = _random.Next(1_000) < _settings.Liars * 1_000 ? (Lie)_random.Next(1, 6) : Lie.None;
+        var (latencyMs, stallsUntilMs, isDead) = (_random.Next(5, 100), 0L, false);
+        Decision[] earlier = [];
+        HostLink link = null!;
+        link = _town.AddHost(
+            ((2 * _settings.Npcs) + _settings.Hosts - 1) / _settings.Hosts,
+            () => latencyMs + _random.Next(20) + Math.Max(0, stallsUntilMs - clock.NowMs),
+            (message, minds) =>
+            {
+                Percepts.TryRead(message, out var percepts);
+                return isDead ? null : Falsify(minds.Answer(percepts!), lie, link, ref earlier);
+            }
+        );
+        link.Closed += _ => clock.After(1_000, AddHost);
+        clock.After(_random.Next((int)(2_000 * _settings.StaySeconds)), () =>
+        {
+            _hostsLost += link.ClosedBecause is null ? 1 : 0;
+            // It says goodbye, dies without a word, or freezes and then sends answers that are out of date.
+            var end = _random.Next(3);
+            (isDead, stallsUntilMs) = (end == 1, end == 2 ? clock.NowMs + 2_500 : 0);
+            clock.After(end == 0 ? 0 : 4_000, () => link.Close("it has gone"));
+        });
+    }
+
+    private byte[] Falsify(Decisions honest, Lie lie, HostLink link, ref Decision[] earlier)
+    {
+        var items = lie switch
+        {
+            Lie.Idle => honest.Items.Select(one => one with { Route = default, HasPath = false }),
+            Lie.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
+            Lie.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
+            Lie.Impersonation => earlier
+                .Concat(
+                    honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() })
+                )
+                // A guess that hits one of its own open thoughts would be that thought's only decision.
+                .Where(one =>
+                    _town.Npcs.Find(one.Npc.ToPeer())!.Lease is var lease
+                    && (lease.Host != link || lease.Pending?.Token != one.Token)
+                )
+                .Select(one => one with { Calls = [Request(Hamlet.Calls.Work(0))] })
+                .Concat(honest.Items)
+                .Concat(honest.Items),
+            _ => null,
+        };
+        var bytes = (items is null ? honest : honest with { Items = [.. items] }).ToArray();
+        earlier = lie == Lie.Impersonation ? [.. honest.Items] : [];
+        // A changed argument is a legal call of a lying host, which the rules would take for a doubled thought.
+        if (lie == Lie.Noise && honest.Items.All(one => one.Calls.IsEmpty))
+            bytes[_random.Next(bytes.Length)] ^= (byte)_random.Next(1, 256);
+        return bytes;
+    }
+}

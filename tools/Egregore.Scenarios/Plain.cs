@@ -1,0 +1,20 @@
+namespace Egregore.Scenarios;
+
+/// <summary>A game without tables, whose players walk on a plain.</summary>
+internal sealed partial class Plain : Game
+{
+    public SimulationSettings Settings { get; init; } = new();
+
+    public IReadOnlyList<Module> Features { get; init; } = [];
+
+    public override IReadOnlyList<Module> Modules => Features;
+
+    // Players start in the middle third.
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Width = 3 * Settings.AreaBlocks,
+            Height = 3 * Settings.AreaBlocks,
+            TickRateHz = Settings.TickRateHz,
+        };
+}

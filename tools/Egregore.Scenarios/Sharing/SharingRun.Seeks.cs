@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using Egregore.Content;
+using Egregore.Content.Sharing;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Scenarios.Sharing;
+
+// Things that were let in long ago and that libraries have no room for: players look for them by id and by name, while
+// others come and go.
+public sealed partial class SharingRun
+{
+    private const int SeekMs = 10_000;
+    private const int ElectorsMax = 24;
+
+    private readonly Dictionary<ContentId, (string Name, ContentKind Kind)> _old = [];
+    private readonly List<Sought> _seeks = [];
+
+    /// <summary>One search: for a thing, or for any of a name.</summary>
+    private sealed record Sought(Player Player, ContentId Creation, string Name, double SinceMs)
+    {
+        public bool IsFound { get; set; }
+    }
+
+    /// <summary>Every library has held all old things at some time, and has forgotten most of them since.</summary>
+    private void MakeOld()
+    {
+        if (_settings.Old == 0)
+            return;
+        var electors = _honest.Take(ElectorsMax).Select(player => player.Key).OrderBy(key => key.Peer).ToArray();
+        var things = Enumerable.Range(0, _settings.Old).Select(i => Certify(i, electors)).ToImmutableArray();
+        var shelf = new Shelf { Things = things }.ToArray();
+        foreach (var player in _honest)
+            player.Test.ClientCore.Modules.Restore(ModuleName, shelf, player.Test.Client.NowMs);
+    }
+
+    private KeptThing Certify(int number, EcdsaP256[] electors)
+    {
+        var creation = ContentGenerator.Make(
+            new Recipe(KindAt(number).Type, SimulationRandom.Of(_settings.Seed, (ulong)number, 5))
+        );
+        var bytes = creation.ToArray();
+        _old[ContentId.Of(bytes)] = (ContentTexts.NameOf(creation), KindAt(number));
+        var certificate = Certify(bytes, Swarm.World.NowMs - 3_600_000 + number, electors);
+        return new KeptThing { Certificate = certificate.ToArray() };
+    }
+
+    private Certificate Certify(byte[] bytes, long timeMs, EcdsaP256[] electors)
+    {
+        var proposal = new Proposal
+        {
+            Creation = bytes,
+            Author = default,
+            Time = timeMs,
+            Electors = [.. electors.Select(elector => new Elector((Member)elector.Peer, 1))],
+        };
+        var signed = SignAsAuthor(proposal, electors[0]).ToArray();
+        var id = ContentId.Of(signed);
+        return new Certificate
+        {
+            Proposal = signed,
+            Ballots = [.. electors.Select(elector => Sign(id, elector, true))],
+        };
+    }
+
+    /// <summary>Players look for things, and every so often one is replaced.</summary>
+    private void SeekOld()
+    {
+        if (_settings.Seeks == 0)
+            return;
+        var (beganMs, bytesBefore) = (Swarm.NowMs, Swarm.BytesOut);
+        for (var i = 0; i < _settings.Seeks; i++)
+        {
+            if (_settings.ChurnMs > 0 && i * _settings.IntervalMs % _settings.ChurnMs < _settings.IntervalMs)
+                Replace();
+            var player = Swarm.Pick(_honest);
+            var missing = _old.Keys.Where(one => !player.Content.Has(one)).ToList();
+            var id = Swarm.Pick(missing.FindAll(one => player.Follows(_old[one].Kind)) is [_, ..] own ? own : missing);
+            _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id].Name, Swarm.NowMs));
+            if (i % 2 == 0)
+                player.Content.Seek(id);
+            else
+                player.Content.Seek(_old[id].Name);
+            Swarm.Advance(_settings.IntervalMs);
+        }
+
+        _result.BytesPerSecond = (Swarm.BytesOut - bytesBefore) * 1_000 / (Swarm.NowMs - beganMs) / _settings.Peers;
+        Swarm.Advance(SeekMs);
+        _result.Seeks = _seeks.Count(seek => _honest.Contains(seek.Player));
+        _result.Found = _seeks.Count(seek => _honest.Contains(seek.Player) && seek.IsFound);
+    }
+
+    private void CountHops(TestPlayer player, byte[] message)
+    {
+        if (
+            EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None
+            || envelope.Header is not { Kind: Kind.ContentShare, Ttl: > 0 }
+            || envelope.Target != player.Id
+        )
+        {
+            return;
+        }
+
+        _result.RoutedMessages++;
+        _result.RoutedLinks += player.ClientCore.Mesh.Options.FarRouteTtl - envelope.Header.Ttl + 1;
+    }
+
+    private void Replace()
+    {
+        var player = _byId[Swarm.Pick(Swarm.Players).Id];
+        Swarm.Leave(player.Test, goodbye: Swarm.Chance(0.5));
+        _honest.Remove(player);
+        Join(isMalicious: _malicious.Remove(player));
+    }
+
+    private bool TakeOld(Player player, ContentId creation)
+    {
+        if (!_old.TryGetValue(creation, out var old))
+            return false;
+        foreach (var seek in _seeks)
+        {
+            if (seek.Player != player || seek.IsFound || !(seek.Creation == creation || seek.Creation == default))
+                continue;
+            if (seek.Creation == default && seek.Name != old.Name)
+                continue;
+            seek.IsFound = true;
+            _result.SeekMs.Add((float)(Swarm.NowMs - seek.SinceMs));
+        }
+
+        return true;
+    }
+}

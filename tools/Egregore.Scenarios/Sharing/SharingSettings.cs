@@ -1,0 +1,114 @@
+namespace Egregore.Scenarios.Sharing;
+
+/// <summary>
+/// Everything that a run of <c>simulate content</c> depends on: the same settings give the same report, bit for bit.
+/// </summary>
+public sealed record SharingSettings
+{
+    /// <summary>Seeds every choice.</summary>
+    public ulong Seed { get; init; } = 1;
+
+    /// <summary>Players, 4 to 1,000. Default 100.</summary>
+    public int Peers { get; init; } = 100;
+
+    /// <summary>
+    /// Share of players, and so of the weight, who work against the others. Below a third. Default 0.
+    /// </summary>
+    public double Malicious { get; init; }
+
+    /// <summary>Share of packets lost. Reliable channels retransmit them. Default 0.</summary>
+    public double Loss { get; init; }
+
+    /// <summary>Least one-way latency between two peers, milliseconds. Default 20.</summary>
+    public int LatencyMinMs { get; init; } = 20;
+
+    /// <summary>Most one-way latency between two peers, milliseconds. Default 80.</summary>
+    public int LatencyMaxMs { get; init; } = 80;
+
+    /// <summary>Things that honest players share. Default 20.</summary>
+    public int Things { get; init; } = 20;
+
+    /// <summary>Time between two of them, milliseconds. Default 500.</summary>
+    public int IntervalMs { get; init; } = 500;
+
+    /// <summary>
+    /// Time before the first one, milliseconds: links open, and quick ones are found. At least 2,000, default 120,000.
+    /// </summary>
+    public int WarmupMs { get; init; } = 120_000;
+
+    /// <summary>Things that were let in long ago, and which libraries forget for lack of room. Default 0.</summary>
+    public int Old { get; init; }
+
+    /// <summary>Things that a library has room for. Default 2,000.</summary>
+    public int Room { get; init; } = 2_000;
+
+    /// <summary>Searches for old things, one each interval, half of them by name. Default 0.</summary>
+    public int Seeks { get; init; }
+
+    /// <summary>A player is replaced so often meanwhile, milliseconds. Default 0: never.</summary>
+    public int ChurnMs { get; init; }
+
+    /// <summary>Share of honest players who store 16 times more, and announce it in the warm-up. Default 0.</summary>
+    public double SuperPeers { get; init; }
+
+    /// <summary>Share of the other honest players who follow only one of five kinds. Default 0.</summary>
+    public double Specialists { get; init; }
+
+    /// <summary>Entries of a contest, 3 to 32, each of which gets about 30 votes. Default 0: no contest.</summary>
+    public int Entries { get; init; }
+
+    /// <summary>Fresh keys, up to 10,000, that certify assets and vote for the worst entry. Default 0.</summary>
+    public int Fresh { get; init; }
+
+    /// <summary>The command that runs exactly this again.</summary>
+    public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
+
+    /// <summary>Reads options; what is unknown or out of range is refused with a text for the person.</summary>
+    public static bool TryParse(IReadOnlyList<string> arguments, out SharingSettings settings, out string error)
+    {
+        settings = new SharingSettings();
+        error = s_knobs.Parse(arguments, ref settings);
+        if (error.Length == 0)
+            error = settings.Check();
+        return error.Length == 0;
+    }
+
+    /// <summary>Empty, or what is out of range.</summary>
+    public string Check() =>
+        Peers is < 4 or > 1_000 ? "--peers must be 4 to 1000"
+        : !(Malicious is >= 0 and < 1 / 3.0) ? "--malicious must be below a third"
+        : !(SuperPeers is >= 0 and <= 1 && Specialists is >= 0 and <= 1)
+            ? "--super-peers and --specialists must be 0 to 1"
+        : !(Loss is >= 0 and <= 0.5) ? "--loss must be 0 to 0.5"
+        : LatencyMinMs < 1 || LatencyMaxMs < LatencyMinMs || LatencyMaxMs > 10_000
+            ? "--latency-min and --latency-max must be 1 to 10000, the lower one first"
+        : Old is < 0 or > 2_000 || Seeks is < 0 or > 10_000 || (Seeks > 0 && Old <= Room) || Room < 1 || ChurnMs < 0
+            ? "--seeks needs more --old things, at most 2000, than there is --room"
+        : Entries is not (0 or (>= 3 and <= 32)) || Entries > Peers / 2
+            ? "--entries must be 3 to 32, and at most half of --peers"
+        : Fresh is < 0 or > 10_000 || (Fresh > 0 && Entries == 0) ? "--fresh must be 0 to 10000, and needs --entries"
+        : Things is < 1 or > 10_000 || IntervalMs is < 10 or > 60_000 || WarmupMs is < 2_000 or > 600_000
+            ? "a value is out of range"
+        : "";
+
+    private static readonly Knobs<SharingSettings> s_knobs = new(
+        "simulate content",
+        (s, seed) => s with { Seed = seed },
+        new("peers", s => s.Peers, (s, v) => s with { Peers = (int)v }),
+        new("malicious", s => s.Malicious, (s, v) => s with { Malicious = v }),
+        new("loss", s => s.Loss, (s, v) => s with { Loss = v }),
+        new("latency-min", s => s.LatencyMinMs, (s, v) => s with { LatencyMinMs = (int)v }),
+        new("latency-max", s => s.LatencyMaxMs, (s, v) => s with { LatencyMaxMs = (int)v }),
+        new("things", s => s.Things, (s, v) => s with { Things = (int)v }),
+        new("warmup", s => s.WarmupMs, (s, v) => s with { WarmupMs = (int)v }),
+        new("entries", s => s.Entries, (s, v) => s with { Entries = (int)v }),
+        new("fresh", s => s.Fresh, (s, v) => s with { Fresh = (int)v }),
+        new("super-peers", s => s.SuperPeers, (s, v) => s with { SuperPeers = v }),
+        new("specialists", s => s.Specialists, (s, v) => s with { Specialists = v }),
+        new("old", s => s.Old, (s, v) => s with { Old = (int)v }),
+        new("room", s => s.Room, (s, v) => s with { Room = (int)v }),
+        new("seeks", s => s.Seeks, (s, v) => s with { Seeks = (int)v }),
+        new("churn", s => s.ChurnMs, (s, v) => s with { ChurnMs = (int)v }),
+        new("interval", s => s.IntervalMs, (s, v) => s with { IntervalMs = (int)v })
+    );
+}

@@ -1,0 +1,187 @@
+using Egregore.Authority;
+using Egregore.Authority.Sessions;
+using Egregore.Mesh;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Scenarios;
+
+/// <summary>
+/// The players of one run in a <see cref="TestWorld"/>: the production server core and client cores, with a latency for
+/// each pair of players, partitions, and checks of the mesh's bounds.
+/// </summary>
+internal sealed class Swarm
+{
+    private const int FailuresMax = 20;
+    private const int CheckMs = 500;
+
+    // A browser runs the client's timers in every animation frame.
+    private const double FrameMs = 1_000.0 / 60;
+
+    private readonly SimulationSettings _settings;
+    private readonly CancellationToken _cancel;
+    private readonly Dictionary<VirtualClient, int> _numbers = [];
+    private readonly Dictionary<(int, int), TestNetwork?> _paths = [];
+    private readonly HashSet<VirtualClient> _vanished = [];
+    private readonly List<TestPlayer> _players = [];
+    private readonly MeshMember[] _members = new MeshMember[new MeshOptions().MembersMax];
+    private long _bytesOfLeft;
+    private bool _isPartitioned;
+
+    /// <param name="settings">Of these, the seed, the number of peers and the network apply.</param>
+    /// <param name="newGame">Creates the game for the server and for each unmodified client.</param>
+    /// <param name="cancel">Checked in every simulated half second.</param>
+    public Swarm(SimulationSettings settings, Func<Game> newGame, CancellationToken cancel)
+    {
+        (_settings, _cancel) = (settings, cancel);
+        var options = new TestWorldOptions
+        {
+            // Players who vanish keep their sessions for a while.
+            Server = new AuthorityOptions { SessionsMax = Math.Max(256, 2 * settings.Peers) },
+            Network = new TestNetwork
+            {
+                LatencyMs = settings.ServerLatencyMs,
+                JitterMs = settings.JitterMs,
+                Loss = settings.Loss,
+            },
+        };
+        World = new TestWorld(newGame, settings.Seed, options) { Path = Path };
+        Conduct = World.Server!.Services.Conduct;
+        Every(CheckMs, Check);
+    }
+
+    public TestWorld World { get; }
+
+    /// <summary>The server's reputations and penalties.</summary>
+    public Conduct Conduct { get; }
+
+    /// <summary>The players who have not left.</summary>
+    public IReadOnlyList<TestPlayer> Players => _players;
+
+    /// <summary>The ids of all players who have ever joined.</summary>
+    public HashSet<PeerId> Known { get; } = [];
+
+    /// <summary>Broken invariants and missed targets.</summary>
+    public List<string> Failures { get; } = [];
+
+    /// <summary>Milliseconds since the start.</summary>
+    public double NowMs => World.Clock.NowUs / 1_000.0;
+
+    /// <summary>Bytes that all meshes have sent so far.</summary>
+    public long BytesOut => _bytesOfLeft + _players.Sum(player => player.ClientCore.Mesh.Stats.BytesOut);
+
+    /// <summary>While it is true, two halves cannot reach each other. The server is with the first.</summary>
+    public bool IsPartitioned
+    {
+        get => _isPartitioned;
+        set
+        {
+            _isPartitioned = value;
+            foreach (var player in _players)
+                player.IsOffline = value && _numbers[player.Client] % 2 == 1;
+        }
+    }
+
+    public int Next(int bound) => World.Random.Next(bound);
+
+    public bool Chance(double probability) => probability > 0 && World.Random.NextDouble() < probability;
+
+    public T Pick<T>(IReadOnlyList<T> from) => from[Next(from.Count)];
+
+    /// <summary>Adds a player, who joins while time passes.</summary>
+    /// <param name="key">Null: a new one.</param>
+    /// <param name="game">The game of a modified client.</param>
+    public TestPlayer Join(EcdsaP256? key = null, Game? game = null)
+    {
+        var number = _numbers.Count;
+        var network = World.Options.Network with { DirectLinks = !IsAmong(number, _settings.Firewalled) };
+        var skewMs = Next((2 * _settings.ClockSkewMs) + 1) - _settings.ClockSkewMs;
+        var player = World.Add($"peer {number}", "", network, key ?? World.Random.NextKey(), game, skewMs);
+        player.FrameMs = FrameMs;
+        _numbers[player.Client] = number;
+        _players.Add(player);
+        Known.Add(player.Id);
+        return player;
+    }
+
+    /// <summary>Spreads joins over two seconds, with at most 100 a second.</summary>
+    public void WaitForNextJoin() => Advance(Math.Max(2_000.0 / _settings.Peers, 10));
+
+    /// <summary>Removes a player. Without a goodbye, its neighbours only notice that its links are silent.</summary>
+    public void Leave(TestPlayer player, bool goodbye)
+    {
+        if (goodbye)
+        {
+            player.Leave();
+        }
+        else
+        {
+            _vanished.Add(player.Client);
+            player.Client.End();
+        }
+
+        _bytesOfLeft += player.ClientCore.Mesh.Stats.BytesOut;
+        _players.Remove(player);
+    }
+
+    public void Advance(double ms) => World.Advance(Math.Max(0, ms) / 1_000);
+
+    /// <summary>Repeats an action until the run ends.</summary>
+    public void Every(double ms, Action action) => World.Clock.After(ms, () =>
+        {
+            action();
+            Every(ms, action);
+        });
+
+    public void Require(bool holds, string failure)
+    {
+        if (!holds && Failures.Count < FailuresMax && !Failures.Contains(failure))
+            Failures.Add(failure);
+    }
+
+    /// <summary>Selects a share of all numbers, evenly spread.</summary>
+    public static bool IsAmong(int number, double share) => (int)((number + 1) * share) > (int)(number * share);
+
+    private TestNetwork? Path(VirtualClient from, VirtualClient to)
+    {
+        var (a, b) = (_numbers[from], _numbers[to]);
+        if ((_isPartitioned && a % 2 != b % 2) || _vanished.Contains(from))
+            return null;
+        (a, b) = (Math.Min(a, b), Math.Max(a, b));
+        if (_paths.TryGetValue((a, b), out var path))
+            return path;
+        return _paths[(a, b)] = Chance(_settings.Blocked)
+            ? null
+            : World.Options.Network with
+            {
+                LatencyMs = VirtualLink.LatencyUs(_settings, a, b) / 1_000.0,
+            };
+    }
+
+    private void Check()
+    {
+        _cancel.ThrowIfCancellationRequested();
+        foreach (var player in _players)
+        {
+            var (mesh, options) = (player.ClientCore.Mesh, player.ClientCore.Mesh.Options);
+            Bound(mesh.LinkCount, options.LinksMax, "links");
+            Bound(mesh.SeenCount, options.SeenMax, "remembered messages");
+            Bound(mesh.WantCount, options.WantsMax, "wanted messages");
+            Bound(mesh.MemberCount, options.MembersMax, "members");
+            Bound(mesh.StoreBytes, options.StoreBytesMax + options.EnvelopeBytesMax, "stored bytes");
+            foreach (
+                ref readonly var member in _members.AsSpan(0, _settings.Liars > 0 ? 0 : mesh.CopyMembers(_members))
+            )
+            {
+                if (!Known.Contains(member.Peer))
+                    Require(false, $"{player.Name} knows a member that never existed: {member.Peer}");
+            }
+
+            void Bound(long count, long max, string what)
+            {
+                if (count > max)
+                    Require(false, $"{player.Name} has {count} {what}, and may have {max}");
+            }
+        }
+    }
+}
