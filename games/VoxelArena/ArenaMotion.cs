@@ -17,8 +17,8 @@ internal sealed class ArenaMotion(VoxelArenaGame game) : Voxel<VoxelWorld>
     }
 
     /// <inheritdoc/>
-    protected override VoxelWorld Voxels(in StepContext step, long sinceMs) =>
-        new(game.Terrain, step.Table<VoxelArenaGame.Block, ulong>(), NowMs, sinceMs);
+    protected override VoxelWorld Voxels(in StepContext step) =>
+        new(game.Terrain, step.Table<VoxelArenaGame.Block, ulong>());
 
     /// <inheritdoc/>
     protected override MoveState Start(PeerId peer) => VoxelArenaGame.Spawn(peer);

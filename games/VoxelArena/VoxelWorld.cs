@@ -8,16 +8,10 @@ namespace VoxelArena;
 /// <summary>The voxels: the terrain, and over it the rows of what was dug and placed.</summary>
 public readonly struct VoxelWorld : IVoxelSource
 {
-    /// <summary>
-    /// For so long after a change, a body that touched the block is not held to it: others may have heard of it later.
-    /// </summary>
-    private const long UncertainMs = 2000;
-
     private readonly TerrainCache _terrain;
     private readonly StepTable<Block, ulong> _blocks;
 
-    // Null: no body moves among these voxels.
-    private readonly long? _freshAfterMs;
+    private readonly bool _marksUnknown;
 
     /// <summary>As this machine shows them: where rows are missing, the land as it was made.</summary>
     /// <param name="terrain">The land.</param>
@@ -25,13 +19,11 @@ public readonly struct VoxelWorld : IVoxelSource
     public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks) =>
         (_terrain, _blocks) = (terrain, new StepTable<Block, ulong>(blocks));
 
-    /// <summary>For movement: it marks the blocks that this machine does not know, or not for certain.</summary>
+    /// <summary>For movement: it marks the blocks that this machine does not know.</summary>
     /// <param name="terrain">The land.</param>
     /// <param name="blocks">The changes to it.</param>
-    /// <param name="nowMs">World time, to tell fresh changes.</param>
-    /// <param name="sinceMs">How long nothing was heard of the body: what changed meanwhile is fresh to it.</param>
-    public VoxelWorld(TerrainCache terrain, StepTable<Block, ulong> blocks, long nowMs, long sinceMs) =>
-        (_terrain, _blocks, _freshAfterMs) = (terrain, blocks, nowMs - Math.Max(UncertainMs, sinceMs));
+    public VoxelWorld(TerrainCache terrain, StepTable<Block, ulong> blocks) =>
+        (_terrain, _blocks, _marksUnknown) = (terrain, blocks, true);
 
     /// <summary>What is at a place.</summary>
     public BlockKind KindAt(int x, int y, int z)
@@ -41,16 +33,8 @@ public readonly struct VoxelWorld : IVoxelSource
     }
 
     /// <inheritdoc/>
-    public VoxelClass At(int x, int y, int z)
-    {
-        if (_freshAfterMs is null)
-            return Class(KindAt(x, y, z));
-        if (!_blocks.Knows(new Cell(x >> 4, z >> 4)))
-            return VoxelClass.Unknown;
-        var change = Change(x, y, z);
-        var voxel = Class(change?.Kind ?? _terrain.At(x, y, z));
-        return change?.Changed > _freshAfterMs ? voxel | VoxelClass.Uncertain : voxel;
-    }
+    public VoxelClass At(int x, int y, int z) =>
+        _marksUnknown && !_blocks.Knows(new Cell(x >> 4, z >> 4)) ? VoxelClass.Unknown : Class(KindAt(x, y, z));
 
     /// <summary>A chunk as it is now, laid out as <see cref="TerrainGenerator.Fill"/> says.</summary>
     public static void CopyChunk(

@@ -1,8 +1,7 @@
-using System.Runtime.InteropServices;
 using Egregore.Immunity;
+using Egregore.Peer;
 using Egregore.Testing;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Accounts.Tests;
 
@@ -24,9 +23,11 @@ public sealed class MeshTests
     [Fact]
     public void Its_gossip_and_its_movement_are_accepted_and_its_gossip_also_without_a_server()
     {
-        _phone.Move(new TopDownInput(127, 0));
-        _world.AdvanceUntil(() => _bob.ClientCore.FindNeighbour(_phone.Id)!.CheckpointsVerified > 0);
-        Assert.Equal(0, _bob.ClientCore.Stats.CheckpointsRefused);
+        // Long enough that inputs without a valid signature would be a fault.
+        _phone.Move(new TopDownInput(10, 0));
+        _world.Advance(10);
+        var seen = _bob.ClientCore.FindNeighbour(_phone.Id)!;
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
 
         List<(PeerId, string)> heard = [];
         _bob.ClientCore.BroadcastHeard += (from, text) => heard.Add((from, text));
@@ -63,6 +64,8 @@ public sealed class MeshTests
     {
         var conduct = _world.Server!.Services.Conduct;
         _world.SignOut(_first);
+        _phone.Move(new TopDownInput(10, 0));
+        _world.Advance(1);
         using var stranger = EcdsaP256.Create();
         Accuse(_first.Client.Key, _first.Client.PlayerKey);
         Accuse(stranger, PlayerKeys.Certify(stranger, stranger.PublicKey.Span, _first.Id));
@@ -72,22 +75,21 @@ public sealed class MeshTests
         Assert.NotNull(conduct.FindPenalty(_first.Id, _world.NowMs));
     }
 
-    /// <summary>Bob shows the server a leap across the map, signed for Ada.</summary>
+    /// <summary>Bob shows the server other inputs than it has run, signed for Ada.</summary>
     private void Accuse(EcdsaP256 signer, byte[] key)
     {
-        var motion = WorldDefinition.Of(new Club()).Motion!;
-        var (past, state) = (new SignedPast(_first.Id, 1, motion), new byte[motion.StateSizeBytes]);
-        foreach (var tick in (uint[])[1, 2])
+        var world = _world.World(null);
+        var received = world.Sessions.Find(_first.Id)!.Inputs!;
+        var inputs = new SignedInputs
         {
-            MemoryMarshal.Write(state, new TopDownState((int)tick * 20_000, 0));
-            past.TryAppend(tick, state);
-        }
-
-        past.TryCheckpoint(out var checkpoint);
-        var (signed, table) = (new byte[ChainCheckpoint.SigningBytes], new byte[ChainCheckpoint.TableBytesMax]);
-        checkpoint.WriteSigningBytes(signed);
-        past.Sign(checkpoint, table.AsMemory(0, checkpoint.WriteTable(table, signer.Sign(signed), key)));
-        var message = Envelopes.Write(Kind.Accusation, 0, past.Find(2)!.ToArray());
+            Crowd = world.Crowd!.Id,
+            WelcomeTick = received.WelcomeTick,
+            LastTick = received.NewestTick,
+            Inputs = new byte[] { 0, 0, 0, 0, 1, 127, 0 },
+            PublicKey = key,
+        };
+        var signed = inputs with { Signature = signer.Sign(InputProof.SigningBytes(inputs)) };
+        var message = Envelopes.Write(Kind.SignedInputs, 0, signed.ToArray());
         _bob.Client.Connection!.SendToServer(message);
         _world.Advance(1);
     }

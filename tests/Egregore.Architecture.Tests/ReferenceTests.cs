@@ -234,15 +234,7 @@ public sealed class ReferenceTests
             "Egregore",
             "Egregore.Voxels",
         ],
-        ["Egregore.Bench.Tab"] =
-        [
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Immunity",
-            "Egregore",
-            "Egregore.Voxels",
-        ],
+        ["Egregore.Bench.Tab"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Bench"] =
         [
             "Egregore.Language",

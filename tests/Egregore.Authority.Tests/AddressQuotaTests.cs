@@ -66,7 +66,7 @@ public sealed class AddressQuotaTests
     [MemberData(nameof(Kinds))]
     public void Every_kind_of_message_has_a_rate_limit(Kind kind)
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { MessagesPerSecond = 5 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { MessagesPerSecond = 5 });
         foreach (var target in new[] { default, RawClient.Join(world).Id })
         {
             var eve = RawClient.Join(world);
@@ -82,7 +82,7 @@ public sealed class AddressQuotaTests
     [Fact]
     public void More_keys_do_not_give_an_address_more_messages()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { MessagesPerSecond = 2 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { MessagesPerSecond = 2 });
         var ada = RawClient.Join(world, address: Victim);
         var keys = Enumerable.Range(0, 256).Select(_ => RawClient.Join(world, address: Attacker)).ToList();
         world.Advance(seconds: 3);
@@ -103,18 +103,18 @@ public sealed class AddressQuotaTests
     [Fact]
     public void More_keys_do_not_give_an_address_more_signature_checks()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var ada = RawClient.Join(world, address: Victim);
         var keys = Enumerable.Range(0, 20).Select(_ => RawClient.Join(world, address: Attacker)).ToList();
         foreach (var client in keys)
         {
             for (var i = 0; i < 50; i++)
-                client.Send(Kind.Accusation, [1]);
+                client.Send(Kind.SignedInputs, [1]);
         }
 
-        ada.Send(Kind.Accusation, [1]);
+        ada.Send(Kind.SignedInputs, [1]);
         world.Advance(seconds: 0.2);
-        // Only an accusation that was examined is found to be malformed.
+        // Only a proof that was examined is found to be malformed.
         Assert.InRange(keys.Count(WasExamined), 8, 10);
         Assert.True(WasExamined(ada));
 
@@ -124,7 +124,7 @@ public sealed class AddressQuotaTests
     [Fact]
     public void More_keys_do_not_let_an_address_use_up_the_chat()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { ChatBytesPerSecond = 20_000 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { ChatBytesPerSecond = 20_000 });
         var (ada, bob) = (RawClient.Join(world, address: Victim), RawClient.Join(world));
         var text = "one two three four five six seven eight nine ten"u8.ToArray();
         foreach (var client in Enumerable.Range(0, 40).Select(_ => RawClient.Join(world, address: Attacker)).ToList())
@@ -142,7 +142,7 @@ public sealed class AddressQuotaTests
     [InlineData(true, 2_650)]
     public void Slow_calls_of_one_address_get_a_quarter_of_the_loop_unless_it_is_alone(bool hasVictim, int expectedMs)
     {
-        var world = LineWorld.Start(LineWorld.Streaming);
+        var world = LineWorld.Start(LineWorld.Unlinked);
         var (eve, ada) = (RawClient.Join(world, address: Attacker), RawClient.Join(world, address: Victim));
         var (time, sockets) = (new SteppedTime(), new AddressSlots(10, perAddressMax: 0));
         sockets.Take(Attacker);

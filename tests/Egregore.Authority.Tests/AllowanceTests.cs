@@ -13,7 +13,7 @@ public sealed class AllowanceTests
     [InlineData("goodbye")]
     public void Reconnecting_does_not_refill_calls_or_chat(string how)
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 2 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { CallsPerSecond = 2 });
         var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
         var (startMs, request) = (world.NowMs, 0u);
         for (var round = 0; round < 10; round++)
@@ -42,7 +42,7 @@ public sealed class AllowanceTests
     [Fact]
     public void Reconnecting_does_not_forgive_offences()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { OffencesMax = 10 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { OffencesMax = 10 });
         var eve = RawClient.Join(world);
         Offend();
         Assert.False(eve.Connection.IsClosing);
@@ -62,7 +62,7 @@ public sealed class AllowanceTests
     [Fact]
     public void Reconnecting_does_not_repeat_the_draw_for_long_links()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var players = Enumerable.Range(0, 13).Select(_ => RawClient.Join(world)).ToArray();
         var answers = 0;
         for (var i = 0; i < 5; i++)
@@ -79,7 +79,7 @@ public sealed class AllowanceTests
     [Fact]
     public void Snapshots_of_trust_count_against_the_bytes_of_the_key_that_asks()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { BytesPerSecond = 1_024 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { BytesPerSecond = 1_024 });
         world.Praise(hours: 2, Enumerable.Range(0, 200).Select(_ => world.Random.NextKey().Peer));
         var (key, startMs) = (world.Random.NextKey(), world.NowMs);
         List<int> sizes = [];

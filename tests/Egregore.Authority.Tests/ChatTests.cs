@@ -10,12 +10,12 @@ namespace Egregore.Authority.Tests;
 public sealed class ChatTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Hybrid, 0)]
-    [InlineData(AuthorityMode.Hybrid, 30_000)]
-    [InlineData(AuthorityMode.Server, 40)]
-    public void Chat_reaches_the_whole_room_without_any_link(AuthorityMode authority, int side)
+    [InlineData(true, 0)]
+    [InlineData(true, 30_000)]
+    [InlineData(false, 40)]
+    public void Chat_reaches_the_whole_room_without_any_link(bool hasLinks, int side)
     {
-        var world = Start(side, new() { Authority = authority });
+        var world = Start(side, new() { DirectLinks = hasLinks });
         var (ada, bob, eve) = (world.Join("Ada", "red"), world.Join("Bob", "red"), world.Join("Eve"));
         var (own, heard, elsewhere) = (Listen(ada), Listen(bob), Listen(eve));
         Assert.True(ada.ClientCore.Say("Hello\n", world.NowMs));

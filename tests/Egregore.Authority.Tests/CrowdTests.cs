@@ -13,11 +13,16 @@ public sealed class CrowdTests
     [Fact]
     public void Inputs_that_come_together_are_computed_one_by_one()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var player = RawClient.Join(world);
         world.Advance(seconds: 0.3);
-        byte[] runs = [.. LineGame.Inputs(new(10), ticks: 2), .. LineGame.Inputs(new(10_000, 7), ticks: 3)[4..]];
-        player.Send(Kind.Inputs, runs, sequence: (uint)player.Tick);
+        byte[] runs =
+        [
+            .. LineGame.Inputs(new(10), ticks: 2),
+            .. LineGame.Inputs(new(10_000, 7), ticks: 3)[4..],
+            .. LineGame.Inputs(default)[4..],
+        ];
+        player.Send(Kind.Inputs, runs, sequence: (uint)player.Tick + 6);
         world.Advance(seconds: 2);
         Assert.Equal(Position.FromRaw((2 * 10) + (3 * LineGame.StepMax), 0, 3 * 7), player.Position);
     }
@@ -43,20 +48,21 @@ public sealed class CrowdTests
         var watcher = RawClient.Join(world);
         world.Advance(seconds: 1);
         var (honest, leap) = (new LineInput(10), new LineInput(50 * Block));
-        cheat.SendInputs(cheat.Tick, honest, checksum: InputRuns.Checksum(LineGame.State(10, 0, honest)));
+        cheat.SendInputs(cheat.Tick + 1, honest, checksum: InputRuns.Checksum(LineGame.State(10, 0, honest)));
         world.NextTick();
         Assert.Equal(10, cheat.Position.RawX);
         Assert.DoesNotContain(cheat.Drain(), message => message.Kind == Kind.Motion);
 
-        var tick = cheat.Tick;
+        var tick = cheat.Tick + 1;
         cheat.SendInputs(tick, leap, checksum: InputRuns.Checksum(LineGame.State(10 + leap.X, 0, leap)));
+        cheat.SendInputs(tick + 1, default);
         var correction = cheat.Receive(Kind.Motion);
-        Assert.Equal(LineGame.State(10 + Block, 0, leap), correction.Payload);
+        Assert.Equal([.. LineGame.State(10 + Block, 0, leap), 0], correction.Payload);
         Assert.Equal((uint)tick, correction.Sequence);
         Assert.True(correction.Sender.IsNone);
 
         world.Advance(seconds: 1);
-        var reader = new MotionSnapshotReader(lookBytes: 6);
+        var reader = new MotionSnapshotReader(lookBytes: 7);
         var snapshots = watcher.Drain().Where(message => message.Kind == Kind.Snapshot);
         Assert.Equal([0, 10, 10 + Block], snapshots.Select(snapshot => snapshot.OnlyRecord(reader).X).Distinct());
     }
@@ -92,7 +98,7 @@ public sealed class CrowdTests
         {
             world.NextTick();
             foreach (var client in clients)
-                client.SendInputs(client.Tick, new(40, 20));
+                client.SendInputs(client.Tick + 1, new(40, 20));
             if (tick == 20)
                 clients[0].Drain();
         }

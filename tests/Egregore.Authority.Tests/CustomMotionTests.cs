@@ -11,11 +11,11 @@ public sealed partial class CustomMotionTests
     private const int TurnPerTick = 3_000;
 
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void A_smoothed_heading_turns_in_every_frame_and_wraps_around(AuthorityMode authority)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_smoothed_heading_turns_in_every_frame_and_wraps_around(bool hasLinks)
     {
-        var world = new TestWorld<Carousel>(seed: 1, new() { Server = new() { Authority = authority } });
+        var world = new TestWorld<Carousel>(seed: 1, new() { Server = new() { DirectLinks = hasLinks } });
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         ada.FrameMs = bob.FrameMs = 1;
         ada.Move((byte)1);

@@ -15,14 +15,14 @@ public sealed class HiddenRowLeakTests
     private static readonly string[] Marks = ["hand", "card", "trap", "plan"];
 
     [Theory]
-    [InlineData(AuthorityMode.Server, 0)]
-    [InlineData(AuthorityMode.Hybrid, 0)]
-    [InlineData(AuthorityMode.Hybrid, 32)]
-    public void No_route_carries_a_hidden_row(AuthorityMode authority, int zoneCells)
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(true, 32)]
+    public void No_route_carries_a_hidden_row(bool hasLinks, int zoneCells)
     {
         var world = new TestWorld(
             () => new Spies { Zones = zoneCells },
-            options: new() { Server = new() { Authority = authority } }
+            options: new() { Server = new() { DirectLinks = hasLinks } }
         );
         var (ada, toAda) = Tapped(world, "Ada");
         var (eve, toEve) = Tapped(world, "Eve");
@@ -73,7 +73,7 @@ public sealed class HiddenRowLeakTests
         Assert.False(toAda.Has($"{Secret} member"));
         Assert.False(toEve.Has(Secret));
         Assert.True(toEve.Has("public trap"));
-        Assert.True(authority == AuthorityMode.Server || toEve.HasUsedMesh);
+        Assert.True(!hasLinks || toEve.HasUsedMesh);
 
         void Play()
         {
@@ -120,7 +120,7 @@ public sealed class HiddenRowLeakTests
         // The answers, with the times at which the subscription budget has let them through.
         List<string> Guess(int actual)
         {
-            var options = LineWorld.Streaming with { SubscriptionBytesPerSecond = 1_024 };
+            var options = LineWorld.Unlinked with { SubscriptionBytesPerSecond = 1_024 };
             var world = LineWorld.Start(options, () => new Spies());
             world.Call(Calls.Stack(actual));
             var eve = RawClient.Join(world);

@@ -11,7 +11,7 @@ public sealed class HostileInputTests
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
-        foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind is not (Kind.Checkpoint or Kind.Action)))
+        foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind != Kind.Action))
         {
             // Refusals are thinned to ten a second, so the clock steps between two.
             world.Advance(seconds: 0.2);
@@ -51,7 +51,7 @@ public sealed class HostileInputTests
     [Fact]
     public void Actions_have_a_rate_of_their_own()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 2 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { CallsPerSecond = 2 });
         var client = RawClient.Join(world);
         for (var request = 1u; request <= 20; request++)
             client.Act(request, "set-mark", new SetMark { Id = request, Text = "x" }.ToArray());

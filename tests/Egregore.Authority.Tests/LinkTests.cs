@@ -19,30 +19,26 @@ public sealed class LinkTests
     };
 
     [Fact]
-    public void A_player_that_the_server_has_fed_moves_on_over_its_link_when_the_server_is_down()
+    public void A_player_moves_on_over_its_link_when_the_server_is_down()
     {
         var world = new TestWorld<Lounge>();
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(3);
-        var feed = new ServerFeed { Handle = bob.ClientCore.FindNeighbour(ada.Id)!.Handle, Ms = 60_000 };
-        bob.ClientCore.ReceiveTruth(Envelopes.Write(Kind.ServerFeed, 0, feed.ToArray()), bob.Client.NowMs);
         var start = ada.Position;
 
         world.StopServer();
         ada.Move(new TopDownInput(30, 0));
-        world.Advance(1.5);
-        Assert.Equal(start, bob.PositionOf(ada));
-        world.Advance(3);
+        world.Advance(4.5);
         Assert.True(ada.Position.DistanceTo(start) > 2);
         Assert.InRange(bob.PositionOf(ada)!.Value.DistanceTo(ada.Position), 0, 1);
     }
 
     [Theory]
-    [InlineData(AuthorityMode.Hybrid)]
-    [InlineData(AuthorityMode.Server)]
-    public void A_stranger_gets_no_address_by_an_offer_or_by_claiming_to_be_near(AuthorityMode authority)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_stranger_gets_no_address_by_an_offer_or_by_claiming_to_be_near(bool hasLinks)
     {
-        var world = Start(() => new Lounge { Side = Wide }, new() { Authority = authority });
+        var world = Start(() => new Lounge { Side = Wide }, new() { DirectLinks = hasLinks });
         var ada = world.Join("Ada");
         var eve = RawClient.Join(world);
         var (x, y, z) = (ada.Position.RawX, ada.Position.RawY, ada.Position.RawZ);
@@ -59,7 +55,7 @@ public sealed class LinkTests
             ada.Id
         );
         world.Advance(seconds: 10);
-        Assert.Equal(authority == AuthorityMode.Hybrid ? [SignalType.Bye] : [], SignalsTo(eve));
+        Assert.Equal(hasLinks ? [SignalType.Bye] : [], SignalsTo(eve));
     }
 
     [Fact]

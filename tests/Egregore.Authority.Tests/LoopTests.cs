@@ -9,17 +9,17 @@ namespace Egregore.Authority.Tests;
 public sealed partial class LoopTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Server, 20, null)]
-    [InlineData(AuthorityMode.Server, 1, null)]
-    [InlineData(AuthorityMode.Server, 60, "red")]
-    [InlineData(AuthorityMode.Hybrid, 20, "red")]
-    [InlineData(AuthorityMode.Hybrid, 7, null)]
-    public void A_loop_does_not_drift_at_any_tick_rate(AuthorityMode authority, int tickRateHz, string? room)
+    [InlineData(false, 20, null)]
+    [InlineData(false, 1, null)]
+    [InlineData(false, 60, "red")]
+    [InlineData(true, 20, "red")]
+    [InlineData(true, 7, null)]
+    public void A_loop_does_not_drift_at_any_tick_rate(bool hasLinks, int tickRateHz, string? room)
     {
         var world = new TestWorld<Horde>(
             options: new()
             {
-                Server = new() { Authority = authority, TickRateHz = tickRateHz },
+                Server = new() { DirectLinks = hasLinks, TickRateHz = tickRateHz },
             }
         );
         var ada = world.Join("Ada", room);
@@ -65,7 +65,7 @@ public sealed partial class LoopTests
     [Fact]
     public void A_module_loop_wakes_a_resting_world_on_time()
     {
-        var world = new TestWorld<Belfry>(options: new() { Server = new() { Authority = AuthorityMode.Hybrid } });
+        var world = new TestWorld<Belfry>(options: new() { });
         var ada = world.Join("Ada");
         world.Advance(seconds: 5);
         var restTicks = 0;

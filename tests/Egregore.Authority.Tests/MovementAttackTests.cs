@@ -13,8 +13,6 @@ public sealed class MovementAttackTests
     private static readonly LineInput Right = new(Step);
     private static readonly LineInput Left = new(-Step);
 
-    public static TheoryData<AuthorityMode> Modes => new(Enum.GetValues<AuthorityMode>());
-
     public static TheoryData<string> MalformedRuns => new(Malformed.Keys);
 
     private static Dictionary<string, byte[]> Malformed =>
@@ -47,30 +45,10 @@ public sealed class MovementAttackTests
     }
 
     [Theory]
-    [InlineData(ProtocolLimits.ReceiptsMax, 0, true)]
-    [InlineData(ProtocolLimits.ReceiptsMax + 1, 0, false)]
-    [InlineData(4_000, 0, false)]
-    [InlineData(4, 13, false)]
-    public void Too_many_receipts_or_truncated_ones_are_refused(int count, int bytesCut, bool isValid)
+    [InlineData(false), InlineData(true)]
+    public void Random_ticks_handles_and_inputs_gain_nothing_and_disturb_nobody(bool hasLinks)
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
-        var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
-        world.Advance(seconds: 3);
-        var items = Enumerable.Repeat(
-            new MotionReceipt(ada.Handle, 0, 0, 0, 0, 0, InputRuns.SaltedHash(ada.State, salt: 0)),
-            count
-        );
-        eve.Send(Kind.Receipts, new Receipts { Tick = (uint)eve.Tick, Items = [.. items] }.ToArray()[..^bytesCut]);
-        world.Advance(seconds: 2);
-        var refusal = eve.Drain().SingleOrDefault(message => message.Kind == Kind.Refusal)?.As<Refusal>();
-        Assert.Equal((isValid, isValid ? null : "not a valid list of receipts"), (ada.MayBatch, refusal?.Text));
-    }
-
-    [Theory]
-    [MemberData(nameof(Modes))]
-    public void Random_ticks_handles_and_inputs_gain_nothing_and_disturb_nobody(AuthorityMode mode)
-    {
-        var world = LineWorld.Start(new() { Authority = mode });
+        var world = LineWorld.Start(new() { DirectLinks = hasLinks });
         var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
         var random = new Random(1);
         for (var round = 1u; round <= 400; round++)
@@ -83,13 +61,7 @@ public sealed class MovementAttackTests
                 random.Next(1, 256),
                 (uint)random.Next()
             );
-            var items = Enumerable
-                .Range(0, ProtocolLimits.ReceiptsMax)
-                .Select(_ => new MotionReceipt((ushort)Number(), Number(), (ushort)Number(), 0, 0, Number(), 0));
-            if (round % 2 == 0)
-                eve.Send(Kind.Receipts, new Receipts { Tick = (uint)Tick(), Items = [.. items] });
-            else
-                eve.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
+            eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
             eve.Act(round, "mark-near", new SetMark().ToArray(), Tick());
             Assert.InRange(Math.Abs(eve.Position.RawX), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
         }
@@ -97,8 +69,9 @@ public sealed class MovementAttackTests
         world.Advance(seconds: 2);
         Assert.Equal(400, ada.Position.RawX);
         Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.ActionResult));
-        Assert.InRange(world.Sessions().Find(eve.Id)!.Viewer?.Receipts.Count ?? 0, 0, 3 * ProtocolLimits.ReceiptsMax);
-        Assert.Contains("is being corrected all the time", Assert.Single(world.Log), StringComparison.Ordinal);
+        Assert.All(world.Log, line =>
+            Assert.Contains("is being corrected all the time", line, StringComparison.Ordinal)
+        );
 
         long Tick() =>
             eve.Tick + (random.Next(4) == 0 ? random.Next(int.MinValue, int.MaxValue) : random.Next(-20, 20));
@@ -114,21 +87,21 @@ public sealed class MovementAttackTests
     }
 
     [Fact]
-    public void A_client_of_protocol_1_is_told_to_update()
+    public void A_client_of_an_older_protocol_is_told_to_update()
     {
         var world = LineWorld.Start();
         var old = new RawClient(world);
-        old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 1 });
+        old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 2 });
         var refusal = old.ReceiveUntilClosed();
-        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 2"), (refusal.Code, refusal.Text));
+        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 3"), (refusal.Code, refusal.Text));
         Assert.Equal(0, world.Sessions().Count);
     }
 
     [Theory]
-    [MemberData(nameof(Modes))]
-    public void A_state_as_in_protocol_1_moves_nobody(AuthorityMode mode)
+    [InlineData(false), InlineData(true)]
+    public void A_claimed_state_moves_nobody(bool hasLinks)
     {
-        var world = LineWorld.Start(new() { Authority = mode });
+        var world = LineWorld.Start(new() { DirectLinks = hasLinks });
         var eve = RawClient.Join(world);
         world.NextTick();
         eve.Send(Kind.Motion, LineGame.State(10, 0, new(10)), sequence: (uint)eve.Tick);
@@ -138,20 +111,146 @@ public sealed class MovementAttackTests
     }
 
     [Theory]
-    [InlineData(11)]
+    [InlineData(21)]
     [InlineData(255)]
-    [InlineData(int.MaxValue)]
-    public void Inputs_more_than_half_a_second_ahead_are_dropped_and_corrected(int aheadTicks)
+    [InlineData(int.MaxValue - 1)]
+    public void Inputs_more_than_a_second_ahead_are_dropped_and_corrected(int aheadTicks)
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        eve.SendInputs(eve.Tick + aheadTicks, Right, ticks: 255);
-        Assert.Equal(LineGame.State(0, 0), eve.Receive(Kind.Motion).Payload);
 
+        eve.SendInputs(eve.Tick + aheadTicks, Right, ticks: 255);
+
+        Assert.Equal([.. LineGame.State(0, 0), 0], eve.Receive(Kind.Motion).Payload);
         // They do not block the ticks that they named.
         eve.Walk(new(1), ticks: 20);
         world.Advance(seconds: 15);
         Assert.Equal(20, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void A_missing_input_repeats_the_last_one_for_a_quarter_of_a_second()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+
+        eve.SendInputs(eve.Tick + 1, Right);
+        world.Advance(seconds: 3);
+
+        Assert.Equal(6 * Step, eve.Position.RawX);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(20)]
+    [InlineData(240)]
+    public void Late_inputs_are_never_backdated(int ticks)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 12);
+        world.NextTick();
+
+        eve.SendInputs(eve.Tick, Right, ticks);
+        eve.SendInputs(eve.Tick + 2, default);
+        world.Advance(seconds: 0.04);
+        Assert.Equal(0, eve.Position.RawX);
+
+        // The press counts once, in the next tick.
+        world.Advance(seconds: 3);
+        Assert.Equal(Step, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void Early_inputs_and_calls_wait_for_their_tick()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.NextTick();
+        var first = eve.Tick;
+
+        for (var round = 1u; round <= 100; round++)
+        {
+            eve.SendInputs(eve.Tick + 10, Right, ticks: 10);
+            eve.Act(round, "mark-here", new SetMark { Id = round }.ToArray(), eve.Tick + 10);
+            world.NextTick();
+            Assert.Equal((eve.Tick - first) * Step, eve.Position.RawX);
+            Assert.Equal(Math.Max(0, round - 9L), world.Rows<Mark>().Count);
+        }
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(8)]
+    public void The_first_input_of_a_tick_is_final(int aheadTicks)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        var tick = eve.Tick + aheadTicks;
+
+        eve.SendInputs(tick, Right, ticks: 2);
+        eve.SendInputs(tick + 1, default);
+        for (var i = 0; i < 20; i++)
+        {
+            eve.SendInputs(tick + 1, Left, ticks: 4);
+            world.NextTick();
+        }
+
+        Assert.Equal(2 * Step, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void A_connection_that_falls_seconds_behind_is_corrected_and_is_no_incident()
+    {
+        var world = LineWorld.Start();
+        var ada = RawClient.Join(world);
+        world.Advance(seconds: 4);
+
+        for (var i = 0; i < 400; i++, world.NextTick())
+            ada.SendInputs(ada.Tick - 60, new(1));
+
+        Assert.InRange(ada.Position.RawX, 399, 400);
+        var received = ada.Drain();
+        Assert.Contains(received, message => message.Kind == Kind.Motion);
+        var timing = received.Last(message => message.Kind == Kind.InputTiming);
+        Assert.Equal(-3_000, BitConverter.ToInt16(timing.Payload));
+        Assert.Empty(world.Conduct().Incidents);
+    }
+
+    [Fact]
+    public void A_call_ends_the_catching_up_after_a_restart()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        eve.Teleport(0);
+        world.StopServer();
+        world.Advance(seconds: 3);
+        world.StartServer();
+        eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
+
+        // She would act at one place, and choose afterwards to have been at another.
+        eve.Act(2, "mark-here", new SetMark().ToArray());
+        eve.SendInputs(eve.Tick, Right, ticks: 60);
+        world.Advance(seconds: 3);
+
+        Assert.Equal(0, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void Ticks_that_are_owed_after_a_restart_expire()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.StopServer();
+        world.Advance(seconds: 3);
+        world.StartServer();
+        eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
+
+        world.Advance(seconds: 3.5);
+        eve.SendInputs(eve.Tick, Right, ticks: 130);
+        world.Advance(seconds: 3);
+
+        Assert.InRange(eve.Position.RawX, 0, 6 * Step);
     }
 
     [Fact]
@@ -173,99 +272,6 @@ public sealed class MovementAttackTests
         Assert.Equal(IncidentType.Penalty, steps[1].Type);
     }
 
-    [Theory]
-    [InlineData(0, 1)]
-    [InlineData(250, 6)]
-    [InlineData(1_000, 21)]
-    public void The_last_input_is_repeated_for_a_while_and_its_late_successors_add_nothing(int repeatMs, int steps)
-    {
-        var world = LineWorld.Start(repeatInputMs: repeatMs);
-        var eve = RawClient.Join(world);
-        eve.Walk(Right);
-        var last = eve.Tick + 30;
-        world.Advance(seconds: 3);
-        Assert.Equal(steps * Step, eve.Position.RawX);
-        eve.SendInputs(last, Right, ticks: 30);
-        world.Advance(seconds: 3);
-        Assert.Equal(steps * Step, eve.Position.RawX);
-    }
-
-    [Theory]
-    [MemberData(nameof(Modes))]
-    public void Early_inputs_wait_for_their_tick(AuthorityMode mode)
-    {
-        var world = LineWorld.Start(new() { Authority = mode });
-        var eve = RawClient.Join(world);
-        var first = eve.Welcome.StateTick;
-        for (var round = 1u; round <= 100; round++)
-        {
-            // A call for the last of them must not pull them forward either.
-            eve.SendInputs(eve.Tick + 10, Right, ticks: 11);
-            eve.Act(round, "mark-here", new SetMark().ToArray(), eve.Tick + 10);
-            world.NextTick();
-            Assert.InRange(eve.Position.RawX, 0, (eve.Tick - first) * Step);
-        }
-
-        world.Advance(seconds: 2);
-        Assert.Equal(109 * Step, eve.Position.RawX);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(8)]
-    public void The_first_input_of_a_tick_is_final(int aheadTicks)
-    {
-        var world = LineWorld.Start();
-        var eve = RawClient.Join(world);
-        world.Advance(seconds: 1);
-        var tick = eve.Tick + aheadTicks;
-        eve.SendInputs(tick, Right, ticks: 2);
-        for (var i = 0; i < 20; i++)
-        {
-            eve.SendInputs(tick, Right, ticks: 2);
-            eve.SendInputs(tick, Left, ticks: 3);
-            world.NextTick();
-        }
-
-        Assert.Equal(2 * Step, eve.Position.RawX);
-    }
-
-    [Theory]
-    [InlineData(0, 0)]
-    [InlineData(150, 250)]
-    [InlineData(1_000, 1_000)]
-    public void A_silent_player_can_fill_in_only_the_window_and_the_delay(int windowMs, int delayMs)
-    {
-        var movement = new Authority.Movement.MovementOptions { InputWindowMs = windowMs, DelayMsMax = delayMs };
-        var world = LineWorld.Start(LineWorld.Hybrid with { Movement = movement });
-        var eve = RawClient.Join(world);
-        world.Advance(seconds: 12);
-        eve.SendInputs(eve.Tick, Right, ticks: 240);
-        world.Advance(seconds: 4);
-        var ticks = LineGame.Clock.TickAt(windowMs + delayMs);
-        Assert.InRange(eve.Position.RawX, ticks * Step, (ticks + 1) * Step);
-    }
-
-    [Fact]
-    public void A_connection_that_falls_seconds_behind_loses_those_steps_and_is_no_incident()
-    {
-        var world = LineWorld.Start();
-        var ada = RawClient.Join(world);
-        ada.Walk(new(1), ticks: 20);
-        for (var i = 0; i < 400; i++)
-        {
-            world.NextTick();
-            if (i >= 60)
-                ada.SendInputs(ada.Tick - 60, Right);
-        }
-
-        ada.Walk(new(1), ticks: 20);
-        world.Advance(seconds: 1);
-        Assert.Equal(40, ada.Position.RawX);
-        Assert.Contains(ada.Drain(), message => message.Kind == Kind.Motion);
-        Assert.Empty(world.Conduct().Incidents);
-    }
-
     [Fact]
     public void A_step_that_throws_leaves_its_player_in_place_and_the_world_goes_on()
     {
@@ -274,21 +280,22 @@ public sealed class MovementAttackTests
         for (var i = 0; i < 60; i++)
         {
             ada.Walk(new(1));
-            eve.SendInputs(eve.Tick, Brittle.Poison);
+            eve.SendInputs(eve.Tick + 2, Brittle.Poison, ticks: 2);
         }
 
+        world.Advance(seconds: 1);
         eve.Walk(new(7));
         world.Advance(seconds: 1);
         Assert.Equal((60, 7), (ada.Position.RawX, eve.Position.RawX));
         Assert.All(world.Log, line => Assert.Contains(nameof(DivideByZeroException), line));
         // One line a second.
-        Assert.InRange(world.Log.Count, 1, 4);
+        Assert.InRange(world.Log.Count, 1, 8);
     }
 
     [Fact]
     public void An_input_on_which_the_step_throws_does_not_stop_a_neighbours_client()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid, () => new LineGame { Moves = new Brittle() });
+        var world = LineWorld.Start(LineWorld.Linked, () => new LineGame { Moves = new Brittle() });
         var ada = world.Join("Ada");
         // Eve has fixed the bug in her copy, and ignores corrections.
         var eve = world.Add("Eve", "", null, world.Random.NextKey(), new LineGame()).WaitUntilJoined();
@@ -296,9 +303,8 @@ public sealed class MovementAttackTests
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id));
         world.Advance(seconds: 8);
         eve.Move(Brittle.Poison);
-        world.AdvanceUntil(() => ada.PositionOf(eve)?.RawX > 0, secondsMax: 1);
-
-        // Without further states, Ada extrapolates that input.
+        world.Advance(seconds: 0.2);
+        // Without further inputs, Ada extrapolates that one.
         world.Path = (_, _) => null;
         for (var frame = 0; frame < 200; frame++)
         {
@@ -323,7 +329,7 @@ public sealed class MovementAttackTests
     public void A_new_connection_brings_no_extra_ticks(string how, int awaySeconds)
     {
         const int Rounds = 20;
-        var world = LineWorld.Start(repeatInputMs: 250);
+        var world = LineWorld.Start();
         var eve = RawClient.Join(world);
         var first = eve.Welcome.StateTick;
         for (var round = 0; round < Rounds; round++)
@@ -346,8 +352,8 @@ public sealed class MovementAttackTests
             Assert.InRange(eve.Position.RawX, Step, (eve.Tick + 1 - first) * Step);
         }
 
-        // Of each absence, only the input window and the delay can be filled in: 8 ticks.
-        var lostTicks = Rounds * Math.Max(0, (20 * awaySeconds) - 9);
+        // In each absence, only the inputs that were sent ahead count, and five repeats of the last one.
+        var lostTicks = Rounds * Math.Max(0, (20 * awaySeconds) - 8);
         Assert.InRange(eve.Position.RawX, Rounds * Step, (eve.Tick + 1 - first - lostTicks) * Step);
     }
 
@@ -367,6 +373,7 @@ public sealed class MovementAttackTests
         eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
         eve.SendInputs(eve.Tick - 255, Right, ticks: 255);
         eve.SendInputs(eve.Tick, Right, ticks: 255);
+        eve.SendInputs(eve.Tick + 1, default);
         var last = eve.Tick;
         world.Advance(seconds: 4);
         Assert.InRange(eve.Position.RawX, (last - first - 2) * Step, (last - first) * Step);

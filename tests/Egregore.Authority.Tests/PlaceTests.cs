@@ -11,11 +11,11 @@ public sealed class PlaceTests
     private const int Block = 256;
 
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void A_call_finds_its_sender_where_its_inputs_have_led_by_then(AuthorityMode authority)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_call_finds_its_sender_where_its_inputs_have_led_by_then(bool hasLinks)
     {
-        var world = LineWorld.Start(new() { Authority = authority });
+        var world = LineWorld.Start(new() { DirectLinks = hasLinks });
         var client = RawClient.Join(world);
         Assert.Equal(0, Ask(world, client, 1));
         client.Walk(new(Block), ticks: 5);
@@ -24,7 +24,8 @@ public sealed class PlaceTests
         // Inputs that are early, and a call in their middle: it waits for its tick, and later inputs wait for it.
         var (tick, startMs) = (client.Tick, world.NowMs);
         client.SendInputs(tick + 8, new(Block), ticks: 8);
-        Assert.Equal(9 * Block, Ask(world, client, 3, tick + 4));
+        client.SendInputs(tick + 9, default);
+        Assert.Equal(9 * Block, Ask(world, client, 3, tick + 5));
         Assert.InRange(world.NowMs - startMs, 130, 300);
         world.Advance(seconds: 1);
 
@@ -36,7 +37,7 @@ public sealed class PlaceTests
     [Fact]
     public void A_resumed_session_acts_where_it_was_and_walks_on_from_there()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var first = RawClient.Join(world);
         first.Walk(new(Block), ticks: 3);
         first.Walk(default);
@@ -52,36 +53,10 @@ public sealed class PlaceTests
         Assert.Equal(5 * Block, Ask(world, second, 2));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(30)]
-    public void A_player_streams_for_a_while_after_a_reducer_has_read_its_position(int seconds)
-    {
-        var world = LineWorld.Start(LineWorld.Hybrid with { Movement = new() { StreamSeconds = seconds } });
-        var (ada, bob) = (RawClient.Join(world), RawClient.Join(world));
-        Confirm(seconds: 8);
-        Assert.True(bob.MayBatch);
-
-        Assert.Equal(2, Ask(world, ada, 1, reducer: "mark-near"));
-        Confirm(seconds - 0.25);
-        Assert.False(bob.MayBatch);
-        Confirm(seconds: 1);
-        Assert.True(bob.MayBatch);
-
-        void Confirm(double seconds)
-        {
-            for (var i = 0; i < 4 * seconds; i++)
-            {
-                ada.SendReceipts([bob]);
-                world.Advance(seconds: 0.25);
-            }
-        }
-    }
-
     [Fact]
     public void In_a_calm_world_a_call_finds_others_where_their_last_input_has_led()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var (ada, bob) = (RawClient.Join(world), RawClient.Join(world));
         bob.Walk(new(Block), ticks: 10);
         bob.Walk(new(-Block / 2));

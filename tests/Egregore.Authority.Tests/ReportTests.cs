@@ -14,7 +14,7 @@ public sealed class ReportTests
     [Fact]
     public void Reports_are_anonymous_and_limited_and_cost_the_player_nothing()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var (ada, eve) = (RawClient.Join(world, name: "Ada"), RawClient.Join(world, name: "Eve"));
         world.Praise(hours: 12, [ada.Id, eve.Id]);
         Assert.False(IsRefused());
@@ -44,9 +44,9 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void A_report_affects_only_its_sender_until_a_third_of_the_weight_agrees()
+    public void Reports_warn_nobody_until_a_third_of_the_weight_agrees()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var dora = RawClient.Join(world);
         var others = Enumerable.Range(0, 8).Select(_ => RawClient.Join(world)).ToArray();
         world.Praise(hours: 12, others.Select(one => one.Id));
@@ -54,15 +54,15 @@ public sealed class ReportTests
 
         Report(others[0], dora);
         Report(others[1], dora);
-        Assert.Equal(others[..2], Fed());
+        Assert.Empty(Warned());
         Report(others[2], dora);
-        Assert.Equal(others, Fed());
+        Assert.Equal(others, Warned());
         Assert.Null(world.Conduct().PenaltyOf(dora.Id, world.NowMs));
 
-        RawClient[] Fed()
+        RawClient[] Warned()
         {
             world.Advance(seconds: 1);
-            return Array.FindAll(others, one => one.Drain().Any(message => message.Kind == Kind.ServerFeed));
+            return Array.FindAll(others, one => one.WasWarnedOf(dora));
         }
     }
 

@@ -8,13 +8,13 @@ namespace Egregore.Authority.Tests;
 public sealed partial class RowRewindTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Server, 20, 0, false)]
-    [InlineData(AuthorityMode.Hybrid, 20, 0, true)]
-    [InlineData(AuthorityMode.Hybrid, 75, 20, false)]
-    [InlineData(AuthorityMode.Server, 75, 20, true)]
-    public void Shots_that_hit_on_screen_hit_on_the_server(AuthorityMode mode, int latencyMs, int jitterMs, bool walks)
+    [InlineData(false, 20, 0, false)]
+    [InlineData(true, 20, 0, true)]
+    [InlineData(true, 75, 20, false)]
+    [InlineData(false, 75, 20, true)]
+    public void Shots_that_hit_on_screen_hit_on_the_server(bool hasLinks, int latencyMs, int jitterMs, bool walks)
     {
-        var world = Start(rewindMs: 400, mode);
+        var world = Start(rewindMs: 400, hasLinks);
         var ada = world.Join("Ada", network: new() { LatencyMs = latencyMs, JitterMs = jitterMs });
         ada.FrameMs = 1_000 / 60.0;
         Drawn(ada);
@@ -53,8 +53,8 @@ public sealed partial class RowRewindTests
 
         mallory.Call(Range.Calls.Shoot());
 
-        // The interpolation delay, a round trip of 40 ms, and up to two frames of 33 ms.
-        Assert.InRange(Assert.Single(world.Rows<Range.Shot>()).AgeMs, 190, 260);
+        // The interpolation delay, a round trip of 40 ms, and up to three frames of 50 ms.
+        Assert.InRange(Assert.Single(world.Rows<Range.Shot>()).AgeMs, 190, 340);
     }
 
     [Fact]
@@ -139,8 +139,8 @@ public sealed partial class RowRewindTests
         Assert.Contains(text, world.Logger.LastException!.Message, StringComparison.Ordinal);
     }
 
-    private static TestWorld Start(int rewindMs, AuthorityMode mode = AuthorityMode.Hybrid) =>
-        new(() => new Range { RewindMs = rewindMs }, options: new() { Server = new() { Authority = mode } });
+    private static TestWorld Start(int rewindMs, bool hasLinks = true) =>
+        new(() => new Range { RewindMs = rewindMs }, options: new() { Server = new() { DirectLinks = hasLinks } });
 
     private static double Drawn(TestPlayer player) =>
         player.Smoothed<Range.Hare, int>() is [var hare] ? hare.At.X : double.NaN;

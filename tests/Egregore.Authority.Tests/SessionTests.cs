@@ -29,7 +29,7 @@ public sealed class SessionTests
         var silent = new RawClient(world);
         world.Advance(seconds: 5);
         Assert.False(silent.Connection.IsClosing);
-        world.Advance(seconds: 0.3);
+        world.Advance(seconds: 0.6);
         Assert.True(silent.Connection.IsClosing);
         Assert.Equal(RefusalCode.Unauthenticated, silent.ReceiveUntilClosed().Code);
     }
@@ -92,7 +92,7 @@ public sealed class SessionTests
         world.AdvanceUntil(() => world.Sessions().ConnectionCount == 0);
         world.Advance(seconds: 30);
         Assert.Equal(1, world.Sessions().Count);
-        world.Advance(seconds: 0.3);
+        world.Advance(seconds: 0.6);
         Assert.Equal(0, world.Sessions().Count);
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
         Assert.False(second.Welcome.Resumed);

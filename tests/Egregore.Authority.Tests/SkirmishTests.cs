@@ -207,10 +207,7 @@ public sealed class SkirmishTests
     [Fact]
     public void Bots_do_not_crowd_out_the_snapshots_of_players()
     {
-        _world = new TestWorld(
-            () => new Skirmish(),
-            options: new() { Server = new() { Authority = AuthorityMode.Server } }
-        );
+        _world = new TestWorld(() => new Skirmish(), options: new() { Server = new() { DirectLinks = false } });
         (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
         _world.Advance(seconds: 2);
         _ada.Move(new TopDownInput(0, -127));

@@ -13,19 +13,14 @@ public sealed class SmoothTests
     private const double Speed = Horde.Stride / 50.0;
 
     [Theory]
-    [InlineData(AuthorityMode.Server, 20, 20, 0)]
-    [InlineData(AuthorityMode.Hybrid, 20, 150, 30)]
-    [InlineData(AuthorityMode.Hybrid, 30, 20, 30)]
-    public void A_hundred_monsters_move_in_every_frame(
-        AuthorityMode authority,
-        int tickRateHz,
-        int latencyMs,
-        int jitterMs
-    )
+    [InlineData(false, 20, 20, 0)]
+    [InlineData(true, 20, 150, 30)]
+    [InlineData(true, 30, 20, 30)]
+    public void A_hundred_monsters_move_in_every_frame(bool hasLinks, int tickRateHz, int latencyMs, int jitterMs)
     {
         var options = new TestWorldOptions
         {
-            Server = new() { Authority = authority, TickRateHz = tickRateHz },
+            Server = new() { DirectLinks = hasLinks, TickRateHz = tickRateHz },
             Network = new() { LatencyMs = latencyMs, JitterMs = jitterMs },
         };
         var world = new TestWorld<Horde>(options: options);

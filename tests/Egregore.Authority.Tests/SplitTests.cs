@@ -108,10 +108,11 @@ public sealed partial class SplitTests
     {
         var world = new TestWorld<Quarry>(options: new() { Server = new() { ZoneLoad = new() { BusySeconds = 1 } } });
         var ada = world.Join("Ada");
-        Assert.Equal(0, LagMs());
+        // A call waits for its tick.
+        Assert.InRange(LagMs(), -110, 0);
 
         world.Server!.Scheduler.LoadPercent = 100;
-        world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.TimeDilation), LagMs: > 400 }, ..]);
+        world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.TimeDilation), LagMs: > 510 }, ..]);
         Assert.InRange(LagMs(), 400, 2_000);
 
         // How far the time that a reducer reads is behind the clock.
@@ -129,12 +130,12 @@ public sealed partial class SplitTests
     public void A_busy_zone_shows_movement_half_as_often(int busyPlayers, int framesInTwoTicks)
     {
         var load = new LoadOptions { BusyPlayers = busyPlayers, BusySeconds = 1 };
-        var world = new TestWorld<Straight>(options: new() { Server = LineWorld.Streaming with { ZoneLoad = load } });
+        var world = new TestWorld<Straight>(options: new() { Server = LineWorld.Unlinked with { ZoneLoad = load } });
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         if (busyPlayers > 0)
             world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.TimeDilation) }]);
 
-        var ticks = new HashSet<uint>();
+        var ticks = new HashSet<long>();
         world.AdvanceUntil(() =>
         {
             bob.Move(new TopDownInput((sbyte)(bob.ClientCore.Player.Tick / 10 % 2 == 0 ? 127 : -127), 0));

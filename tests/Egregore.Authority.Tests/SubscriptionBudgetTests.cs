@@ -13,7 +13,7 @@ public sealed class SubscriptionBudgetTests
     private static readonly Subscribe Books = new() { Id = 1, TableName = "books" };
 
     private readonly TestWorld _world = LineWorld.Start(
-        LineWorld.Streaming with
+        LineWorld.Unlinked with
         {
             SubscriptionBytesPerSecond = BytesPerSecond,
         },

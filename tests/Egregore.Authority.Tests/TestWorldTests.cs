@@ -15,13 +15,13 @@ public sealed class TestWorldTests
         Loss = 0.05,
     };
 
-    public static TheoryData<int, AuthorityMode> Rates()
+    public static TheoryData<int, bool> Rates()
     {
-        TheoryData<int, AuthorityMode> data = [];
+        TheoryData<int, bool> data = [];
         foreach (var rateHz in (int[])[10, 20, 60])
         {
-            foreach (var mode in Enum.GetValues<AuthorityMode>())
-                data.Add(rateHz, mode);
+            foreach (var hasLinks in (bool[])[false, true])
+                data.Add(rateHz, hasLinks);
         }
 
         return data;
@@ -82,23 +82,24 @@ public sealed class TestWorldTests
     [Theory]
     [InlineData(0)]
     [InlineData(200)]
-    public void A_call_takes_a_round_trip_and_at_most_two_ticks_more(int latencyMs)
+    public void A_call_takes_a_round_trip_and_up_to_two_ticks_more(int latencyMs)
     {
         var world = new TestWorld<Dice>();
         var ada = world.Join("Ada", network: new TestNetwork { LatencyMs = latencyMs });
         var beforeMs = world.NowMs;
         ada.Call(Dice.Calls.Roll(6));
-        Assert.InRange(world.NowMs - beforeMs, 2 * latencyMs, (2 * latencyMs) + 100);
+        // One tick is the frame in the lead, and one the wait for the call's tick. The lead also has a margin of 6 ms.
+        Assert.InRange(world.NowMs - beforeMs, 2 * latencyMs, (2 * latencyMs) + 100 + 6);
     }
 
     [Theory]
     [MemberData(nameof(Rates))]
-    public void Honest_players_on_a_bad_network_see_each_other_and_are_never_accused(int rateHz, AuthorityMode mode)
+    public void Honest_players_on_a_bad_network_see_each_other_and_are_never_accused(int rateHz, bool hasLinks)
     {
         var options = new TestWorldOptions
         {
             Network = Bad,
-            Server = new() { Authority = mode },
+            Server = new() { DirectLinks = hasLinks },
         };
         var world = new TestWorld(() => new Dice { TickRateHz = rateHz }, seed: 3, options);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
@@ -115,7 +116,7 @@ public sealed class TestWorldTests
         Assert.Equal(ada.Position, bob.PositionOf(ada));
         // A retransmission misses the input window. That matters only for the ten changes of input.
         Assert.InRange(ada.Corrections, 0, 10);
-        Assert.Equal(mode != AuthorityMode.Server, bob.ClientCore.IsDirect(ada.Id));
+        Assert.Equal(hasLinks, bob.ClientCore.IsDirect(ada.Id));
         Assert.Empty(world.Server!.Services.Conduct.Incidents);
     }
 

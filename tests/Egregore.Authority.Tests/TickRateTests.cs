@@ -5,16 +5,16 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Honest players of games whose motion has another rate than the server's ticks.</summary>
+/// <summary>Honest players of games at each tick rate.</summary>
 public sealed class TickRateTests
 {
-    public static TheoryData<int, AuthorityMode> Rates()
+    public static TheoryData<int, bool> Rates()
     {
-        TheoryData<int, AuthorityMode> data = [];
+        TheoryData<int, bool> data = [];
         foreach (var rateHz in (int[])[10, 20, 30, 60])
         {
-            foreach (var authority in Enum.GetValues<AuthorityMode>())
-                data.Add(rateHz, authority);
+            foreach (var hasLinks in (bool[])[false, true])
+                data.Add(rateHz, hasLinks);
         }
 
         return data;
@@ -22,11 +22,11 @@ public sealed class TickRateTests
 
     [Theory]
     [MemberData(nameof(Rates))]
-    public void Honest_players_are_never_corrected_or_accused(int rateHz, AuthorityMode authority)
+    public void Honest_players_are_never_corrected_or_accused(int rateHz, bool hasLinks)
     {
         var world = new TestWorld(
             () => new Dice { TickRateHz = rateHz },
-            options: new() { Server = new() { Authority = authority } }
+            options: new() { Server = new() { DirectLinks = hasLinks } }
         );
         TestPlayer[] all = [world.Join("Ada"), world.Join("Bob", room: "blue")];
         List<string> refusals = [];

@@ -95,14 +95,14 @@ public sealed partial class ViewTests
     }
 
     [Theory]
-    [InlineData(AuthorityMode.Server, 0)]
-    [InlineData(AuthorityMode.Hybrid, 0)]
-    [InlineData(AuthorityMode.Hybrid, 32)]
-    public void An_honest_client_keeps_its_view_while_it_runs_and_after_a_teleport(AuthorityMode mode, int zoneCells)
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(true, 32)]
+    public void An_honest_client_keeps_its_view_while_it_runs_and_after_a_teleport(bool hasLinks, int zoneCells)
     {
         var world = new TestWorld(
             () => new Trail { Zones = zoneCells },
-            options: new() { Server = new() { Authority = mode } }
+            options: new() { Server = new() { DirectLinks = hasLinks } }
         );
         var ada = world.Join("Ada");
         for (var cell = 39; cell >= 0; cell--)
@@ -150,7 +150,7 @@ public sealed partial class ViewTests
 
     private static TestWorld Start(Func<Game> game, int bytesPerSecond = 1 << 20)
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { SubscriptionBytesPerSecond = bytesPerSecond }, game);
+        var world = LineWorld.Start(LineWorld.Unlinked with { SubscriptionBytesPerSecond = bytesPerSecond }, game);
         world.Call(Trail.Calls.Fill());
         return world;
     }

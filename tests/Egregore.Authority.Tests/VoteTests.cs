@@ -14,9 +14,9 @@ public sealed class VoteTests
     private const int Block = 256;
 
     [Fact]
-    public void Slander_makes_the_server_show_the_true_position_and_the_player_loses_nothing()
+    public void Slander_only_warns_the_neighbours_and_the_player_loses_nothing()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var (ada, bob, eve) = (RawClient.Join(world), RawClient.Join(world), RawClient.Join(world));
         var far = RawClient.Join(world);
         far.Teleport(5_000 * Block);
@@ -25,12 +25,10 @@ public sealed class VoteTests
         world.Advance(seconds: 1);
         Assert.Empty(world.Conduct().Incidents);
 
-        // Bob has not voted, and gets the server's feed as well.
+        // Bob has not voted, and is warned as well.
         eve.Send(Kind.Vote, new Vote { Peer = ada.Id });
-        Assert.Equal(ada.Handle, bob.Receive(Kind.ServerFeed).As<ServerFeed>().Handle);
-        ada.Walk(new(10), ticks: 28);
-        var reader = new MotionSnapshotReader(lookBytes: 6);
-        bob.Receive(Kind.Snapshot, snapshot => snapshot.OnlyRecord(reader).X == 280);
+        world.Advance(seconds: 1);
+        Assert.True(bob.WasWarnedOf(ada));
 
         var steps = Assert.Single(world.Conduct().Incidents).Steps;
         Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
@@ -45,13 +43,13 @@ public sealed class VoteTests
     [InlineData(40, 12)]
     public void No_number_of_keys_of_any_reputation_gets_an_honest_player_sanctioned(int keys, int hours)
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var ada = world.Join("Ada");
         var mob = Enumerable.Range(0, keys).Select(_ => RawClient.Join(world)).ToArray();
         world.Praise(hours, mob.Select(one => one.Id));
         world.Praise(hours: 1, [ada.Id]);
         var conduct = world.Conduct();
-        var (weight, handle) = (conduct.Snapshot(world.NowMs).WeightOf(ada.Id), world.Sessions().Find(ada.Id)!.Handle);
+        var weight = conduct.Snapshot(world.NowMs).WeightOf(ada.Id);
         var offences = Enum.GetValues<Offence>();
 
         // Each offence twice, so that each key stays within its 20 accusations an hour.
@@ -61,11 +59,6 @@ public sealed class VoteTests
             foreach (var one in mob)
             {
                 one.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = (byte)offences[round % offences.Length] });
-                one.Send(
-                    Kind.Receipts,
-                    new Receipts { Tick = (uint)one.Tick, Items = [new(handle, 0, 9, 9, 999, 0, 0)] }
-                );
-                one.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [handle] });
                 one.Send(Kind.MeshReport, new MeshReport { Links = [new(ada.Id, 0, 0, LinkType.Silent)] });
                 one.Drain();
             }
@@ -89,7 +82,7 @@ public sealed class VoteTests
     [Fact]
     public void Votes_push_out_neither_a_conviction_nor_its_steps()
     {
-        var world = LineWorld.Start(LineWorld.Hybrid);
+        var world = LineWorld.Start(LineWorld.Linked);
         var keys = Enumerable.Range(0, 60).Select(_ => RawClient.Join(world)).ToArray();
         var (cheater, conduct) = (keys[0], world.Conduct());
         world.Advance(seconds: 7);
@@ -114,7 +107,7 @@ public sealed class VoteTests
     [Fact]
     public void Votes_and_relayed_times_are_not_held_against_the_sender()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 1, OffencesMax = 1 });
+        var world = LineWorld.Start(LineWorld.Unlinked with { CallsPerSecond = 1, OffencesMax = 1 });
         var ada = RawClient.Join(world);
         var eve = RawClient.Join(world);
         var ahead = (ulong)(world.NowMs + 25_000) << 16;
@@ -218,7 +211,7 @@ public sealed class VoteTests
         {
             world.Advance(seconds: 3);
             var nowMs = world.NowMs;
-            world.Conduct().Convict(session, Offence.Movement, nowMs);
+            world.Conduct().Convict(session, Offence.Pace, nowMs);
         }
     }
 }

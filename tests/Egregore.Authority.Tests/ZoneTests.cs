@@ -11,11 +11,11 @@ public sealed class ZoneTests
     private TestWorld _world = null!;
 
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void Players_see_over_a_border_and_cross_it_with_what_they_have(AuthorityMode authority)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Players_see_over_a_border_and_cross_it_with_what_they_have(bool hasLinks)
     {
-        Start(authority);
+        Start(hasLinks);
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
 
         // Ada goes to the left of the border, and Bob crosses it.
@@ -45,7 +45,7 @@ public sealed class ZoneTests
     [Fact]
     public void Whoever_asks_for_a_zone_comes_to_where_the_player_is()
     {
-        Start(AuthorityMode.Hybrid);
+        Start(true);
         var key = _world.Random.NextKey();
         var ada = _world.Add("Ada", "", null, key).WaitUntilJoined();
         Walk(ada, 300);
@@ -69,7 +69,7 @@ public sealed class ZoneTests
     [Fact]
     public void A_player_who_comes_straight_back_stays_in_sight_on_both_sides()
     {
-        Start(AuthorityMode.Server);
+        Start(false);
         var (ada, bob, cay) = (_world.Join("Ada"), _world.Join("Bob"), _world.Join("Cay"));
         foreach (var (player, x, id) in new[] { (ada, 232, 1), (bob, 280, 2), (cay, 232, 3) })
         {
@@ -103,8 +103,8 @@ public sealed class ZoneTests
     private static bool Sees(TestPlayer viewer, TestPlayer other) =>
         viewer.PositionOf(other) is { } seen && Math.Abs(seen.RawX - other.Position.RawX) < 2 * 256;
 
-    private void Start(AuthorityMode authority) =>
-        _world = new TestWorld<Frontier>(options: new() { Server = new() { Authority = authority } });
+    private void Start(bool hasLinks) =>
+        _world = new TestWorld<Frontier>(options: new() { Server = new() { DirectLinks = hasLinks } });
 
     private void Walk(TestPlayer player, int x)
     {

@@ -1,11 +1,6 @@
-using Egregore.Authority.Tests.Support;
-using Egregore.Immunity;
-using Egregore.Wire;
-using Egregore.World;
-
 namespace Egregore.Client.Tests;
 
-/// <summary>Somebody changed the rules in their copy of a game.</summary>
+/// <summary>Somebody has changed the rules in their copy of a game, or its clock.</summary>
 public sealed partial class CheatTests
 {
     /// <summary>CoinRush, but the player is three times as fast.</summary>
@@ -22,23 +17,18 @@ public sealed partial class CheatTests
             };
     }
 
-    /// <summary>
-    /// A modified <see cref="GameClient"/> still obeys corrections. At this rate, it signs several steps between two.
-    /// </summary>
-    private sealed partial class Sprint : Game
+    /// <summary>What a speed hack does to a program: from some moment on, its clock runs ten times as fast.</summary>
+    private sealed class SpeedHack : TimeProvider
     {
-        public bool IsModified { get; init; }
+        private long _since = long.MaxValue;
 
-        protected override IMotion Motion =>
-            IsModified
-                ? new FastMotion(new Sprint())
-                : new TopDown
-                {
-                    Speed = 8,
-                    Width = 40,
-                    Height = 40,
-                    TickRateHz = 60,
-                };
+        public void Start() => Volatile.Write(ref _since, base.GetTimestamp());
+
+        public override long GetTimestamp()
+        {
+            var now = base.GetTimestamp();
+            return now + (9 * Math.Max(0, now - Volatile.Read(ref _since)));
+        }
     }
 
     [Fact]
@@ -53,16 +43,18 @@ public sealed partial class CheatTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Whoever_is_too_fast_is_removed_on_the_word_of_neighbours_and_the_honest_play_on()
+    public async Task Whoever_is_too_fast_is_removed_and_the_honest_play_on()
     {
-        await using var server = await GameServer.StartAsync(() => new Sprint());
+        await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada");
         await using var bob = await server.JoinAsync("Bob");
         var key = new GameClientOptions { Name = "Mallory", KeyFile = server.FileOf("mallory.key") };
-        await using var mallory = await GameClient.JoinAsync(server.Address, new Sprint { IsModified = true }, key);
+        var clock = new SpeedHack();
+        await using var mallory = await GameClient.JoinAsync(server.Address, new CoinRush(), key, clock);
         GameClient[] all = [ada, bob, mallory];
         await GameServer.UntilAsync(() => ada.DirectLinkCount == 2 && bob.DirectLinkCount == 2, all);
 
+        clock.Start();
         var frame = 0;
         await GameServer.UntilAsync(
             () =>
@@ -76,21 +68,13 @@ public sealed partial class CheatTests
             all
         );
 
-        Assert.Contains("rules forbid (does not follow from its input)", mallory.Refusal);
+        Assert.Contains("rules forbid (more movement than time)", mallory.Refusal);
         Assert.Contains("in 60 minutes", mallory.Refusal);
-        Assert.InRange(ada.ClientCore.Stats.Accusations + bob.ClientCore.Stats.Accusations, 3, long.MaxValue);
+        Assert.InRange(ada.ClientCore.Stats.Votes + bob.ClientCore.Stats.Votes, 1, long.MaxValue);
         Assert.True(ada.IsLive && bob.IsLive);
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            GameClient.JoinAsync(server.Address, new Sprint(), key)
+            GameClient.JoinAsync(server.Address, new CoinRush(), key)
         );
         Assert.Contains("You were removed", refused.Message);
-
-        // Anybody who has the game can judge the evidence again.
-        using var http = server.NewOperator();
-        var evidence = await http.GetByteArrayAsync("api/incidents/1/evidence");
-        var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new Sprint()).Motion!);
-        Assert.Equal(mallory.Self, proof!.Checkpoint.Peer);
-        evidence[^5] ^= 1;
-        Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new Sprint()).Motion!));
     }
 }

@@ -74,7 +74,7 @@ public sealed class ZoneTests
     {
         await using var server = await GameServer.StartAsync(
             () => new Frontier(),
-            options => options with { Authority = AuthorityMode.Server }
+            options => options with { DirectLinks = false }
         );
         await using var ada = await server.JoinAsync("Ada");
         await WalkAsync(ada, 280, [ada]);
@@ -97,23 +97,18 @@ public sealed class ZoneTests
         one.Players.Any(player => player.Id == other.Self && Math.Abs(player.X - other.Players[0].X) < 2);
 
     [Fact]
-    public async Task Whoever_says_goodbye_in_full_run_comes_back_at_that_very_place()
+    public async Task Whoever_says_goodbye_in_full_run_comes_back_where_the_server_had_them()
     {
-        await using var server = await GameServer.StartAsync(
-            () => new Quarry(),
-            options => options with { Authority = AuthorityMode.Hybrid }
-        );
+        await using var server = await GameServer.StartAsync(() => new Quarry());
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
         var ada = await server.JoinAsync("Ada", key);
         await using (ada)
-            await WalkAsync(ada, 38, [ada]);
+            await WalkAsync(ada, 10, [ada]);
 
         await using var again = await server.JoinAsync("Ada", key);
         await GameServer.UntilAsync(() => again.ClientCore.Player.HasBegun, [again]);
-        Assert.Equal(PlaceOf(ada), PlaceOf(again));
-
-        static Position PlaceOf(GameClient client) =>
-            client.ClientCore.World.Motion!.Position(client.ClientCore.Cache.States.Find(client.Self));
+        // The server is behind her by her lead, which is less than a second's run. Players spawn beyond 85.
+        Assert.InRange(again.ClientCore.Player.Position.X, 0, ada.ClientCore.Player.Position.X + 60);
     }
 
     private static Task WalkAsync(GameClient client, int x, GameClient[] all) =>

@@ -37,8 +37,8 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
 
         await using (await ada.FreezeAsync())
         {
-            await bob.UntilAsync("window.egregore.others().some(o => o.name === 'Ada' && o.stale)");
-            // Until the neighbour has forgotten Ada, there is time for a page that is only hidden.
+            await bob.UntilAsync("window.egregore.others().some(o => o.name === 'Ada' && !o.direct)");
+            // Until the server has dropped Ada, there is time for a page that is only hidden.
             await AHiddenPageGoesOnAsync(eve, "Eve", bob, "Bob");
             await bob.UntilAsync("!window.egregore.others().some(o => o.name === 'Ada')");
         }

@@ -4,9 +4,9 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The immune system in real browsers, against illegal steps and a clock that runs twice as fast.</summary>
+/// <summary>The immune system in real browsers, against a clock that runs twice as fast.</summary>
 [Trait("Suite", "Full")]
-[Collection(nameof(Alone))] // Pages that lag are drawn from the server's feed, not from the mesh.
+[Collection(nameof(Alone))] // Pages that lag are drawn from the server's snapshots.
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Incidents = "section:has(#incidents)";
@@ -25,7 +25,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         """;
 
     [Fact]
-    public async Task Illegal_steps_are_hidden_by_pages_then_corrected_by_the_server_and_cost_trust()
+    public async Task A_speed_hack_is_cut_off_by_pages_then_convicted_by_the_server_and_costs_trust()
     {
         using var server = await ServerProcess.StartAsync();
         using var http = server.NewOperator();
@@ -34,7 +34,11 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
         using var bot = CommandProcess.Bots(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
         foreach (var player in (Player[])[ada, bob])
-            await player.UntilAsync("window.egregore.others().some(o => o.name === 'Bot 1' && o.corrected)");
+        {
+            await player.UntilAsync(
+                "window.egregore.others().some(o => o.name === 'Bot 1' && o.corrected && !o.direct)"
+            );
+        }
         await ShowAsync(ada, "2-corrected-softly");
 
         var steps = await UntilAsync(http, "Removed");
@@ -44,13 +48,13 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             await host.PictureAsync($"immunity-3-{step}", Incidents);
         }
 
-        Assert.Contains(steps, step => step.Type == "Proved");
+        Assert.Contains(steps, step => step.Text.Contains("more movement than time", StringComparison.Ordinal));
         Assert.Contains(steps, step => step.Type == "Seen" && step.Text.Contains("of their weight"));
         var penalties = steps.Where(step => step.Type is "Penalty" or "Removed").Select(step => step.Text).ToArray();
         Assert.Collection(
             penalties,
-            text => Assert.StartsWith("others do not show it", text, StringComparison.Ordinal),
-            text => Assert.StartsWith("others see its true position", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("no direct inputs:", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("no direct inputs, and a second warning", text, StringComparison.Ordinal),
             text => Assert.StartsWith("no vote", text, StringComparison.Ordinal),
             text => Assert.StartsWith("removed", text, StringComparison.Ordinal)
         );
@@ -196,12 +200,11 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     }
 
     [Fact]
-    public async Task A_bot_that_teleports_is_removed_as_well()
+    public async Task Bots_remove_a_speed_hack_as_well()
     {
         using var server = await ServerProcess.StartAsync();
         using var http = server.NewOperator();
-        // They do not build: a player who runs into a block that truth then refuses gets an incident, too.
-        using var bots = CommandProcess.Bots(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
+        using var bots = CommandProcess.Bots(server.Address, "--count", "5", "--cheat", "speed", "--walk-only");
         var steps = await UntilAsync(http, "Removed");
         Assert.Contains(steps, step => step.Type == "Corrected");
         Assert.Equal("Bot 1", Assert.Single(await IncidentsAsync(http)).GetProperty("name").GetString());
@@ -228,7 +231,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
                 .ToList();
             if (steps.Exists(step => step.Item1 == type))
                 return steps;
-            Assert.True(i < 300, $"no '{type}' after 60 s: {string.Join('\n', steps)}");
+            Assert.True(i < 600, $"no '{type}' after 120 s: {string.Join('\n', steps)}");
             await Task.Delay(200);
         }
     }

@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Truth knows where players are when it judges what they do, under any authority mode.</summary>
+/// <summary>Truth knows where players are when it judges what they do, with or without direct links.</summary>
 [Trait("Suite", "Full")]
 public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -87,29 +87,32 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         """;
 
     [Theory]
-    [InlineData("server")]
-    [InlineData("hybrid")]
-    public async Task Players_build_where_nobody_stands_come_back_onto_it_and_run_away_and_build_there(string authority)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Players_build_where_nobody_stands_come_back_onto_it_and_run_away_and_build_there(bool directLinks)
     {
         // On the land of this seed nothing stops a runner for thirty blocks.
-        using var server = await ServerProcess.StartAsync("--authority", authority, "--seed", "562");
+        using var server = await ServerProcess.StartAsync([
+            "--seed",
+            "562",
+            .. directLinks ? [] : (string[])["--no-direct-links"],
+        ]);
         await using var ada = await ComeToAsync(server, "Ada", 3.5);
         await using var bob = await ComeToAsync(server, "Bob", 0.5);
         await NoBlockIsPutIntoSomebodyAsync(ada, bob);
-        await SeesBobAsync(ada, authority, 3.5, 13.5);
+        await SeesBobAsync(ada, directLinks, 3.5, 13.5);
         await WhatWasBuiltCarriesWhoeverComesBackAsync(ada, bob);
         await WhoeverRanAwayBuildsAndDigsWhereTheyAreAsync(bob);
     }
 
-    /// <summary>Under server authority through truth, otherwise directly.</summary>
-    private static async Task SeesBobAsync(Player viewer, string authority, double x, double z)
+    private static async Task SeesBobAsync(Player viewer, bool directLinks, double x, double z)
     {
-        var direct = authority == "server" ? "!" : "";
+        var direct = directLinks ? "" : "!";
         await viewer.UntilAsync(
             $"window.egregore.others().some(o => o.name === 'Bob' && {direct}o.direct "
                 + $"&& Math.hypot(o.x - {x}, o.z - {z}) < 0.5)"
         );
-        if (authority == "server")
+        if (!directLinks)
             Assert.Equal(0, await viewer.EvaluateAsync<int>("window.egregore.stats().peersDirect"));
     }
 

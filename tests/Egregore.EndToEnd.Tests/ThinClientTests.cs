@@ -36,7 +36,7 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
     // The first frame in which the page runs .NET, or shows the other player from the mesh.
     private const string Switch =
         "shots.findIndex(({ hasRuntime, players }) => hasRuntime > shots[0].hasRuntime "
-        + "|| /direct|relay/.test(players[1]?.way))";
+        + "|| players[1]?.way === 'direct')";
 
     // The longest move of a switching player in one frame of the next five seconds, beyond the motion's reach.
     private const string Jump = $$"""

@@ -13,7 +13,7 @@ public sealed class HostileTests
         var node = new Wired(1);
         Assert.Equal(
             ReceiveResult.UnknownLink,
-            node.Node.Receive(Peer, Wired.Envelope(Kind.Motion, new byte[8]), Mesh.StartMs)
+            node.Node.Receive(Peer, Wired.Envelope(Kind.Inputs, new byte[8]), Mesh.StartMs)
         );
         Assert.Equal(1, node.Node.Stats.Received(ReceiveResult.UnknownLink));
     }
@@ -24,10 +24,6 @@ public sealed class HostileTests
         var node = Linked();
         Assert.Equal(ReceiveResult.TooLarge, node.Node.Receive(Peer, new byte[40_000], Mesh.StartMs));
         Assert.Equal(ReceiveResult.Malformed, node.Node.Receive(Peer, [1, 2, 3], Mesh.StartMs));
-        Assert.Equal(
-            ReceiveResult.TooLarge,
-            node.Node.Receive(Peer, Wired.Envelope(Kind.Motion, new byte[800]), Mesh.StartMs)
-        );
         Assert.Equal(
             ReceiveResult.UnexpectedKind,
             node.Node.Receive(Peer, Wired.Envelope(Kind.Welcome, []), Mesh.StartMs)
@@ -56,9 +52,9 @@ public sealed class HostileTests
     public void A_batch_holds_no_batch()
     {
         var node = Linked();
-        var inner = Batch(Wired.Envelope(Kind.Motion, new byte[8]));
+        var inner = Batch(Wired.Envelope(Kind.Inputs, new byte[8]));
         Assert.Equal(ReceiveResult.Accepted, node.Node.Receive(Peer, inner, Mesh.StartMs));
-        Assert.Single(node.MotionStates);
+        Assert.Equal([Kind.Inputs], node.Direct);
         Assert.Equal(ReceiveResult.UnexpectedKind, node.Node.Receive(Peer, Batch(inner), Mesh.StartMs));
     }
 
@@ -142,7 +138,7 @@ public sealed class HostileTests
         mesh.Link(a, b);
         b.Node.SetState("k", new byte[20], mesh.NowMs);
         b.Node.Publish(1, new byte[50], mesh.NowMs);
-        b.Node.SendMotion(1, new byte[24], mesh.NowMs);
+        b.Node.Send(a.Id, Kind.Inputs, 1, new byte[24], Reliability.Unreliable);
         b.Node.SendRouted(a.Id, new byte[9]);
         b.Node.Tick(mesh.NowMs + 6_000);
         var corpus = b.Sent.Select(s => s.Envelope).ToArray();

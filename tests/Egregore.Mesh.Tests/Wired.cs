@@ -63,8 +63,6 @@ public sealed class Wired : IMeshOutput
 
     public List<(PeerId Origin, byte Topic, byte[] Body)> Gossip { get; } = [];
 
-    public List<(uint Sequence, byte[] State)> MotionStates { get; } = [];
-
     public List<(PeerId Sender, PeerId Via, byte[] Payload)> Routed { get; } = [];
 
     public List<Kind> Direct { get; } = [];
@@ -92,10 +90,11 @@ public sealed class Wired : IMeshOutput
     public void DeliverGossip(in GossipMessage message) =>
         Gossip.Add((message.Origin, message.Topic, message.Body.ToArray()));
 
-    public void DeliverMotion(PeerId from, uint sequence, ReadOnlySpan<byte> states) =>
-        MotionStates.Add((sequence, states.ToArray()));
-
-    public void DeliverDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload) => Direct.Add(kind);
+    public void DeliverDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        if (Record)
+            Direct.Add(kind);
+    }
 
     public void DeliverRouted(
         PeerId sender,

@@ -9,11 +9,11 @@ namespace Egregore.Npcs.Tests;
 public sealed class LifeTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void Players_see_it_come_walk_and_go_and_the_rules_treat_it_as_one_of_them(AuthorityMode authority)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Players_see_it_come_walk_and_go_and_the_rules_treat_it_as_one_of_them(bool hasLinks)
     {
-        var world = new TestWorld<Forge>(1, new() { Server = new() { Authority = authority } });
+        var world = new TestWorld<Forge>(1, new() { Server = new() { DirectLinks = hasLinks } });
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         var mira = world.Hire("smith");
         world.Advance(0.5);
@@ -25,7 +25,7 @@ public sealed class LifeTests
         }
 
         Assert.True(bob.ClientCore.FindNeighbour(mira)!.IsNpc);
-        Assert.Equal(authority == AuthorityMode.Hybrid ? 1 : 0, bob.ClientCore.Mesh.MemberCount);
+        Assert.Equal(hasLinks ? 1 : 0, bob.ClientCore.Mesh.MemberCount);
 
         world.Call(Forge.Calls.Fire(mira, byKick: false));
         world.Advance(1);

@@ -209,7 +209,7 @@ internal sealed partial class Hill : Game
 
     private sealed class Walk : Voxel<Blocks>
     {
-        protected override Blocks Voxels(in StepContext step, long sinceMs) => default;
+        protected override Blocks Voxels(in StepContext step) => default;
 
         protected override MoveState Start(PeerId peer) => MoveState.AtBlock(0, 1, 0);
     }

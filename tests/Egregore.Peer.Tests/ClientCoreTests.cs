@@ -11,51 +11,26 @@ namespace Egregore.Peer.Tests;
 public sealed class ClientCoreTests
 {
     [Fact]
-    public void Two_who_are_introduced_link_directly_and_find_each_others_steps_right()
+    public void Two_who_are_introduced_link_directly_and_follow_each_others_inputs()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        var walker = Walker.OnMeshOnly(ada);
-        arena.Run(5_000, walker.Step);
+        var (walker, viewer) = (new Walker(ada), new Walker(bob));
+
+        arena.Run(30_000, () =>
+        {
+            walker.Step();
+            viewer.Stand();
+        });
 
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        Assert.Equal(NeighbourPath.Direct, seen.Path);
-        Assert.True(seen.Accepted > 90, $"{seen.Accepted} accepted");
-        Assert.Equal(0, seen.Rejected);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
-        Assert.Equal(walker.State, newest);
-        Assert.True(seen.CheckpointsVerified >= 5, $"{seen.CheckpointsVerified} checkpoints verified");
-        Assert.Equal(0, seen.CheckpointsWrong);
-    }
-
-    [Fact]
-    public void A_leap_is_rejected_and_not_shown()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
-        arena.Run(2_000, walker.Step);
-        var before = walker.State;
-        walker.State = before with { X = before.X + (20 * MoveState.BlockUnits) };
-        arena.Run(50, walker.Send);
-
-        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        Assert.Equal(1, seen.Rejected);
-        Assert.NotEmpty(seen.LastRejection);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
-        Assert.Equal(before, shown);
-    }
-
-    [Fact]
-    public void States_that_were_changed_on_the_way_do_not_fit_the_signed_checkpoint()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
-        arena.Run(2_000, walker.Step);
-        arena.TamperSteps(ada);
-        arena.Run(3_000, walker.Step);
-        Assert.True(bob.ClientCore.FindNeighbour(ada.Id)!.CheckpointsWrong > 0);
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
+        Assert.InRange(
+            ada.ClientCore.Rules.Position(seen.Track.Newest).DistanceTo(ada.ClientCore.Player.Position),
+            0,
+            0.4
+        );
+        Assert.InRange(ada.Signatures, 14, 40);
     }
 
     [Fact]
@@ -78,120 +53,16 @@ public sealed class ClientCoreTests
         Assert.Contains(ada.Signals.Concat(eve.Signals), s => s.Type == SignalType.Answer);
     }
 
-    [Fact]
-    public void A_first_state_far_from_where_truth_introduced_the_neighbour_is_not_shown()
+    [Theory]
+    [InlineData(100, 54)]
+    [InlineData(2_048, 18)]
+    public void Neighbours_cannot_provoke_more_votes_and_proofs_than_the_server_takes(int bytes, int inTenSeconds)
     {
-        var arena = new Arena();
-        var (ada, bob) = (arena.Add("Ada"), arena.Add("Bob"));
-        bob.Ignore(Kind.Snapshot);
-        arena.Join(ada, bob);
-        arena.Run(5_000);
-        var walker = new Walker(ada);
-        var start = walker.State;
-        Place(bob, ada, start with { X = start.X + (200 * MoveState.BlockUnits) });
-        arena.Run(500, walker.Step);
-        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        Assert.True(seen.Doubted > 5, $"{seen.Doubted} doubted");
-        Assert.Equal(0, seen.Rejected);
-        Assert.True(seen.Track.IsEmpty);
+        var guard = new RelayGuard(new ClientCoreOptions(), motionRateHz: 20);
 
-        // Truth says where it is: from there on the neighbour is seen.
-        Place(bob, ada, walker.State);
-        arena.Run(500, walker.Step);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
-        Assert.Equal(walker.State, newest);
-    }
+        var sent = Enumerable.Range(0, 1_001).Count(i => guard.MayReport(bytes, nowMs: 10 * i));
 
-    [Fact]
-    public void Whoever_went_quiet_comes_back_within_reach_whatever_its_ticks_say()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        bob.Ignore(Kind.Snapshot);
-        var walker = Walker.OnMeshOnly(ada);
-        arena.Run(1_000, walker.Step);
-        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        arena.Run(3_000);
-
-        // Three seconds of silence, and a tick that claims an hour: the time that passed is what counts.
-        var far = new byte[MoveState.SizeBytes];
-        (walker.State with { X = walker.State.X + (300 * MoveState.BlockUnits) }).Write(far);
-        var envelope = new byte[EnvelopeCodec.SizeMax(far.Length)];
-        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + 72_000, far);
-        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), arena.NowMs);
-        Assert.Equal(1, seen.Rejected);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
-        Assert.Equal(walker.State, shown);
-    }
-
-    [Fact]
-    public void A_player_who_was_too_fast_is_accepted_again_once_it_keeps_time()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        // Bob's votes would make the server show her instead.
-        bob.Ignore(Kind.ServerFeed, Kind.Snapshot);
-        var walker = Walker.OnMeshOnly(ada);
-        arena.Run(3_000, walker.Step);
-        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        Assert.Equal(0, seen.Rejected);
-        for (var i = 0; i < 3; i++)
-        {
-            arena.Run(2_000, () =>
-            {
-                walker.Step();
-                walker.Step();
-            });
-        }
-
-        Assert.True(seen.Rejected > 0, "nobody minds");
-        arena.Run(3_000, walker.Step);
-
-        // The next step comes a millisecond before its time, as every other one does.
-        var accepted = seen.Accepted;
-        walker.Move();
-        var state = new byte[MoveState.SizeBytes];
-        walker.State.Write(state);
-        var envelope = new byte[EnvelopeCodec.SizeMax(state.Length)];
-        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.HeardTick + 1, state);
-        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.LastAcceptedMs + 49);
-        Assert.Equal(accepted + 1, seen.Accepted);
-        // Its ticks are still seconds ahead of the clock, so they are not drawn.
-        Assert.True(seen.Track.NewestTick < seen.HeardTick - 20);
-    }
-
-    [Fact]
-    public void Steps_that_travel_together_are_judged_one_by_one_and_only_a_few_may()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
-        arena.Run(1_000, walker.Step);
-        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
-        var accepted = seen.Accepted;
-        Tell(3);
-        Assert.Equal(accepted + 3, seen.Accepted);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
-        Assert.Equal(walker.State, newest);
-
-        // More would hide how late the first ones are.
-        Tell(4);
-        Assert.Equal(accepted + 3, seen.Accepted);
-        Assert.Equal(1, bob.ClientCore.Stats.MotionRefused);
-
-        void Tell(int steps)
-        {
-            var states = new byte[steps * MoveState.SizeBytes];
-            for (var i = 0; i < steps; i++)
-            {
-                walker.Move();
-                walker.State.Write(states.AsSpan(i * MoveState.SizeBytes));
-            }
-
-            var envelope = new byte[EnvelopeCodec.SizeMax(states.Length)];
-            var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + (uint)steps, states);
-            bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + (50 * steps));
-        }
+        Assert.InRange(sent, inTenSeconds - 1, inTenSeconds);
     }
 
     [Fact]
@@ -386,52 +257,10 @@ public sealed class ClientCoreTests
         Assert.Empty(ada.ClientCore.Neighbours);
     }
 
-    [Fact]
-    public void Truth_is_asked_for_those_in_sight_whom_nobody_brings()
-    {
-        var arena = new Arena();
-        var ada = arena.Add("Ada");
-        arena.Join(ada);
-        // The server would say that there is no such player.
-        ada.Ignore(Kind.Refusal);
-        var near = new Wire.Neighbour
-        {
-            Peer = new PeerId(5, 5),
-            Name = "x",
-            Handle = 9,
-        };
-        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
-        arena.Run(3_000);
-        Assert.Empty(ada.AskedFor);
-        arena.Run(3_000);
-        Assert.Equal([9], Assert.Single(ada.AskedFor));
-        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
-        arena.Run(2_000);
-        Assert.Empty(ada.AskedFor[^1]);
-    }
-
-    [Fact]
-    public void What_truth_said_last_is_shown_when_the_neighbour_itself_is_heard_no_more()
-    {
-        var arena = new Arena();
-        var (ada, bob) = Linked(arena);
-        ada.Ignore(Kind.Snapshot);
-        var walker = new Walker(bob);
-        arena.Run(1_000, walker.Step);
-        // Truth says it once, while states still come over the link.
-        var last = walker.State with { X = walker.State.X + 1600 };
-        TellRoom(ada, ada.HandleOf(bob), last);
-        arena.Run(5_000);
-        var seen = ada.ClientCore.FindNeighbour(bob.Id)!;
-        Assert.Equal(NeighbourPath.Truth, seen.Path);
-        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
-        Assert.Equal(last.X >> 4, newest.X >> 4);
-    }
-
     /// <summary>Truth's motion snapshot with one body in it, whole (docs/reference/server-protocol.md).</summary>
     private static void TellRoom(Puppet to, ushort handle, MoveState state)
     {
-        var record = new byte[13];
+        var record = new byte[14];
         record[0] = (byte)((handle << 1) | 1);
         BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(1), (ushort)(state.X >> 4));
         BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(3), (ushort)(state.Y >> 4));
@@ -461,7 +290,6 @@ public sealed class ClientCoreTests
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
         var walker = new Walker(ada);
-        // Long enough for Bob to stop asking the server for her.
         arena.Run(3_000, walker.Step);
         ada.ClientCore.Leave(arena.NowMs);
         Assert.Equal((uint)ada.ClientCore.Player.Tick, ada.InputsSent[^1].Tick);
@@ -471,7 +299,12 @@ public sealed class ClientCoreTests
         Assert.Empty(bob.ClientCore.Neighbours);
 
         arena.Join(ada);
-        arena.Run(5_000, walker.Step);
+        var viewer = new Walker(bob);
+        arena.Run(5_000, () =>
+        {
+            walker.Step();
+            viewer.Stand();
+        });
         Assert.Equal(NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
     }
 
@@ -591,7 +424,7 @@ public sealed class ClientCoreTests
             var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
             var length = EnvelopeCodec.Write(
                 envelope,
-                (Kind)random.Next(72),
+                (Kind)random.Next(76),
                 (uint)random.Next(),
                 payload,
                 3,

@@ -46,12 +46,12 @@ public sealed class ClockTests
     }
 
     [Theory]
-    [InlineData(AuthorityMode.Hybrid)]
-    [InlineData(AuthorityMode.Server)]
-    public void Players_move_and_see_each_other_after_the_low_bits_of_the_tick_have_wrapped(AuthorityMode authority)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Players_move_and_see_each_other_after_the_low_bits_of_the_tick_have_wrapped(bool hasLinks)
     {
         const long WrapMs = (1L << 32) * 50;
-        var world = new TestWorld<Field>(options: new() { Server = new() { Authority = authority } });
+        var world = new TestWorld<Field>(options: new() { Server = new() { DirectLinks = hasLinks } });
         world.StopServer();
         world.Advance(((WrapMs - (world.NowMs % WrapMs)) / 1_000.0) - 8);
         world.StartServer();
@@ -87,10 +87,6 @@ public sealed class ClockTests
         Assert.True(bob.Draws(ada)?.IsWithinRaw(512, ada.Position), $"{bob.Draws(ada)}, not {ada.Position}");
         world.AssertAgreement(ada, bob);
         Assert.Equal(corrections, ada.Corrections);
-        Assert.Equal(0, bob.ClientCore.Stats.Accusations);
-        if (ada.ClientCore.Authority == AuthorityMode.Server)
-            return;
-        Assert.InRange(ada.AssertNoProof(), 200, 1_024);
-        Assert.NotNull(ada.ClientCore.Accounts.Past.Find(ada.ClientCore.Motion.Tick - 60));
+        Assert.Equal((true, 0), (ada.IsConnected, bob.ClientCore.Stats.Accusations));
     }
 }

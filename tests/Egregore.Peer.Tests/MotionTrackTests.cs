@@ -1,93 +1,108 @@
-using System.Buffers.Binary;
+using Egregore.Peer.Tests.Support;
+using Egregore.Testing;
 
 namespace Egregore.Peer.Tests;
 
+/// <summary>Bob draws Ada.</summary>
 public sealed class MotionTrackTests
 {
-    private const double TickMs = 50;
+    private const double FrameSeconds = 0.01;
 
-    [Fact]
-    public void States_are_played_back_evenly_although_they_arrive_unevenly()
+    /// <summary>Ada turns at random, twice a second. She is compared with her own screen.</summary>
+    [Theory]
+    [InlineData(true, 10, 0, 0.01)]
+    [InlineData(true, 40, 20, 0.01)]
+    [InlineData(false, 10, 0, 0.1)]
+    [InlineData(false, 80, 30, 0.6)]
+    public void Others_are_drawn_near_their_true_path_and_never_jump(
+        bool hasLinks,
+        int latencyMs,
+        int jitterMs,
+        double unitsMax
+    )
     {
-        var track = new MotionTrack(4, TickMs);
-        // Sent every 50 ms, arriving 20 to 60 ms later in a fixed uneven pattern.
-        int[] delays = [20, 60, 35, 20, 55, 25, 20, 45, 30, 20];
-        for (uint tick = 1; tick <= 10; tick++)
-            Assert.True(track.Add(tick, State((int)tick * 100), (tick * 50) + delays[tick - 1]));
-
-        var previous = double.NaN;
-        for (var now = 300.0; now <= 500; now += 10)
+        var network = new TestNetwork
         {
-            track.Around(track.TickAt(now - 100), out var older, out var newer, out var fraction);
-            var value = Value(older) + ((Value(newer) - Value(older)) * fraction);
-            if (!double.IsNaN(previous))
-                Assert.InRange(value - previous, 19.9, 20.1);
-            previous = value;
+            LatencyMs = latencyMs,
+            JitterMs = jitterMs,
+            DirectLinks = hasLinks,
+        };
+        var world = new TestWorld<Field>(options: new() { Network = network });
+        world.Path = (_, _) => network with { LatencyMs = latencyMs / 2, JitterMs = jitterMs / 2 };
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.FrameMs = bob.FrameMs = 10;
+        world.Advance(seconds: 5);
+        var (random, own) = (new Random(1), ada.ClientCore.Player);
+        List<(double AtMs, ShownPosition Place)> path = [],
+            drawn = [];
+
+        for (var frame = 0; frame < 3_000; frame++, world.Advance(FrameSeconds))
+        {
+            if (frame % 50 == 0)
+                ada.Move(new TopDownInput(Axis(ada.Position.X), Axis(ada.Position.Y)));
+            // Her own screen interpolates, so it is one tick behind her clock.
+            path.Add((world.NowMs + own.Lead.OffsetMs - 50, own.Place(world.NowMs)));
+            var place = Draw(bob);
+            drawn.Add((bob.ClientCore.Neighbours[0].Track.DrawnMs(0)!.Value, place));
         }
+
+        var steps = drawn.Zip(drawn.Skip(1), (one, next) => (next.Place - one.Place).Length);
+        var errors = drawn[50..^50].Select(one => (one.Place - PathAt(one.AtMs)).Length / 256).Order().ToList();
+        Assert.InRange(errors[errors.Count / 2], 0, unitsMax);
+        Assert.InRange(steps.Max(), 0, 6 * Field.StepLength * 20 * FrameSeconds);
+
+        ShownPosition PathAt(double atMs)
+        {
+            var index = path.FindLastIndex(point => point.AtMs <= atMs);
+            var (from, to) = (path[index], path[index + 1]);
+            return from.Place + ((to.Place - from.Place) * ((atMs - from.AtMs) / (to.AtMs - from.AtMs)));
+        }
+
+        // She stays in sight.
+        sbyte Axis(double at) => (sbyte)Math.Clamp(random.Next(-127, 128) + (10 * (500 - at)), -127, 127);
     }
 
     [Fact]
-    public void Late_and_repeated_states_are_ignored()
+    public void A_player_of_whom_nothing_is_heard_stops_after_a_second()
     {
-        var track = new MotionTrack(4, TickMs);
-        Assert.True(track.Add(5, State(1), 100));
-        Assert.False(track.Add(5, State(2), 101));
-        Assert.False(track.Add(4, State(3), 102));
-        Assert.Equal(1, Value(track.Newest));
+        var (world, ada, bob) = Meet();
+        bob.Client.Drops = _ => true;
+        var from = bob.Draws(ada)!.Value;
+
+        for (var frame = 0; frame < 60; frame++, world.Advance(seconds: 0.05))
+            Draw(bob);
+
+        Assert.InRange(bob.Draws(ada)!.Value.X - from.X, 5, 6.1);
     }
 
     [Fact]
-    public void A_state_of_the_wrong_size_is_ignored()
+    public void Drawing_does_not_allocate()
     {
-        var track = new MotionTrack(4, TickMs);
-        Assert.False(track.Add(1, new byte[5], 0));
-        Assert.True(track.IsEmpty);
-    }
+        var (world, _, bob) = Meet();
+        var neighbour = bob.ClientCore.Neighbours[0];
+        Draw(bob);
 
-    [Fact]
-    public void Past_the_newest_state_there_is_only_that_one()
-    {
-        var track = new MotionTrack(4, TickMs);
-        track.Add(1, State(10), 50);
-        Assert.Equal(3, track.TickAt(150), 3);
-        track.Around(3, out var older, out var newer, out var fraction);
-        Assert.Equal((10, 10, 0.0), (Value(older), Value(newer), fraction));
-    }
-
-    [Fact]
-    public void More_states_than_the_capacity_keep_the_newest()
-    {
-        var track = new MotionTrack(4, TickMs);
-        for (uint tick = 1; tick <= MotionTrack.Capacity * 2; tick++)
-            track.Add(tick, State((int)tick), tick * 50);
-        Assert.Equal((uint)MotionTrack.Capacity * 2, track.NewestTick);
-        track.Around(0, out var older, out _, out _);
-        Assert.Equal(MotionTrack.Capacity + 1, Value(older));
-    }
-
-    [Fact]
-    public void Adding_and_sampling_do_not_allocate()
-    {
-        var track = new MotionTrack(4, TickMs);
-        var state = State(1);
-        track.Add(1, state, 50);
-        track.Around(track.TickAt(60), out _, out _, out _);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (uint tick = 2; tick < 1000; tick++)
-        {
-            track.Add(tick, state, tick * 50);
-            track.Around(track.TickAt(tick * 50) - 2, out _, out _, out _);
-        }
+        for (var ms = 0; ms < 5_000; ms += 10)
+            bob.ClientCore.TryShow(neighbour, world.NowMs + ms, out _, out _);
 
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
-    private static byte[] State(int value)
+    private static (TestWorld World, TestPlayer Ada, TestPlayer Bob) Meet()
     {
-        var bytes = new byte[4];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, value);
-        return bytes;
+        var world = new TestWorld<Field>(options: new() { Server = new() { DirectLinks = false } });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Move(Field.Right);
+        world.Advance(seconds: 2);
+        return (world, ada, bob);
     }
 
-    private static int Value(ReadOnlySpan<byte> state) => BinaryPrimitives.ReadInt32LittleEndian(state);
+    private static ShownPosition Draw(TestPlayer viewer)
+    {
+        Assert.True(
+            viewer.ClientCore.TryShow(viewer.ClientCore.Neighbours[0], viewer.Client.NowMs, out var place, out _)
+        );
+        return place;
+    }
 }

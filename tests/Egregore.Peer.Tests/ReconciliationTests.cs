@@ -29,7 +29,7 @@ public sealed class ReconciliationTests
 
         // The server had her ten units further left before she set off.
         _ada.ClientCore.Rules.Teleport(state, start with { X = start.X - 10 });
-        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)startTick, state), _ada.Client.NowMs);
+        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)startTick, [.. state, 1]), _ada.Client.NowMs);
 
         Assert.Equal((startTick + 5, 1), (player.Tick, _ada.Corrections));
         var replayed = Position.FromRaw(
@@ -45,7 +45,7 @@ public sealed class ReconciliationTests
     {
         var player = _ada.ClientCore.Player;
         Walk(Field.Right, ticks: 3);
-        var correction = Envelopes.Write(Kind.Motion, (uint)player.Tick, player.Now);
+        var correction = Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. player.Now, 1]);
         Walk(Field.Down, ticks: 4);
         var predicted = _ada.Position;
         _ada.ClientCore.ReceiveTruth(correction, _ada.Client.NowMs);
@@ -78,8 +78,13 @@ public sealed class ReconciliationTests
     public void The_drawn_position_glides_over_a_small_correction_and_jumps_over_a_large_one(int error, bool glides)
     {
         var (player, start) = (_ada.ClientCore.Player, _ada.Position);
-        _world.Call(Field.Calls.Shift(_ada.Id, error, 0));
-        _world.AdvanceUntil(() => _ada.Corrections == 1);
+        var state = player.Now.ToArray();
+        // The first correction tells the number of teleports.
+        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]), _ada.Client.NowMs);
+        _ada.ClientCore.Rules.Teleport(state, Position.FromRaw(start.RawX + error, start.RawY, 0));
+
+        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]), _ada.Client.NowMs);
+
         Assert.Equal(start.RawX + error, _ada.Position.RawX);
         Assert.Equal(glides ? start.RawX : start.RawX + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
         _world.Advance(seconds: 1);
@@ -87,7 +92,7 @@ public sealed class ReconciliationTests
     }
 
     [Fact]
-    public void Steps_whose_inputs_never_arrived_are_taken_back()
+    public void Steps_whose_inputs_never_arrived_are_taken_back_with_the_next_input()
     {
         var start = _ada.Position;
         _ada.Client.Filter = (_, message, send) =>
@@ -100,16 +105,15 @@ public sealed class ReconciliationTests
         _world.Advance(seconds: 2);
         _ada.Client.Filter = null;
 
-        // She has nothing more to send, so the checksum that goes with her next ping shows the difference.
-        _world.AdvanceUntil(() => _ada.Corrections > 0, secondsMax: 7);
+        Walk(Field.Down, ticks: 1);
         _world.AssertAgreement(_ada, _bob);
-        Assert.Equal(start, _ada.Position);
+        Assert.Equal(start.RawX, _ada.Position.RawX);
     }
 
     [Theory]
     [InlineData(1, 0.0)]
     [InlineData(2, 0.1)]
-    public void A_corrected_honest_client_never_signs_a_proof(int seed, double loss)
+    public void A_corrected_honest_client_is_never_accused(int seed, double loss)
     {
         var random = new Random(seed);
         _ada.Network = _ada.Network with { JitterMs = 300 * loss, Loss = loss };
@@ -130,9 +134,7 @@ public sealed class ReconciliationTests
 
         _world.AssertAgreement(_ada, _bob);
         Assert.InRange(_ada.Corrections, 40, 200);
-        Assert.InRange(_ada.AssertNoProof(), 200, 1_024);
-        Assert.Equal(0, _bob.ClientCore.Stats.Accusations);
-        Assert.Equal(0, _bob.ClientCore.FindNeighbour(_ada.Id)!.CheckpointsWrong);
+        Assert.Null(_bob.ClientCore.FindNeighbour(_ada.Id)!.CheatedAtMs);
     }
 
     private void Walk(TopDownInput input, int ticks)

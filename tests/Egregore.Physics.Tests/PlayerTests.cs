@@ -21,10 +21,10 @@ public sealed class PlayerTests
     private RigidBody Body => _world.Rows<Crate>()[0].Body;
 
     [Theory]
-    [InlineData(AuthorityMode.Server, 20)]
-    [InlineData(AuthorityMode.Hybrid, 20)]
-    [InlineData(AuthorityMode.Hybrid, 80)]
-    public void A_player_pushes_a_crate_to_the_wall_and_predicts_every_step(AuthorityMode authority, int latencyMs)
+    [InlineData(false, 20)]
+    [InlineData(true, 20)]
+    [InlineData(true, 80)]
+    public void A_player_pushes_a_crate_to_the_wall_and_predicts_every_step(bool hasLinks, int latencyMs)
     {
         Start(
             new TopDown
@@ -35,7 +35,7 @@ public sealed class PlayerTests
             },
             Position.At(5, 5),
             Box(8, 5),
-            authority,
+            hasLinks,
             latencyMs
         );
         var corrections = _ada.Corrections;
@@ -109,19 +109,6 @@ public sealed class PlayerTests
     }
 
     [Fact]
-    public void A_neighbour_accepts_a_shortened_step_but_still_rejects_a_longer_or_a_sideways_one()
-    {
-        var rules = WorldDefinition.Of(new Yard()).Motion!;
-
-        VerdictKind Judge(int dx, int dy) => rules.CheckAnywhere(State(0, 0), State(dx, dy), 1).Kind;
-        static byte[] State(int dx, int dy) =>
-            [.. BitConverter.GetBytes(2560 + dx), .. BitConverter.GetBytes(2560 + dy), .. new byte[8], 127, 0];
-
-        Assert.All([51, 20, 0], dx => Assert.Equal(VerdictKind.Accept, Judge(dx, 0)));
-        Assert.All([(52, 0), (-1, 0), (20, 1)], to => Assert.Equal(VerdictKind.Reject, Judge(to.Item1, to.Item2)));
-    }
-
-    [Fact]
     public void A_ball_bounces_off_a_player_unless_it_ignores_players()
     {
         Start(new TopDown { Width = 20, Height = 20 }, Position.At(9, 5), Box(18, 18));
@@ -178,17 +165,11 @@ public sealed class PlayerTests
         AssertHonest();
     }
 
-    private void Start(
-        IMotion motion,
-        Position ada,
-        RigidBody body,
-        AuthorityMode authority = AuthorityMode.Hybrid,
-        int latencyMs = 20
-    )
+    private void Start(IMotion motion, Position ada, RigidBody body, bool hasLinks = true, int latencyMs = 20)
     {
         var options = new TestWorldOptions
         {
-            Server = new() { Authority = authority },
+            Server = new() { DirectLinks = hasLinks },
             Network = new() { LatencyMs = latencyMs },
         };
         _world = new TestWorld(() => new Yard { Moves = motion }, seed: 1, options);
@@ -204,7 +185,7 @@ public sealed class PlayerTests
     {
         _ada.Stop();
         _world.Advance(seconds: 3);
-        Assert.Equal((0, 0), (_bob.ClientCore.Stats.Accusations, _bob.ClientCore.Stats.Votes));
+        Assert.Equal((null, 0), (_bob.ClientCore.FindNeighbour(_ada.Id)!.CheatedAtMs, _bob.ClientCore.Stats.Votes));
         Assert.True(_bob.Draws(_ada)?.DistanceTo(_ada.Position) < 0.1);
         Assert.True(_ada.IsConnected);
         Assert.All(_world.Log, line =>

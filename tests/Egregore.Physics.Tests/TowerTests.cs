@@ -51,7 +51,8 @@ public sealed class TowerTests
         _world.Call(Calls.Spawn(Position.At(2.5, 2.5)));
         _world.AdvanceUntil(() => NpcAt.X > 5);
 
-        var (x, y) = (NpcAt.X + (6 * (distance - 0.475) / speed), NpcAt.Y + distance);
+        // The shot starts with the next tick.
+        var (x, y) = (NpcAt.X + (6 * (0.05 + ((distance - 0.475) / speed))), NpcAt.Y + distance);
         _world.Call(Calls.Throw("shot", Shot(x, y, Position.At(0, -speed))));
         _world.AdvanceUntil(() => _world.Rows<Hit>().Count > 0, secondsMax: 2);
 

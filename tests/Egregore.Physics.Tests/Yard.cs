@@ -131,7 +131,7 @@ public sealed partial class Yard : Game
     /// <summary>Solid ground below y = 10. A hole is one block deep.</summary>
     public sealed class Blocks : Voxel<Blocks.Ground>
     {
-        protected override Ground Voxels(in StepContext step, long sinceMs) => new(step.Table<Hole, int>());
+        protected override Ground Voxels(in StepContext step) => new(step.Table<Hole, int>());
 
         protected override MoveState Start(PeerId peer) =>
             MoveState.AtBlock(0, 10, 0) with

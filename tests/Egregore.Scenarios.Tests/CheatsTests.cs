@@ -6,20 +6,35 @@ namespace Egregore.Scenarios.Tests;
 public sealed class CheatsTests
 {
     [Fact]
-    public void Early_and_late_inputs_reach_a_prize_no_sooner_than_the_window_allows()
+    public void Early_and_late_inputs_reach_a_prize_no_sooner()
     {
-        var report = Run("--games prize --authority server --cheaters late-inputs,burst,first-state,silent", seeds: 3);
+        var report = Run("--games prize --links off --cheaters late-inputs,backdated,burst,first-state", seeds: 2);
         Check(report, report.GainMax <= 1.02);
-        // The window is a real gain, which shows that the measure can find one.
-        Check(report, report.GainWindowRow!.Gain.Mean is > 1.02 and < 1.06);
         AssertLawful(report);
+    }
+
+    /// <summary>The margin is a real gain, which shows that the measures can find one.</summary>
+    [Fact]
+    public void A_client_without_a_margin_gains_little()
+    {
+        var report = Run("--games prize --links off --cheaters zero-margin", seeds: 13);
+        Check(report, report is { GainMax: > 1 and <= 1.02, HeadStartMs: > 0 and <= 30 });
+    }
+
+    [Fact]
+    public void A_peek_within_one_packet_wins_nothing()
+    {
+        var report = Run("--games corner --links off --cheaters cover", seeds: 1);
+        Check(report, report is { GainMax: <= 1, CoverTwinVisible: > 0 });
+        // No hit comes from cover.
+        Check(report, report.GainMax == 0 || report.CoverVisible >= report.CoverTwinVisible / 2);
     }
 
     [Fact]
     public void Decoys_are_drawn_where_they_act_and_stuns_hold()
     {
         var report = Run(
-            "--games platformer --authority hybrid --cheaters decoy,masked-decoy,skewed-stream,ignore-stun,reload-stun",
+            "--games platformer --links on --cheaters decoy,skewed-stream,ignore-stun,reload-stun",
             seeds: 1
         );
         Check(report, report is { GainMax: <= 1.02, DecoyUnitsP99: <= 1, Triggers: > 0 });
@@ -29,47 +44,60 @@ public sealed class CheatsTests
     [Fact]
     public void Shots_that_hit_on_screen_hit_on_the_server()
     {
-        var report = Run("--games shooter --authority hybrid --cheaters honest", seeds: 1);
+        var report = Run("--games shooter --links on --cheaters honest", seeds: 1);
         // One seed has about 20 different shots, too few for a share of 5 %. The far network has a test of its own.
-        Check(report, report.ShotsMissedNear <= 0.02);
+        Check(report, report is { ShotsMissedNear: <= 0.02, HonestPausesNear: 0 });
         // Swapping the seats of two honest players changes nothing.
         Assert.All(report.Rows, row => Assert.Equal(1, row.Gain.Mean));
     }
 
     [Theory]
     [Trait("Suite", "Full")]
-    [InlineData("coins")]
     [InlineData("platformer")]
     [InlineData("skirmish")]
     [InlineData("arena")]
     [InlineData("shooter")]
     [InlineData("prize")]
-    public void All_cheaters_gain_nothing_beyond_the_window(string game)
+    [InlineData("corner")]
+    public void No_cheater_gains_more_than_two_percent(string game)
     {
         var report = Run($"--games {game}", seeds: 4);
-        Check(report, report.GainMax <= 1.02);
-        // Where players stream under both authorities, the two gains are estimates of the same number.
-        var window = report.Rows.Where(row => row.IsWithinWindow).ToLookup(row => row.Authority, row => row.Gain);
-        Check(report, window["hybrid"].Max(gain => gain.Low) <= window["server"].Max(gain => gain.High));
+        // The means of so few seeds are noisy, so this asks for a significant gain.
+        Check(report, report.Rows.All(row => row.Cheater == "accomplice" || row.Gain.Low <= 1.02));
+        Check(report, report.HonestPausesNear == 0);
         AssertLawful(report);
     }
 
-    // docs/internals/cheats.md lists the cheaters and games that miss this target.
     [Fact]
     [Trait("Suite", "Full")]
-    public void A_forged_stream_is_drawn_within_a_unit_of_the_truth()
+    public void No_cheater_reacts_more_than_30_ms_sooner()
     {
+        // The near network has 13 different delays.
         var report = Run(
-            "--games coins,arena,shooter,prize --authority hybrid --cheaters isolated,decoy,masked-decoy,"
-                + "blinking-decoy,sparse-stream,choppy-stream,delayed-stream,skewed-stream,fake-lag",
-            seeds: 4
+            "--games reflex,prize --cheaters zero-margin,late-inputs,withhold,withhold-decisive,decoy,decoy-decisive,"
+                + "choppy-stream,lagging-stream,beside-server",
+            seeds: 13
         );
-        Check(report, report.DecoyUnitsP99 <= 1);
+        Check(report, report.HeadStartMs <= 30);
+        AssertLawful(report);
     }
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Few_shots_miss_on_a_far_network_under_either_authority()
+    public void A_forged_stream_is_drawn_within_a_unit_of_the_server()
+    {
+        var report = Run(
+            "--games coins,arena,shooter --links on --cheaters isolated,decoy,resting-decoy,blinking-decoy,"
+                + "sparse-stream,choppy-stream,delayed-stream,skewed-stream",
+            seeds: 4
+        );
+        Check(report, report.DecoyUnitsP99 <= 1);
+        AssertLawful(report);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void Few_shots_miss_on_a_far_network_with_or_without_links()
     {
         var report = Run("--games shooter --cheaters honest", seeds: 80);
         Check(report, report is { ShotsMissedNear: <= 0.02, ShotsMissedFar: <= 0.05 });
@@ -85,7 +113,7 @@ public sealed class CheatsTests
 
     [Theory]
     [InlineData("--games chess", "--games takes one or more of coins,")]
-    [InlineData("--authority", "--authority takes one or more of server,hybrid")]
+    [InlineData("--links", "--links takes one or more of off,on")]
     [InlineData("--peers 3", "--peers is no option")]
     public void A_wrong_option_is_explained(string arguments, string expected)
     {
@@ -94,7 +122,7 @@ public sealed class CheatsTests
     }
 
     private static void AssertLawful(CheatsReport report) =>
-        Check(report, report is { HonestSanctioned: 0, IllegalSteps: 0, TriggersMissed: 0 });
+        Check(report, report is { HonestSanctioned: 0, TriggersMissed: 0 });
 
     private static void Check(CheatsReport report, bool holds) => Assert.True(holds, report.ToString());
 

@@ -12,10 +12,12 @@ public sealed class ClusterTests
         Skew = 0,
     };
 
+    private static readonly ClusterCosts s_light = new() { PlayerCpu = 0.0001, PlayerBytes = 220 };
+
     [Fact]
     public void An_even_load_adds_up_to_what_it_costs()
     {
-        var costs = ClusterCosts.Hybrid;
+        var costs = new ClusterCosts();
         var day = ClusterRun.Run(s_small, costs, CancellationToken.None);
         var sent = s_small.Players * costs.PlayerBytes * 8 / (s_small.Nodes * s_small.Network * 1e6);
         Assert.InRange(day.Network, sent, 1.1 * sent);
@@ -28,8 +30,8 @@ public sealed class ClusterTests
     [Fact]
     public void A_failed_node_leaves_its_load_to_the_others()
     {
-        var calm = ClusterRun.Run(s_small with { FailureDays = 1e6 }, ClusterCosts.Server, CancellationToken.None);
-        var rough = ClusterRun.Run(s_small with { FailureDays = 0.5 }, ClusterCosts.Server, CancellationToken.None);
+        var calm = ClusterRun.Run(s_small with { FailureDays = 1e6 }, new ClusterCosts(), CancellationToken.None);
+        var rough = ClusterRun.Run(s_small with { FailureDays = 0.5 }, new ClusterCosts(), CancellationToken.None);
         Assert.Equal(0, calm.RecoverySeconds);
         Assert.InRange(rough.RecoverySeconds, 4.5, 60);
         Assert.True(rough.Cpu > 1.2 * calm.Cpu);
@@ -38,16 +40,16 @@ public sealed class ClusterTests
     [Fact]
     public void The_report_says_what_breaks_first_and_can_be_run_again()
     {
-        var day = ClusterRun.Run(s_small, ClusterCosts.Hybrid, CancellationToken.None);
-        var report = new ClusterReport(s_small, [day], [day]);
-        var (what, players) = report.BreaksFirst([day]);
+        var day = ClusterRun.Run(s_small, s_light, CancellationToken.None);
+        var report = new ClusterReport(s_small, [day]);
+        var (what, players) = report.BreaksFirst();
         Assert.Equal("databases' commits", what);
         Assert.Equal(s_small.Players / day.Database, players);
 
         var words = report.Settings.ToCommandLine().Split(' ')[3..];
         Assert.True(ClusterSettings.TryParse(words, out var again, out _));
-        Assert.Equal(report.ToJsonLine(), new ClusterReport(again, [day], [day]).ToJsonLine());
-        Assert.Equal(day.Cpu, ClusterRun.Run(again, ClusterCosts.Hybrid, CancellationToken.None).Cpu);
+        Assert.Equal(report.ToJsonLine(), new ClusterReport(again, [day]).ToJsonLine());
+        Assert.Equal(day.Cpu, ClusterRun.Run(again, s_light, CancellationToken.None).Cpu);
         Assert.False(ClusterSettings.TryParse(["--nodes", "1"], out _, out var error));
         Assert.Equal("--nodes must be 2 to 10000", error);
     }

@@ -10,7 +10,8 @@ public sealed class HonestTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void That_holds_for_every_tick_rate_authority_and_number_of_hostile_keys() => Run(seeds: 40, minutes: 2);
+    public void That_holds_for_every_tick_rate_and_number_of_hostile_keys_with_and_without_links() =>
+        Run(seeds: 40, minutes: 2);
 
     private static void Run(int seeds, int minutes)
     {

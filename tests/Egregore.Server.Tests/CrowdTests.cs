@@ -25,7 +25,7 @@ public sealed class CrowdTests
             Assert.Single((await second.ReceiveAsync(Kind.Neighbours)).As<Neighbours>().Peers).Peer
         );
 
-        var seen = new MotionSnapshotReader(lookBytes: 6);
+        var seen = new MotionSnapshotReader(lookBytes: 7);
         var last = default((ushort Handle, int X, int Z, byte Look));
         var moved = first.ReceiveAsync(Kind.Snapshot, received => (last = received.OnlyRecord(seen)).X != 0);
         await second.HoldAsync(server, new LineInput(100, -50, Look: 43), until: moved);
@@ -49,7 +49,7 @@ public sealed class CrowdTests
         await using var walker = await TestClient.JoinAsync(server);
         await using var flood = await TestClient.JoinAsync(server);
         await viewer.ReceiveAsync(Kind.Neighbours);
-        var (seen, x) = (new MotionSnapshotReader(lookBytes: 6), 0);
+        var (seen, x) = (new MotionSnapshotReader(lookBytes: 7), 0);
         var patience = System.Diagnostics.Stopwatch.StartNew();
         for (var i = 0; x != 100; i++)
         {

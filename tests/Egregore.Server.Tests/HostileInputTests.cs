@@ -221,7 +221,7 @@ public sealed class HostileInputTests
             o =>
                 o with
                 {
-                    Authority = AuthorityMode.Hybrid,
+                    DirectLinks = true,
                     SendQueueBytesMax = 262_144,
                     MessagesPerSecond = 100_000,
                     BytesPerSecond = 100_000_000,

@@ -77,8 +77,13 @@ public sealed class HttpTests
         await server.WaitAsync(report => report.Sessions.Count == 1 && report.Sessions[0].X > 0);
         var world = await server.Http.GetFromJsonAsync<JsonElement>("/api/world");
         Assert.Equal(
-            ("main", "line/1", "server", "1"),
-            (Text(world, "name"), Text(world, "game"), Text(world, "authority"), Text(world, "seed"))
+            ("main", "line/1", false, "1"),
+            (
+                Text(world, "name"),
+                Text(world, "game"),
+                world.GetProperty("directLinks").GetBoolean(),
+                Text(world, "seed")
+            )
         );
         var sessions = await server.Operator.GetFromJsonAsync<JsonElement>("/api/sessions");
         Assert.Equal((client.Key.Id.ToString(), "somebody"), (Text(sessions[0], "peer"), Text(sessions[0], "name")));

@@ -131,13 +131,8 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     }
 
     [Theory]
-    [InlineData("InputWindowMs", 0, 1_000)]
-    [InlineData("RepeatInputMs", 0, 1_000)]
-    [InlineData("BatchErrorUnits", 0, 1_000)]
     [InlineData("LingerSeconds", 0, 60)]
-    [InlineData("DelayMsMax", 0, 1_000)]
     [InlineData("OutageSeconds", 0, 120)]
-    [InlineData("StreamSeconds", 1, 3_600)]
     public void Range_of_a_movement_option(string option, int min, int max)
     {
         foreach (var value in new[] { min - 1, min, max, max + 1 })

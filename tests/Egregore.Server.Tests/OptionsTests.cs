@@ -24,7 +24,6 @@ public sealed class OptionsTests
         var special = new Dictionary<string, string>
         {
             ["Url"] = "https://127.0.0.1:1",
-            ["Authority"] = "server",
             ["AllowedOrigins"] = "https://play.example",
             ["FrameAncestors"] = "*",
             ["Proxies"] = "10.0.0.0/8",
@@ -78,8 +77,6 @@ public sealed class OptionsTests
     [InlineData("SessionsMax=0", "SessionsMax is 0; it must be 1 to 65535")]
     [InlineData("SessionsMax:0=1", "SessionsMax must be a single value")]
     [InlineData("SnapshotEveryBytes=17179869185", "SnapshotEveryBytes is 17179869185; it must be 65536 to 17179869184")]
-    [InlineData("Authority=peer", "Authority is 'peer'; it must be one of Server, Hybrid")]
-    [InlineData("Authority=7", "Authority is 7; it must be one of Server, Hybrid")]
     [InlineData("Log=yes", "Log is 'yes'; it must be true or false")]
     [InlineData("World=", "World has 0 characters; it must have 1 to 64")]
     [InlineData("Photos=false", "Photos is a section; set one of its options, such as Photos:Enabled")]

@@ -31,7 +31,6 @@ public sealed class RelayTests
     [InlineData(Kind.Motion)]
     [InlineData(Kind.Gossip)]
     [InlineData(Kind.Heartbeat)]
-    [InlineData(Kind.Checkpoint)]
     public async Task What_peers_say_to_each_other_is_passed_on_without_being_read(Kind kind)
     {
         await using var server = await TestServer.StartAsync();
@@ -47,7 +46,7 @@ public sealed class RelayTests
     [Fact]
     public async Task Links_that_peers_report_are_the_graph_of_the_dashboard()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { DirectLinks = true });
         await using var first = await TestClient.JoinAsync(server, name: "first");
         await using var second = await TestClient.JoinAsync(server, name: "second");
         await first.SendAsync(

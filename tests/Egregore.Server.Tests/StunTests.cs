@@ -105,7 +105,7 @@ public sealed class StunTests
     }
 
     private static Task<TestServer> StartAsync(Func<ServerOptions, ServerOptions> change, TestLog? log = null) =>
-        TestServer.StartAsync(options => change(options with { Authority = AuthorityMode.Hybrid }), log: log);
+        TestServer.StartAsync(options => change(options with { DirectLinks = true }), log: log);
 
     private static async Task AssertAnswersAsync(int port)
     {

@@ -141,7 +141,7 @@ public sealed class VoteTests
 
     private static Task<TestServer> StartAsync(string folder) =>
         TestServer.StartAsync(
-            options => options with { Authority = AuthorityMode.Hybrid, ApiKeys = [new("operator", Secret)] },
+            options => options with { DirectLinks = true, ApiKeys = [new("operator", Secret)] },
             folder
         );
 
@@ -153,7 +153,7 @@ public sealed class VoteTests
         {
             server.Time.Advance(TimeSpan.FromSeconds(3));
             var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
-            services.GetRequiredService<Conduct>().Convict(session, Offence.Movement, nowMs);
+            services.GetRequiredService<Conduct>().Convict(session, Offence.Pace, nowMs);
         }
     }
 }

@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>One player of a motion. Every step must be within its reach, and one that neighbours accept.</summary>
+/// <summary>One player of a motion. Every step must be within its reach.</summary>
 internal sealed class Mover<TState, TInput>
     where TState : unmanaged
     where TInput : unmanaged
@@ -42,7 +42,6 @@ internal sealed class Mover<TState, TInput>
             _motion.Step(before, MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)), step, _state);
             if (!Position.IsWithinRaw(_motion.Reach(before), _motion.Position(before)))
                 Assert.Fail($"{MemoryMarshal.Read<TState>(before)} to {State} exceeds {_motion.Reach(before)}.");
-            Assert.Equal(VerdictKind.Accept, _motion.CheckAnywhere(before, _state, 1).Kind);
         }
     }
 }

@@ -184,9 +184,9 @@ public sealed partial class TileMapTests
 
         // The ceiling has ended the jump.
         Assert.Equal((2 * Unit) + BodyHeight, highest);
-        Assert.Equal(new PlatformerState((4 * Unit) + 128, 3 * Unit, 0), player.State);
+        Assert.Equal(new PlatformerState((4 * Unit) + 128, 3 * Unit, 0, CoyoteMs: 100), player.State);
         player.Step(new(-127, 0), ticks: 40);
-        Assert.Equal(new PlatformerState((2 * Unit) + HalfWidth, 5 * Unit, 0), player.State);
+        Assert.Equal(new PlatformerState((2 * Unit) + HalfWidth, 5 * Unit, 0, CoyoteMs: 100), player.State);
     }
 
     [Fact]

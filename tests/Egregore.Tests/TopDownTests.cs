@@ -25,7 +25,21 @@ public sealed class TopDownTests
             var (state, input) = (start.ToArray(), BitConverter.GetBytes((ushort)stick));
             for (var tick = 0; tick < Ticks; tick++)
                 motion.Step(state, input, default, state);
-            Assert.Equal(VerdictKind.Accept, motion.CheckAnywhere(start, state, Ticks).Kind);
+            Assert.True(motion.Position(state).IsWithinRaw(Ticks * motion.Reach(start), motion.Position(start)));
         }
+    }
+
+    [Theory]
+    [InlineData(0.9, 5)]
+    [InlineData(2.1, 5)]
+    [InlineData(1.5, 2.625)]
+    public void A_player_who_clips_a_corner_slides_around_it(double y, double reachedX)
+    {
+        var player = new Mover<TopDownState, TopDownInput>(new TopDown { Map = new TileMap(".....\n...#.\n.....") });
+        player.Teleport(Position.At(1, y));
+
+        player.Step(new(127, 0), ticks: 40);
+
+        Assert.Equal(reachedX, player.Position.X, tolerance: 0.4);
     }
 }

@@ -57,8 +57,11 @@ public sealed class InputRunsTests
     [InlineData("01000000" + "000708")] // a run of no ticks
     [InlineData("01000000" + "010708" + "000709")]
     [InlineData("01000000" + "FF0708" + "010709")] // 256 ticks
-    public void A_malformed_payload_has_no_ticks(string payload) =>
+    public void A_malformed_payload_has_no_ticks(string payload)
+    {
         Assert.Equal(0, InputRuns.CountTicks(Convert.FromHexString(payload), 2));
+        Assert.False(new InputReader(Convert.FromHexString(payload), 2, lastTick: 100).MoveNext());
+    }
 
     [Fact]
     public void The_checksum_is_FNV_1a_with_its_lowest_bit_set()
@@ -82,12 +85,14 @@ public sealed class InputRunsTests
     }
 
     [Fact]
-    public void States_with_the_same_hash_under_one_salt_differ_under_others()
+    public void A_reader_gives_each_tick_its_input()
     {
-        var states = Enumerable.Range(0, 2_000).Select(BitConverter.GetBytes);
-        var twins = states.GroupBy(state => InputRuns.SaltedHash(state, 1)).Where(same => same.Count() > 1).ToArray();
-        Assert.NotEmpty(twins);
-        Assert.All(twins, same => Assert.Distinct(same.Select(state => InputRuns.SaltedHash(state, 0x5EED5EED))));
+        var reader = new InputReader(Convert.FromHexString("05000000" + "020708" + "010709"), 2, lastTick: 100);
+        List<(long, string)> ticks = [];
+        while (reader.MoveNext())
+            ticks.Add((reader.Tick, Convert.ToHexString(reader.Input)));
+        Assert.Equal([(98, "0708"), (99, "0708"), (100, "0709")], ticks);
+        Assert.Equal(5u, reader.Header);
     }
 
     private static byte[] Encode(uint checksum, byte[][] inputs)

@@ -154,7 +154,9 @@ public sealed class PlaceTests : IDisposable
 
         public int Reach(ReadOnlySpan<byte> state) => 0;
 
-        public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
-            Verdict.Accept;
+        public int InputSizeBytes => 0;
+
+        public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next) =>
+            state.CopyTo(next);
     }
 }

@@ -50,7 +50,7 @@ public sealed class ImpulseTests
     }
 
     [Fact]
-    public void The_largest_pushes_keep_their_direction_and_leave_a_state_that_neighbours_accept()
+    public void The_largest_pushes_keep_their_direction_and_stay_within_the_limits()
     {
         int[] parts = [int.MinValue, -2_000, 0, 2_000, int.MaxValue];
         foreach (var push in from x in parts from y in parts from z in parts select Position.FromRaw(x, y, z))
@@ -81,7 +81,7 @@ public sealed class ImpulseTests
         Assert.Equal(held, released);
     }
 
-    /// <summary>Steps without input. Each must be within reach, and one that neighbours accept.</summary>
+    /// <summary>Steps without input. Each must be within reach.</summary>
     private void Run(int ticks)
     {
         var input = new byte[_motion.InputSizeBytes];
@@ -91,13 +91,12 @@ public sealed class ImpulseTests
             _motion.Release(before, input);
             _motion.Step(before, input, default, _state);
             Assert.True(_motion.Position(_state).IsWithinRaw(_motion.Reach(before), _motion.Position(before)));
-            Assert.Equal(Verdict.Accept, _motion.CheckAnywhere(before, _state, 1));
         }
     }
 
     private sealed class Plain : Voxel<Ground>
     {
-        protected override Ground Voxels(in StepContext step, long sinceMs) => default;
+        protected override Ground Voxels(in StepContext step) => default;
 
         protected override MoveState Start(PeerId peer) => default;
     }

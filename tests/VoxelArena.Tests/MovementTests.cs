@@ -16,7 +16,7 @@ public sealed class MovementTests
     [InlineData(20)]
     [InlineData(10)]
     [InlineData(60)]
-    public void Honest_walks_stay_within_every_rule_and_are_accepted_through_any_gap(int hz)
+    public void Walks_enter_no_block_and_are_never_faster_than_a_sprint(int hz)
     {
         var limits = MovementLimits.For(hz);
         var land = Walk.Land(7);
@@ -26,14 +26,9 @@ public sealed class MovementTests
         {
             var walk = new Walk(seed, limits);
             walk.State = Walk.OnGround(land, walk.Next(600) - 300, walk.Next(600) - 300);
-            var states = new List<MoveState> { walk.State };
             for (var tick = 0; tick < 400; tick++)
             {
-                var before = walk.State;
                 var after = walk.Step(land);
-                states.Add(after);
-                Assert.Equal(Verdict.Accept, VoxelMovement.Check(before, after, 1, land, limits));
-                Assert.Equal(Verdict.Accept, VoxelMovement.CheckAnywhere(before, after, 1, limits));
                 Assert.False(InsideSolid(after, land, limits), $"seed {seed} tick {tick}: inside a solid voxel");
                 var speed = ((long)after.VelocityX * after.VelocityX) + ((long)after.VelocityZ * after.VelocityZ);
                 Assert.True(
@@ -42,15 +37,6 @@ public sealed class MovementTests
                 );
                 swum += (after.Flags & MoveFlags.Swimming) != 0 ? 1 : 0;
                 jumped += after.VelocityY > 0 ? 1 : 0;
-                var gap = 1 + walk.Next(MovementLimits.GapTicksMax);
-                if (states.Count > gap)
-                {
-                    var verdict = VoxelMovement.Check(states[^(gap + 1)], after, gap, land, limits);
-                    Assert.True(
-                        verdict.Kind != VerdictKind.Reject,
-                        $"seed {seed} tick {tick} gap {gap}: {verdict.Reason}"
-                    );
-                }
             }
         }
         Assert.True(
@@ -59,28 +45,22 @@ public sealed class MovementTests
         );
     }
 
-    /// <summary>
-    /// What a motion snapshot or a digest says of a body is rounded. It must still be a body that the rules allow, and
-    /// go on as the player does.
-    /// </summary>
+    /// <summary>A snapshot rounds a body. Viewers step on from it, so it must go on as the player does.</summary>
     [Fact]
-    public void A_body_seen_from_afar_keeps_to_the_rules_and_to_its_course()
+    public void A_body_seen_from_afar_keeps_to_its_course()
     {
         var rules = WorldDefinition.Of(new VoxelArenaGame()).Motion!;
         var crowd = (IStateCompression)rules;
         var land = Walk.Land(7);
         var look = new byte[crowd.LookBytes];
-        Span<byte> known = stackalloc byte[rules.StateSizeBytes];
         Span<byte> seen = stackalloc byte[rules.StateSizeBytes];
         for (ulong seed = 1; seed <= 24; seed++)
         {
             var walk = new Walk(seed, Limits);
             walk.State = Walk.OnGround(land, walk.Next(600) - 300, walk.Next(600) - 300);
-            See(walk.State, known);
             for (var tick = 1; tick <= 400; tick++)
             {
                 See(walk.Step(land), seen);
-                Assert.NotEqual(VerdictKind.Reject, rules.CheckAnywhere(known, seen, 40 + tick).Kind);
                 Assert.True(MoveState.TryRead(seen, out var body));
                 Assert.Equal(walk.State.Buttons, body.Buttons);
                 // A body that touches a wall is not rounded into it.
@@ -102,18 +82,6 @@ public sealed class MovementTests
     }
 
     [Fact]
-    public void Speed_flight_and_teleports_are_forbidden_whatever_blocks_there_are()
-    {
-        var state = MoveState.AtBlock(0, 30, 0);
-        Assert.Equal("too far for the time", Reason(state with { X = state.X + Limits.SpeedMax + 1 }));
-        Assert.Equal("too far for the time", Reason(state with { Z = -100 * Block }));
-        Assert.Equal("rose too far for the time", Reason(state with { Y = state.Y + (2 * Block) }));
-        Assert.Equal("gained speed too fast", Reason(state with { VelocityX = (short)Limits.SpeedMax }));
-
-        string Reason(MoveState next) => VoxelMovement.CheckAnywhere(state, next, 1, Limits).Reason;
-    }
-
-    [Fact]
     public void The_same_seed_gives_the_same_walk_everywhere()
     {
         var land = Walk.Land(7);
@@ -131,7 +99,7 @@ public sealed class MovementTests
         var walked = Convert.ToHexStringLower(hash.GetHashAndReset());
         Assert.True(
             walked == "7c24ca8d283afe529167acb6e885b2400c509ac732796f5635b5beced6404515",
-            $"these walks hash to {walked}: movement changed, and peers of two versions will call each other cheats"
+            $"these walks hash to {walked}: movement changed, and clients of an older version will mispredict"
         );
     }
 
@@ -218,86 +186,7 @@ public sealed class MovementTests
     }
 
     [Fact]
-    public void Cheats_are_rejected_at_every_gap_and_say_which_rule_they_broke()
-    {
-        var flat = Flat();
-        var standing = MoveState.AtBlock(0, 10, 0) with { Flags = MoveFlags.Grounded };
-        var inAir = MoveState.AtBlock(0, 40, 0);
-        foreach (var gap in new[] { 1, 2, 5, 8 })
-        {
-            Rejected(standing, standing with { X = standing.X + (20 * Block) }, gap, "too far for the time");
-            Rejected(
-                standing,
-                standing with
-                {
-                    Z = standing.Z + ((Limits.Sprint + 3) * gap),
-                    VelocityZ = (short)Limits.Walk,
-                },
-                gap,
-                "too far for the time"
-            );
-            Rejected(
-                standing,
-                standing with
-                {
-                    Y = standing.Y + (12 * Block),
-                    Flags = MoveFlags.None,
-                },
-                gap,
-                "rose too far for the time"
-            );
-            Rejected(inAir, inAir, gap, "does not fall as gravity says");
-            Rejected(inAir, inAir with { Flags = MoveFlags.Grounded }, gap, "claims ground or water that is not there");
-            Rejected(standing, standing with { Y = standing.Y - Block }, gap, "inside a solid voxel");
-        }
-        Rejected(standing, standing with { X = standing.X + 1 }, 1, "does not follow from its input");
-        Rejected(standing, standing with { X = int.MaxValue, Y = int.MinValue }, 1, "not a possible state");
-        Rejected(standing, standing with { X = standing.X + (40 * Block) }, 100, "too far for the time");
-
-        void Rejected(MoveState from, MoveState to, int gap, string reason)
-        {
-            var verdict = VoxelMovement.Check(from, to, gap, flat, Limits);
-            Assert.Equal((VerdictKind.Reject, reason), (verdict.Kind, verdict.Reason));
-        }
-    }
-
-    [Fact]
-    public void A_wall_cannot_be_passed_between_two_samples()
-    {
-        var flat = Flat();
-        for (var x = -30; x <= 30; x++)
-        {
-            for (var y = 10; y <= 40; y++)
-                flat.Changes[(x, y, -1)] = VoxelClass.Solid;
-        }
-        var near = MoveState.AtBlock(0, 10, 0) with { Flags = MoveFlags.Grounded };
-        var beyond = near with { Z = near.Z - (2 * Block) };
-        Assert.Equal("went through a wall", VoxelMovement.Check(near, beyond, 8, flat, Limits).Reason);
-
-        // With a door one block aside there is a way.
-        flat.Changes[(1, 10, -1)] = VoxelClass.Air;
-        flat.Changes[(1, 11, -1)] = VoxelClass.Air;
-        Assert.Equal(VerdictKind.Accept, VoxelMovement.Check(near, beyond, 8, flat, Limits).Kind);
-    }
-
-    [Fact]
-    public void What_is_in_doubt_is_not_held_against_anybody()
-    {
-        var flat = Flat();
-        var state = MoveState.AtBlock(0, 10, 0);
-        for (var i = 0; i < 3; i++)
-            state = Step(state, MoveButtons.Forward, flat);
-        var honest = Step(state, MoveButtons.Forward, flat);
-        flat.Changes[(0, 10, 0)] = VoxelClass.Solid | VoxelClass.Uncertain;
-        flat.Changes[(0, 10, -1)] = VoxelClass.Solid | VoxelClass.Uncertain;
-        flat.Changes[(0, 9, 0)] = VoxelClass.Air | VoxelClass.Uncertain;
-        Assert.NotEqual(VerdictKind.Reject, VoxelMovement.Check(state, honest, 1, flat, Limits).Kind);
-        Assert.Equal(VerdictKind.Ignore, VoxelMovement.Check(state, honest, 0, flat, Limits).Kind);
-        Assert.Equal(VerdictKind.Ignore, VoxelMovement.Check(state, honest, 21, flat, Limits).Kind);
-    }
-
-    [Fact]
-    public void Hostile_states_get_a_verdict_and_never_an_exception()
+    public void A_step_from_any_bytes_stays_in_the_world()
     {
         var land = Walk.Land(3);
         var random = new Walk(99, Limits);
@@ -309,8 +198,6 @@ public sealed class MovementTests
             for (var n = random.Next(6); n >= 0; n--)
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             MoveState.TryRead(bytes, out var hostile);
-            VoxelMovement.Check(previous, hostile, random.Next(30), land, Limits);
-            VoxelMovement.Check(hostile, previous, random.Next(30), land, Limits);
             var stepped = VoxelMovement.Step(hostile, hostile.Input, land, Limits);
             Assert.InRange(stepped.X, -Limits.BorderUnits, Limits.BorderUnits);
         }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore;
 using Egregore.Voxels;
 using Egregore.Wire;
@@ -100,22 +101,12 @@ public sealed class ReducerTests : ITruthOutput
     [Fact]
     public void A_body_in_a_block_that_was_placed_onto_it_may_stand_there_and_leave_and_enters_no_other()
     {
-        // Bob steps to where truth did not know him yet, and the block is there.
         Assert.Equal("", Place(new BlockAt(0, 21, 0)));
-        Assert.Equal("", Place(new BlockAt(1, 21, 0)));
-        Rules.BeginTick(_now + 10_000);
+        Assert.Equal("", Place(new BlockAt(0, 21, -1)));
         var inside = MoveState.AtBlock(0, 21, 0) with { Flags = MoveFlags.Grounded };
-        for (var ticks = 5; ticks < 100; ticks += 45)
-        {
-            Assert.Equal(VerdictKind.Ignore, Check(inside, inside, ticks));
-            Assert.Equal(VerdictKind.Ignore, Check(inside, inside with { Z = -MoveState.BlockUnits / 2 }, ticks));
-            Assert.Equal(VerdictKind.Reject, Check(inside, inside with { X = 3 * MoveState.BlockUnits / 2 }, ticks));
-            Assert.Equal(VerdictKind.Reject, Check(inside with { Z = 6000 }, inside, ticks));
-        }
-
-        // What was built while truth heard nothing of a body is held against nobody.
-        Rules.BeginTick(_now + 4_000);
-        Assert.Equal(VerdictKind.Ignore, Check(inside with { Z = 6000 }, inside, 100));
+        Assert.Equal(inside.Y, Hold(inside, MoveButtons.None).Y);
+        Assert.InRange(Hold(inside, MoveButtons.Forward).Z, 0, inside.Z);
+        Assert.InRange(Hold(inside, MoveButtons.Back).Z, 2 * MoveState.BlockUnits, int.MaxValue);
     }
 
     [Fact]
@@ -169,39 +160,21 @@ public sealed class ReducerTests : ITruthOutput
     }
 
     [Fact]
-    public void The_rules_doubt_what_changed_just_now_and_judge_nobody_where_rows_are_missing()
-    {
-        Assert.Equal("", Place(new BlockAt(1, 21, 1)));
-        var into = MoveState.AtBlock(1, 21, 1) with { Flags = MoveFlags.Grounded };
-        var beside = into with { Z = into.Z + MoveState.BlockUnits };
-        Rules.BeginTick(_now + 10);
-        Assert.Equal(VerdictKind.Ignore, Check(beside, into, 5));
-        Rules.BeginTick(_now + 5000);
-        Assert.Equal(VerdictKind.Reject, Check(beside, into, 5));
-
-        var state = new byte[MoveState.SizeBytes];
-        Spawn(Ann).Write(state);
-        Assert.Equal(Verdict.Accept, Rules.Check(state, state, 1, _truth.Db));
-        var copy = new ClientCache(_truth.Definition, Ann).Db;
-        Assert.Equal(VerdictKind.Ignore, Check(beside, into, 5, copy));
-        Assert.Equal(VerdictKind.Reject, Rules.Check(state, new byte[3], 1, _truth.Db).Kind);
-        Assert.Equal(21, Rules.Position(state).Y);
-    }
-
-    [Fact]
-    public void Standing_on_a_block_that_was_dug_since_is_no_proof()
+    public void A_player_stands_on_a_placed_block_and_falls_when_it_is_dug()
     {
         var at = new BlockAt(1, 21, 1);
         var onTop = MoveState.AtBlock(1, 22, 1) with { Flags = MoveFlags.Grounded };
         Assert.Equal("", Place(at));
-        Assert.Equal(VerdictKind.Accept, Check(onTop, onTop, 1));
+        Assert.Equal(onTop.Y, Hold(onTop, MoveButtons.None).Y);
         Assert.Equal("", Dig(at));
+        Assert.Equal(21 * MoveState.BlockUnits, Hold(onTop, MoveButtons.None).Y);
+    }
 
-        // A neighbour hides the state, but a proof may use only the rules that hold on any terrain.
-        Assert.Equal(VerdictKind.Reject, Check(onTop, onTop, 1));
-        var state = new byte[MoveState.SizeBytes];
-        onTop.Write(state);
-        Assert.Equal(Verdict.Accept, Rules.CheckAnywhere(state, state, 1));
+    [Fact]
+    public void A_client_predicts_no_fall_where_its_rows_are_missing()
+    {
+        var inAir = MoveState.AtBlock(1, 30, 1);
+        Assert.Equal(inAir.Y, Hold(inAir, MoveButtons.None, new ClientCache(_truth.Definition, Ann).Db).Y);
     }
 
     void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
@@ -221,12 +194,16 @@ public sealed class ReducerTests : ITruthOutput
         _truth.States.Set(peer, state);
     }
 
-    private VerdictKind Check(MoveState previous, MoveState next, int ticks, Database? world = null)
+    /// <summary>The body after it has held some buttons for a second.</summary>
+    private MoveState Hold(MoveState body, MoveButtons buttons, Database? world = null)
     {
-        var (before, after) = (new byte[MoveState.SizeBytes], new byte[MoveState.SizeBytes]);
-        previous.Write(before);
-        next.Write(after);
-        return Rules.Check(before, after, ticks, world ?? _truth.Db).Kind;
+        var state = new byte[MoveState.SizeBytes];
+        body.Write(state);
+        var input = MemoryMarshal.AsBytes([new VoxelInput(0, 0, buttons)]);
+        for (var tick = 0; tick < Rules.TickRateHz; tick++)
+            Rules.Step([.. state], input, new StepContext(world ?? _truth.Db, Ann, _now), state);
+        Assert.True(MoveState.TryRead(state, out body));
+        return body;
     }
 
     private string Place(BlockAt at, BlockKind kind = BlockKind.Planks) =>

@@ -17,7 +17,7 @@ internal sealed class ScenarioRun
     private readonly HashSet<TestPlayer> _liars = [];
     private readonly Dictionary<(PeerId, uint Tick), double> _sentMs = [];
     private readonly List<float> _directMs = [];
-    private readonly List<float> _relayedMs = [];
+    private readonly List<float> _serverMs = [];
     private ulong _hash = 14695981039346656037;
     private long _arrivals;
     private readonly long _bytesBefore;
@@ -28,14 +28,7 @@ internal sealed class ScenarioRun
     public ScenarioRun(SimulationSettings settings, CancellationToken cancel)
     {
         _settings = settings;
-        // The server only relays for players without direct links.
-        var network = settings is { Scenario: Scenario.Latency, Firewalled: 0 }
-            ? settings with
-            {
-                Firewalled = 0.1,
-            }
-            : settings;
-        _swarm = new Swarm(network, () => new Plain { Settings = settings }, cancel);
+        _swarm = new Swarm(settings, () => new Plain { Settings = settings }, cancel);
         _deliveries = new Deliveries(_swarm, settings.BodyBytes)
         {
             IsExpected = (player, atMs) => !_liars.Contains(player) && IsSettled(player, atMs),
@@ -119,15 +112,15 @@ internal sealed class ScenarioRun
         return Report() with { HealS = healedS, Messages = _settings.Messages };
     }
 
-    /// <summary>Times motion states on direct links, and those that the server relays.</summary>
+    /// <summary>Times inputs until they reach a peer, and until the snapshot with their result does.</summary>
     public SimulationReport Latency()
     {
         _isTiming = true;
         _swarm.Advance(Math.Clamp(_settings.Messages, 20, 400) * 1_000.0 / _settings.RatePerSecond);
         _directMs.Sort();
-        _relayedMs.Sort();
-        var (direct, relayed) = (Measures.Percentile(_directMs, 0.5), Measures.Percentile(_relayedMs, 0.5));
-        var ratio = direct > 0 ? relayed / direct : 0;
+        _serverMs.Sort();
+        var (direct, server) = (Measures.Percentile(_directMs, 0.5), Measures.Percentile(_serverMs, 0.5));
+        var ratio = direct > 0 ? server / direct : 0;
         _swarm.Require(
             ratio >= SimulationRunner.RatioMin,
             $"ratio {ratio:0.##}, wanted at least {SimulationRunner.RatioMin}"
@@ -135,7 +128,7 @@ internal sealed class ScenarioRun
         return Report() with
         {
             DirectMs = direct,
-            ServerMs = relayed,
+            ServerMs = server,
             Ratio = Math.Round(ratio, 2),
             P50Ms = direct,
             P99Ms = Measures.Percentile(_directMs, 0.99),
@@ -179,13 +172,13 @@ internal sealed class ScenarioRun
         }
     }
 
-    /// <summary>Times motion states, and on direct links drops, lies, delays, duplicates and replays.</summary>
+    /// <summary>Times inputs, and on direct links drops, lies, delays, duplicates and replays.</summary>
     private void Send(TestPlayer player, PeerId to, byte[] message, Action<byte[]> send)
     {
         if (
             _isTiming
             && EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None
-            && envelope.Header.Kind == Kind.Motion
+            && envelope.Header.Kind == Kind.Inputs
         )
         {
             _sentMs.TryAdd((player.Id, envelope.Header.Sequence), _swarm.NowMs);
@@ -241,14 +234,28 @@ internal sealed class ScenarioRun
         if (EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None)
             return;
         _deliveries.OnArrival(player, envelope);
-        var sender = link.IsNone ? envelope.Sender : link;
-        if (
-            envelope.Header.Kind == Kind.Motion
-            && _sentMs.TryGetValue((sender, envelope.Header.Sequence), out var sentMs)
-        )
+        if (_isTiming && envelope.Header.Kind == Kind.Inputs)
+            Time(link, envelope.Header.Sequence, _directMs);
+        if (_isTiming && envelope.Header.Kind == Kind.Snapshot)
+            TimeSnapshot(player, envelope.Payload);
+    }
+
+    private void TimeSnapshot(TestPlayer viewer, ReadOnlySpan<byte> payload)
+    {
+        MotionSnapshotView.TryRead(payload, out var snapshot);
+        var tick = snapshot.Tick;
+        // By then, the client has read it.
+        _swarm.World.Clock.After(0, () =>
         {
-            (link.IsNone ? _relayedMs : _directMs).Add((float)(_swarm.NowMs - sentMs));
-        }
+            foreach (var neighbour in viewer.ClientCore.Neighbours.Where(one => (uint)one.ServerTick == tick))
+                Time(neighbour.Peer, tick, _serverMs);
+        });
+    }
+
+    private void Time(PeerId sender, uint tick, List<float> delaysMs)
+    {
+        if (_sentMs.TryGetValue((sender, tick), out var sentMs))
+            delaysMs.Add((float)(_swarm.NowMs - sentMs));
     }
 
     /// <summary>Players who came after the warm-up need some seconds to link.</summary>

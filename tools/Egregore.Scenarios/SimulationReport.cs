@@ -49,10 +49,10 @@ public sealed record SimulationReport
     /// <summary>From the end of the partition until all replicas were equal, seconds.</summary>
     public double? HealS { get; init; }
 
-    /// <summary>State age at the receiver from peer to peer, median, milliseconds.</summary>
+    /// <summary>An input's delay from peer to peer, median, milliseconds.</summary>
     public double? DirectMs { get; init; }
 
-    /// <summary>The same through the server.</summary>
+    /// <summary>The same until the server's snapshot with its result arrives.</summary>
     public double? ServerMs { get; init; }
 
     /// <summary>ServerMs by DirectMs.</summary>

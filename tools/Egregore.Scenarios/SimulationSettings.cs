@@ -14,7 +14,7 @@ public enum Scenario
     /// <summary>Gossip while peers leave, vanish and join.</summary>
     Churn,
 
-    /// <summary>Movement states from peer to peer beside the way through the server.</summary>
+    /// <summary>Inputs from peer to peer, compared with the way through the server.</summary>
     Latency,
 }
 

@@ -20,6 +20,7 @@ internal sealed class Swarm
 
     private readonly SimulationSettings _settings;
     private readonly CancellationToken _cancel;
+    private readonly Conduct _firstConduct;
     private readonly Dictionary<VirtualClient, int> _numbers = [];
     private readonly Dictionary<(int, int), TestNetwork?> _paths = [];
     private readonly HashSet<VirtualClient> _vanished = [];
@@ -29,7 +30,7 @@ internal sealed class Swarm
     private bool _isPartitioned;
 
     /// <param name="settings">Of these, the seed, the number of peers and the network apply.</param>
-    /// <param name="newGame">Creates the game for the server and for each unmodified client.</param>
+    /// <param name="newGame">Creates the game for the server and for each client.</param>
     /// <param name="cancel">Checked in every simulated half second.</param>
     public Swarm(SimulationSettings settings, Func<Game> newGame, CancellationToken cancel)
     {
@@ -46,14 +47,14 @@ internal sealed class Swarm
             },
         };
         World = new TestWorld(newGame, settings.Seed, options) { Path = Path };
-        Conduct = World.Server!.Services.Conduct;
+        _firstConduct = World.Server!.Services.Conduct;
         Every(CheckMs, Check);
     }
 
     public TestWorld World { get; }
 
-    /// <summary>The server's reputations and penalties.</summary>
-    public Conduct Conduct { get; }
+    /// <summary>The server's reputations and penalties; while it is down, those of its first run.</summary>
+    public Conduct Conduct => World.Server?.Services.Conduct ?? _firstConduct;
 
     /// <summary>The players who have not left.</summary>
     public IReadOnlyList<TestPlayer> Players => _players;
@@ -90,13 +91,12 @@ internal sealed class Swarm
 
     /// <summary>Adds a player, who joins while time passes.</summary>
     /// <param name="key">Null: a new one.</param>
-    /// <param name="game">The game of a modified client.</param>
-    public TestPlayer Join(EcdsaP256? key = null, Game? game = null)
+    public TestPlayer Join(EcdsaP256? key = null)
     {
         var number = _numbers.Count;
         var network = World.Options.Network with { DirectLinks = !IsAmong(number, _settings.Firewalled) };
         var skewMs = Next((2 * _settings.ClockSkewMs) + 1) - _settings.ClockSkewMs;
-        var player = World.Add($"peer {number}", "", network, key ?? World.Random.NextKey(), game, skewMs);
+        var player = World.Add($"peer {number}", "", network, key ?? World.Random.NextKey(), clockAheadMs: skewMs);
         player.FrameMs = FrameMs;
         _numbers[player.Client] = number;
         _players.Add(player);

@@ -3,7 +3,7 @@ using Egregore.Tools;
 
 return await EgregoreCli.RunAsync(
     args,
-    CheatingBot.CreateCommand(),
+    SpeedHack.CreateCommand(),
     new SimulateCommand(),
     new BenchCommand(),
     new BenchHelpersCommand(),

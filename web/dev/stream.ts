@@ -61,7 +61,7 @@ export function reportAt(second: number): WorldReport {
     world: {
       name: 'main',
       game: 'voxel-arena/1',
-      authority: 'hybrid',
+      directLinks: true,
       seed: '1',
       tickRateHz: 20,
       tables: ['blocks', 'players', 'paces'],

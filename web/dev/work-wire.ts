@@ -64,7 +64,7 @@ export const writeRefusal = ({ code = wire.RefusalCode.None, text }: Partial<Ref
   });
 
 export const writePong = ({ id = 0, sent = 0n, received = 0n }: Partial<Pong>) =>
-  writeBuffer((to) => wire.Pong.createPong(to, id, sent, received, 0, 0));
+  writeBuffer((to) => wire.Pong.createPong(to, id, sent, received, 0));
 
 export const writeHelperWelcome = ({ peer, creditsMax = 0, publicKey, kernels }: Partial<HelperWelcome>) =>
   writeBuffer((to) => {

@@ -59,7 +59,7 @@ export class MadeUpCoordinator {
     );
     await page.route('**/api/session/ticket', (route) => route.fulfill({ json: { ticket: 'ticket' } }));
     await page.route('**/api/world', (route) =>
-      route.fulfill({ json: { name: 'main', game: 'voxel-arena/1', authority: 'hybrid', seed: '1', tickRateHz: 20 } }),
+      route.fulfill({ json: { name: 'main', game: 'voxel-arena/1', directLinks: true, seed: '1', tickRateHz: 20 } }),
     );
     await page.route('**/kernels/*.wasm', (route) => {
       this.kernelRequests++;

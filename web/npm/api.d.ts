@@ -313,7 +313,7 @@ export interface Members {
   view: number;
   /**
    * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a
-   * hidden tab.
+   * hidden tab, and at each key, button and touch. A press counts however short it is.
    */
   move(wish: Input | (() => Input)): void;
   /** The name of a current or former player; the start of the id if the server no longer stores the name. */
@@ -469,8 +469,6 @@ export interface StatusChange {
 export interface Figures {
   /** The movement ticks since the player joined. */
   readonly tick: number;
-  /** The authority for movement. */
-  readonly authority: 'Server' | 'Hybrid';
   /** The number of players with a direct link; `relayed` counts the players that the server relays. */
   readonly direct: number;
   readonly relayed: number;
@@ -507,7 +505,7 @@ export interface Trace {
     readonly peer: string;
     readonly tick: number;
     readonly atMs: number;
-    readonly path: 'Direct' | 'Relay' | 'Truth';
+    readonly path: 'Direct' | 'Server';
   }[];
 }
 
@@ -529,12 +527,12 @@ export interface Player {
   readonly x: number;
   readonly y: number;
   /** The route of the player's latest update; null for the local player. */
-  readonly way: 'direct' | 'relay' | 'server' | 'others' | null;
+  readonly way: 'direct' | 'server' | null;
   /** The round-trip time on that route in milliseconds; null while it is unknown, and for the local player. */
   readonly latencyMs: number | null;
   /** Whether no update about the player has arrived for a second. */
   readonly isStale: boolean;
-  /** Whether the player broke the movement rules in the last two seconds, and is shown at a legal position. */
+  /** Whether the player's direct inputs were forged or too fast in the last two seconds. */
   readonly isCorrected: boolean;
 }
 

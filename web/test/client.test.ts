@@ -187,7 +187,7 @@ describe('players', () => {
   it('come, stay the same objects, and go', () => {
     const players = new Players(motion, 'aa', 'Ada');
     const { came } = players.show(frame(player(0, 1.5, 7, 0), player(1, 2.5, 0, 1)));
-    const reached = { way: 'relay', latencyMs: 12.5, isStale: false, isCorrected: false };
+    const reached = { way: 'server', latencyMs: 12.5, isStale: false, isCorrected: false };
     expect(came).toEqual([{ id: BOB, name: 'Bob', x: 2.5, y: 0, z: 0, speed: 0, jump: 1, ...reached }]);
     expect(players.all).toEqual([players.me, came[0]]);
     const own = { way: null, latencyMs: null, isStale: false, isCorrected: false };
@@ -204,7 +204,7 @@ describe('players', () => {
       players.show(frame(player(1, 0, 0, 0).with(32, path)));
       return players.all[0]!.way;
     });
-    expect(ways).toEqual(['direct', 'relay', 'server', 'others']);
+    expect(ways).toEqual(['direct', 'server']);
   });
 
   it('move by what the game knows', () => {

@@ -49,7 +49,7 @@ function receive(core: ThinCore, bytes: Uint8Array, lines: string[]): void {
   core.receive(envelope, bytes);
   if (envelope.header.kind !== Kind.Snapshot) return;
   for (const { name, x, y, state } of core.crowd.others.values())
-    lines.push(`see ${name} ${x * 256} ${y * 256} ${toBase64(state!)}`);
+    lines.push(`see ${name} ${x * 256} ${y * 256} ${toBase64(state!.subarray(0, -1))}`);
 }
 
 function loggingHost(game: GameDescription, lines: string[], now: () => number): CoreHost {

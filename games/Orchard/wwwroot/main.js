@@ -13,11 +13,12 @@ addEventListener('keydown', (e) => {
 });
 addEventListener('keyup', (e) => keys.delete(e.key));
 
+world.move(() => ({
+  x: 127 * (keys.has('ArrowRight') - keys.has('ArrowLeft')),
+  y: 127 * (keys.has('ArrowDown') - keys.has('ArrowUp')),
+}));
+
 world.onFrame(() => {
-  world.move({
-    x: 127 * (keys.has('ArrowRight') - keys.has('ArrowLeft')),
-    y: 127 * (keys.has('ArrowDown') - keys.has('ArrowUp')),
-  });
   land.clearRect(0, 0, canvas.width, canvas.height);
   for (const tree of world.trees) dot(tree, 10, 'forestgreen');
   for (const player of world.players) dot(player, 8, player === world.me ? 'tomato' : 'steelblue');

@@ -18,10 +18,10 @@ public record AuthorityOptions : IValidatableObject
     public string World { get; init; } = "main";
 
     /// <summary>
-    /// How movement reaches other players. <c>Server</c>: the server sends it. <c>Hybrid</c>: players send it to each
-    /// other, and their inputs to the server in batches. The server computes every step in both modes.
+    /// Whether players link to each other. Links show their moves sooner and save the server traffic, but reveal their
+    /// addresses. They never change what happens in the game.
     /// </summary>
-    public AuthorityMode Authority { get; init; } = AuthorityMode.Hybrid;
+    public bool DirectLinks { get; init; } = true;
 
     /// <summary>
     /// The seed for procedural terrain. <c>serve</c> stores it with a new world, and refuses a different one later.
@@ -48,11 +48,14 @@ public record AuthorityOptions : IValidatableObject
     /// </summary>
     public long JournalBytesMax { get; init; }
 
-    /// <summary>The server's ticks per second.</summary>
+    /// <summary>
+    /// How often a second the server sends changes. A game with a motion ticks at the motion's rate, which caps this
+    /// one. A game without one ticks at this rate.
+    /// </summary>
     [Range(1, 60)]
     public int TickRateHz { get; init; } = 20;
 
-    /// <summary>The time limits for players' inputs.</summary>
+    /// <summary>What happens to a player's movement when its connection or the server fails.</summary>
     public MovementOptions Movement { get; init; } = new();
 
     /// <summary>The retries and bounds of effects.</summary>

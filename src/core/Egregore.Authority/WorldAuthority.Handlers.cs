@@ -11,15 +11,35 @@ internal sealed partial class WorldAuthority
 {
     public static void OnCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
-        // Inputs that arrived in time may be queued behind the call, so deadlines go by its arrival.
-        if (world._crowd is { } crowd && !session.IsSpectator)
-            crowd.Simulation.ReceiveCall(session, payload, world._receivedMs);
-        else
+        if (!world.TryHold(session, payload, isExcess: false))
             world.RunCall(session, payload, nowMs);
     }
 
-    /// <summary>Runs a player's call, now that the simulation has reached its tick.</summary>
-    public void RunCall(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    /// <summary>Runs or refuses a call whose tick has come.</summary>
+    public void RunHeldCall(Session session, ReadOnlySpan<byte> payload, bool isExcess)
+    {
+        var (started, tickMs) = (_time.GetTimestamp(), _truth.WorldTimeMs + _truth.LagMs);
+        // A kicked player's next call must not run.
+        RemoveKicked(tickMs);
+        if (!session.IsOpen)
+            return;
+        RestoreAccount(session, tickMs);
+        if (isExcess)
+            RefuseCall(session, payload);
+        else
+            RunCall(session, payload, tickMs);
+        ChargeLoopTime(session.Connection?.Address ?? session.Address, started);
+    }
+
+    private bool TryHold(Session session, ReadOnlySpan<byte> payload, bool isExcess)
+    {
+        if (_crowd is not { Ticks.HasTicks: true } || session.IsSpectator)
+            return false;
+        _crowd.Ticks.ReceiveCall(session, payload, isExcess, _receivedMs);
+        return true;
+    }
+
+    private void RunCall(Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (Zone?.Leaves(session) == true)
             return;
@@ -54,17 +74,16 @@ internal sealed partial class WorldAuthority
         if (nowMs < _mispredictionLineMs)
             return;
         _mispredictionLineMs = nowMs + 60_000;
-        LogMispredicts(_log, session.Peer, session.Motion!.Delay.Ms, _options.Movement.InputWindowMs);
+        LogMispredicts(_log, session.Peer, session.RttMs);
     }
 
     public static void OnExcessCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
-        // Calls are answered in order.
-        world._crowd?.Simulation.ReleaseCalls(session, nowMs);
-        world.RefuseCall(session, payload);
+        if (!world.TryHold(session, payload, isExcess: true))
+            world.RefuseCall(session, payload);
     }
 
-    public void RefuseCall(Session session, ReadOnlySpan<byte> payload) =>
+    private void RefuseCall(Session session, ReadOnlySpan<byte> payload) =>
         Decline(session, payload, RefusalCode.RateLimited, "too many actions");
 
     private void Decline(Session session, ReadOnlySpan<byte> payload, RefusalCode code, string text)

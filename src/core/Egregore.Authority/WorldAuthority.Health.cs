@@ -1,3 +1,5 @@
+using Egregore.World;
+
 namespace Egregore.Authority;
 
 // Whether the world's threads make progress. Any thread.
@@ -18,6 +20,7 @@ internal sealed partial class WorldAuthority
             var where = _truth.RunningReducer switch
             {
                 null => "outside any reducer",
+                Simulation.TickName => "in OnTick",
                 "$connect" => "in OnJoin",
                 "$disconnect" => "in OnLeave",
                 Game.CreateName => "in OnCreate",

@@ -25,6 +25,7 @@ internal sealed partial class WorldAuthority
         if (Zone is not null && !IsHere(connection, greeting))
             return;
         // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
+        RunTicks(now);
         _truth.Tick(now);
         if (Sanctions.FindBan(_truth, greeting.Peer) is { } ban)
         {
@@ -126,7 +127,7 @@ internal sealed partial class WorldAuthority
         session.ActiveMs = now;
         _pace?.OnActivity(now);
         session.IsOpen = true;
-        session.OffMeshUntilMs = hello.IsThin ? long.MaxValue : 0;
+        session.IsThin = hello.IsThin;
         connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(session.Peer) ?? connection.Allowance;
         _truth.SetBudget(session.Id, connection.Allowance.Subscriptions);
         connection.Session = session;
@@ -261,9 +262,8 @@ internal sealed partial class WorldAuthority
                 Peer = session.Peer,
                 World = _options.World,
                 Game = MessageRouter.GameId(Definition),
-                Authority = session.IsSpectator ? AuthorityMode.Server : _options.Authority,
                 Seed = _options.Seed,
-                TickRateHz = (byte)_options.TickRateHz,
+                TickRateHz = (byte)SendRateHz,
                 Time = (ulong)NowMs,
                 Transaction = _truth.DurableTransaction,
                 Resumed = resumed,
@@ -281,7 +281,7 @@ internal sealed partial class WorldAuthority
                 FiltersChat = Chat.IsFiltered,
                 StunPort = session.Connection?.StunPort ?? 0,
                 State = session.LastState,
-                StateTick = session.Motion?.Tick ?? 0,
+                StateTick = _crowd?.TickOf(session) ?? 0,
                 Crowd = _crowd?.Id ?? 0,
                 ServerKey = _serverKey,
                 TurnUsername = turn.Username,
@@ -338,7 +338,6 @@ internal sealed partial class WorldAuthority
 
     private void Detach(Session session, long nowMs, bool lingers = true)
     {
-        _crowd?.Simulation.Detach(session, nowMs);
         DropBacklog(session);
         session.Connection = null;
         session.DetachedMs = Math.Max(1, nowMs);
@@ -346,17 +345,17 @@ internal sealed partial class WorldAuthority
         _seats?.Invalidate();
         foreach (var module in session.IsSpectator ? [] : _modules)
             module.PlayerLeft(session.Peer);
-        if (lingers)
-            _crowd?.Linger(session, nowMs);
-        else
-            _crowd?.Leave(session);
+        _crowd?.Detach(session, lingers);
         _truth.Disconnected(session.Id, nowMs);
     }
 
     /// <summary>A client says goodbye: for good, or because its page is unloaded and may come back.</summary>
     private void Leave(Session session, bool mayReturn, long nowMs)
     {
-        _crowd?.Simulation.Finish(session, nowMs);
+        if (!mayReturn)
+            _crowd?.Ticks.DropCalls(session, runsThem: true);
+        if (!session.IsOpen)
+            return;
         var connection = session.Connection;
         if (mayReturn)
             Drop(session, nowMs);
@@ -377,7 +376,7 @@ internal sealed partial class WorldAuthority
 
     private void End(Session session)
     {
-        _crowd?.Leave(session);
+        _crowd?.Remove(session);
         session.IsOpen = false;
         _sessions.Remove(session);
     }

@@ -18,9 +18,9 @@ namespace Egregore.Authority;
 /// supplies the clock, randomness, schedulers, the journal and connections.
 /// </summary>
 /// <remarks>
-/// Connections hand their messages to <see cref="Router"/>, which queues commands for the loop. Commands (hellos,
-/// reducer calls, subscriptions) wake the loop and run at once. Each tick computes players' steps, runs scheduled
-/// reducers and modules, and sends each session its deltas and snapshots in one write.
+/// Connections hand their messages to <see cref="Router"/>, which queues commands for the loop. Commands wake the
+/// loop and run at once, except that in a game with a motion, inputs and calls wait for their tick. Each tick steps the
+/// simulation, runs the modules, and sends each session its deltas and snapshots in one write.
 /// </remarks>
 internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 {
@@ -57,18 +57,23 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private long _tick;
     private long _tickBefore;
     private long _receivedMs;
+    private bool _isResting;
+
+    // The tick's rows were not durable when it sent its deltas.
+    private bool _sendsAfterCommit;
 
     /// <summary>Recovers the world from its journal. It runs after <see cref="Start"/>.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
+        var motion = setup.Definition.Motion is IMotion moving and not Still ? moving : null;
         var options = _options = setup.Options with
         {
-            // The mesh cannot hide positions.
-            Authority = setup.Game.ActiveVisibility is null ? setup.Options.Authority : AuthorityMode.Server,
+            TickRateHz = motion?.TickRateHz ?? setup.Options.TickRateHz,
             ResumeSeconds = setup.Game.GraceSeconds ?? setup.Options.ResumeSeconds,
         };
+        SendRateHz = Math.Min(setup.Options.TickRateHz, options.TickRateHz);
         _opensOnDemand = setup.ReachableSinceMs is not null;
         SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : setup.Game.SpectatorsMax;
         (Game, _isMatch, _handlesDrops) = (setup.Game, setup.Room?.IsMatch == true, setup.Game.HandlesDrops);
@@ -104,7 +109,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         if (Definition.Motion is IMotion rules)
         {
             _crowd = new MotionHost(this, setup.Game, rules, options, (uint)services.Random.Next(int.MaxValue));
-            Moderation = new Moderation(options, _truth, _sessions, _conduct, _crowd);
+            Moderation = new Moderation(_truth, _sessions, _conduct, _crowd);
+            _truth.Context.Kicked = Moderation.Kick;
         }
 
         _host = new TruthHost(
@@ -114,6 +120,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             new TruthHostOptions
             {
                 TickRateHz = options.TickRateHz,
+                FollowsMotion = motion is not null,
                 // A bounded journal has to be compacted before it is full.
                 SnapshotEveryBytes =
                     options.JournalBytesMax == 0
@@ -171,6 +178,9 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     }
 
     public WorldDefinition Definition { get; }
+
+    /// <summary>How often a second it sends deltas and snapshots.</summary>
+    public int SendRateHz { get; }
 
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => _options.World;
@@ -246,10 +256,14 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     public void Take(long nowMs)
     {
+        if (!IsSlow)
+            RunTicks(nowMs);
         Zone?.Take(nowMs);
         for (var left = _onTheWay.Count; left > 0 && _onTheWay.TryDequeue(out var hello); left--)
             Open(hello.Connection, hello.Greeting);
         RunCommands(nowMs);
+        if (!IsSlow)
+            RunTicks(nowMs);
         foreach (var module in _modules)
             module.Poll(nowMs);
         RunRequests();
@@ -257,8 +271,19 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         if (!_host.IsFinishing)
             return;
         _effects?.Settle(nowMs);
-        _crowd?.Update(nowMs);
+        RunTicks(nowMs);
         StorePositions();
+    }
+
+    /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
+    private void RunTicks(long nowMs) => _crowd?.Ticks.RunUntil(Math.Min(nowMs, _commands.OldestMs ?? nowMs), IsSlow);
+
+    /// <summary>Charges an address for the loop's time since a timestamp, and returns that in milliseconds.</summary>
+    private double ChargeLoopTime(string address, long started)
+    {
+        var ms = Math.Min(_time.GetElapsedTime(started).TotalMilliseconds, AddressBudgets.CommandMsMax);
+        _budgets.ChargeLoopTime(address, ms);
+        return ms;
     }
 
     private void RunCommands(long nowMs)
@@ -276,9 +301,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 command.Return();
             }
 
-            var ms = Math.Min(_time.GetElapsedTime(started).TotalMilliseconds, AddressBudgets.CommandMsMax);
-            _budgets.ChargeLoopTime(command.Connection.Address, ms);
-            totalMs += ms;
+            totalMs += ChargeLoopTime(command.Connection.Address, started);
             if (totalMs >= CommandsMsMax && !_host.IsFinishing)
             {
                 _host.Wake();
@@ -306,13 +329,10 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
                 break;
             case CommandType.Inputs when command.Session?.Connection == command.Connection:
-                _crowd!.Simulation.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
+                _crowd!.Ticks.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
                 break;
             case CommandType.Excess when command.Session?.Connection == command.Connection:
                 MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
-                break;
-            case CommandType.Removal when command.Session is { IsOpen: true } session:
-                Moderation!.Enforce(session, nowMs);
                 break;
         }
 
@@ -323,7 +343,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private void StorePositions()
     {
         foreach (var session in _sessions.All)
-            _crowd?.Simulation.Store(session);
+            _crowd?.Store(session);
     }
 
     public void Committed(GroupCommit commit)
@@ -337,6 +357,9 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         );
         activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
         SettleCalls(commit.Failure is null ? null : TruthHost.CannotStore);
+        if (_sendsAfterCommit)
+            _truth.Flush();
+        _sendsAfterCommit = false;
         if (commit.Failure is null)
             return;
         if (_failureLines.TryTake(1, NowMs))
@@ -365,6 +388,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         var runsGame = !IsSlow || IsTurn(_options.TickRateHz) || NextDeadlineMs() <= nowMs;
         if (runsGame)
         {
+            RunTicks(nowMs);
             _crowd?.Update(nowMs);
             _truth.Tick(nowMs);
         }
@@ -375,21 +399,24 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         Zone?.Tick(nowMs);
         Moderation?.Tick(nowMs);
         _shared?.Leaderboards?.Tick(nowMs);
-        var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
-        if (IsTurn(updateTicks))
-            _truth.Flush();
-        SendBacklogs(nowMs);
-        if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
-            _crowd.Broadcast(nowMs);
-        RemoveKicked(nowMs);
-        if (IsTurn(updateTicks))
-            CloseIfEnded(nowMs);
-        foreach (var session in _sessions.All)
+        var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
+        var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
+        if (sends)
         {
-            session.AnswerPing(nowMs);
-            session.Flush();
+            _truth.Flush();
+            // Calls run in the tick, so their outcomes would otherwise wait for the next one.
+            _sendsAfterCommit = _crowd?.Ticks.HasTicks == true && _truth.DurableTransaction < _truth.Transaction;
         }
 
+        SendBacklogs(nowMs);
+        if (sends)
+            _crowd?.Broadcast(nowMs);
+        _crowd?.Ticks.Report(nowMs);
+        RemoveKicked(nowMs);
+        if (sends)
+            CloseIfEnded(nowMs);
+        foreach (var session in _sessions.All)
+            session.Flush();
         _unflushed.Clear();
         if (IsTurn(Math.Max(1, _options.TickRateHz / 4)))
             Sweep(nowMs);
@@ -411,34 +438,23 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private bool IsTurn(int every) => _tick / every != _tickBefore / every;
 
     /// <summary>
-    /// Where peers carry movement, a calm world wakes up for motion snapshots and for what its rules have planned. A
-    /// slow room wakes up once a second, and for its deadlines.
+    /// A world in which nothing moves wakes up twice a second, and for what its rules have planned. A slow room wakes
+    /// up once a second, and for its deadlines.
     /// </summary>
     public int RestTicks
     {
         get
         {
-            var nowMs = NowMs;
-            if (IsSlow && _backlogged.Count == 0 && !_commands.HasPostponed && _effects is not { IsBusy: true })
-                return RestUntil(_options.TickRateHz, NextDeadlineMs(), nowMs);
-            if (
-                _options.Authority == AuthorityMode.Server
-                || _crowd is null
-                || _backlogged.Count > 0
-                || _commands.HasPostponed
-                || _effects is { IsBusy: true }
-                || _crowd.Simulation.IsBusy
-                || Array.Exists(_modules, static module => !module.IsIdle)
-                || Zone is { IsBusy: true }
-                || Step >= LoadStep.FewerUpdates
-            )
-            {
-                return 0;
-            }
-
-            // Without frames there are still batches and pings once a second.
-            var period = _crowd.IsAsked ? _crowd.FramePeriod : Math.Max(_crowd.FramePeriod, _options.TickRateHz / 2);
-            return RestUntil(period, _truth.NextCallMs, nowMs);
+            var isBusy = _backlogged.Count > 0 || _commands.HasPostponed || _effects is { IsBusy: true };
+            if (IsSlow && !isBusy)
+                return RestUntil(_options.TickRateHz, NextDeadlineMs(), NowMs);
+            _isResting =
+                !isBusy
+                && _crowd is { IsBusy: false }
+                && Array.TrueForAll(_modules, static module => module.IsIdle)
+                && Zone is not { IsBusy: true }
+                && Step < LoadStep.FewerUpdates;
+            return _isResting ? RestUntil(Math.Max(1, _options.TickRateHz / 2), _truth.NextCallMs, NowMs) : 0;
         }
     }
 
@@ -466,7 +482,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         Zone?.Settle(NowMs);
         _seats?.Update(NowMs);
-        _commands.WakesAlways = IsSlow;
+        _commands.WakesAlways = IsSlow || _isResting;
         if (_opensOnDemand)
             PublishTimes(NowMs);
         foreach (var session in _unflushed)
@@ -526,11 +542,10 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "player {Player} is being corrected all the time. Either its inputs take longer than {DelayMs} ms "
-            + "plus the input window of {WindowMs} ms (see Movement:DelayMsMax and Movement:InputWindowMs), "
-            + "or the motion's step is not deterministic, or the client is modified"
+        Message = "player {Player} is being corrected all the time. Either its inputs keep arriving late (its round "
+            + "trip is {RttMs} ms), or the motion's step is not deterministic, or the client is modified"
     )]
-    private static partial void LogMispredicts(ILogger log, PeerId player, int delayMs, int windowMs);
+    private static partial void LogMispredicts(ILogger log, PeerId player, int rttMs);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
     private static partial void LogJournal(ILogger log, string failure);

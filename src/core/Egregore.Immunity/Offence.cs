@@ -3,22 +3,22 @@ namespace Egregore.Immunity;
 /// <summary>What a player can be accused of.</summary>
 public enum Offence : byte
 {
-    /// <summary>States that the game's rules forbid: speed, teleports, flight, walls. The rules say which.</summary>
+    /// <summary>Moves that the rules forbid. Only sanctions stored by earlier versions have it.</summary>
     Movement = 0,
 
     /// <summary>More ticks than time.</summary>
     Pace,
 
-    /// <summary>More actions than the game allows.</summary>
+    /// <summary>Too many calls. Only sanctions stored by earlier versions have it.</summary>
     Flood,
 
-    /// <summary>Two accounts of one tick, both signed.</summary>
+    /// <summary>Sending its peers other inputs than the server.</summary>
     Equivocation,
 
-    /// <summary>Not signing the states that it sends, or signing others.</summary>
+    /// <summary>Not signing the inputs that it sends to its peers, or signing others.</summary>
     Withholding,
 
-    /// <summary>Holding back states that the link would have carried in time.</summary>
+    /// <summary>Sending its peers inputs late, or not at all. A bad link looks the same.</summary>
     Delay,
 
     /// <summary>Acting on what it was never sent.</summary>

@@ -6,9 +6,6 @@ public sealed record JudgeOptions
     /// <summary>How long players remain removed, minutes. Default 60.</summary>
     public int RemovalMinutes { get; init; } = 60;
 
-    /// <summary>Proofs of others that are checked, a second; bursts of two seconds pass. Default 20.</summary>
-    public int ProofsPerSecond { get; init; } = 20;
-
     /// <summary>The most players with a stored record. Default 1,024.</summary>
     public int PlayersMax { get; init; } = 1_024;
 

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Judges;
 
-// Offences that cannot be proved. The peers that monitor a player vote, but votes alone convict no player here: this
+// The peers that monitor a player vote, but votes alone convict no player here: this
 // machine must have observed the offence, too. So colluders who surround a player convince only themselves.
 public sealed partial class JudgePart
 {
@@ -33,12 +33,8 @@ public sealed partial class JudgePart
         }
     }
 
-    /// <summary>
-    /// Not walls and flight: what a player builds or digs reaches nobody without a server. A bad line looks like delay,
-    /// and a good player like one who aims too well.
-    /// </summary>
-    private static bool IsForVote(Offence offence) =>
-        offence is Offence.Pace or Offence.Flood or Offence.Equivocation or Offence.Withholding;
+    /// <summary>A bad link looks like delay, and without a server there are no inputs to compare with.</summary>
+    private static bool IsForVote(Offence offence) => offence is Offence.Pace or Offence.Withholding;
 
     private bool ReceiveVote(PeerId from, ReadOnlySpan<byte> message)
     {
@@ -58,7 +54,7 @@ public sealed partial class JudgePart
             if (nowMs - votedMs >= VoteAgainMs)
             {
                 _removed[accused] = nowMs;
-                OnViolation(Kind.Vote, message);
+                OnViolation(message);
             }
 
             return true;

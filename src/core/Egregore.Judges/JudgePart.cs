@@ -5,25 +5,20 @@ using Egregore.Wire;
 namespace Egregore.Judges;
 
 /// <summary>
-/// Players judge each other while no server does. Proofs spread to all peers, and each machine runs the rules again.
-/// Unproved offences go to a vote of the peers that monitor the player, weighted by what this machine knows of them. A
-/// player convicted four times gets no link and is hidden for an hour.
+/// Players judge each other while no server does. The peers that monitor a player vote, weighted by what this machine
+/// knows of them. A convicted player gets no link, and is hidden for an hour.
 /// </summary>
-/// <remarks>
-/// As soon as a server is there, it decides again: it is shown what this machine has proved, and removals end here.
-/// </remarks>
+/// <remarks>As soon as a server is there, it decides again, and removals end here.</remarks>
 public sealed partial class JudgePart : ClientModule
 {
     private const int LookMs = 1_000;
     private const int NoticesMax = 64;
 
     private readonly JudgeOptions _options;
-    private readonly PenaltyOptions _penaltyOptions;
-    private readonly CourtOptions _courtOptions;
     private readonly TrustBook _trust;
     private readonly PenaltyBook _penalties;
     private readonly Court _court;
-    private readonly Queue<(Kind Kind, byte[] Message)> _notices = [];
+    private readonly Queue<byte[]> _notices = [];
 
     // With the time at which this machine last voted against them.
     private readonly Dictionary<PeerId, long> _removed = [];
@@ -35,22 +30,21 @@ public sealed partial class JudgePart : ClientModule
     public JudgePart(JudgeOptions? options = null)
     {
         _options = options ?? new JudgeOptions();
-        _penaltyOptions = new PenaltyOptions
+        var penalties = new PenaltyOptions
         {
+            CorrectionMinutes = _options.RemovalMinutes,
             RemovalMinutes = _options.RemovalMinutes,
             PeersMax = _options.PlayersMax,
         };
         _trust = new TrustBook(new TrustOptions { PeersMax = _options.PlayersMax });
-        _penalties = new PenaltyBook(_penaltyOptions);
+        _penalties = new PenaltyBook(penalties);
         // Few watch a player, and many are new. That is enough, since this machine has to agree as well.
-        _courtOptions = new CourtOptions { VotersMin = _options.VotersMin, WeightMin = 0 };
-        _court = new Court(_trust, _penalties, _courtOptions);
+        _court = new Court(_trust, _penalties, new CourtOptions { VotersMin = _options.VotersMin, WeightMin = 0 });
     }
 
     private enum Word : byte
     {
-        Proof = 1,
-        Vote,
+        Vote = 2,
         Watched,
     }
 
@@ -67,16 +61,15 @@ public sealed partial class JudgePart : ClientModule
     public override void Start(IClientHost host)
     {
         _machine = host as IJudgeHost ?? throw new ArgumentException("it cannot remove players", nameof(host));
-        _rate = new TokenBucket(_options.ProofsPerSecond, 2 * _options.ProofsPerSecond, host.NowMs);
         base.Start(host);
     }
 
     /// <inheritdoc/>
-    public override void OnViolation(Kind kind, ReadOnlySpan<byte> message)
+    public override void OnViolation(ReadOnlySpan<byte> vote)
     {
         // Told at the next tick: now the mesh may be in the middle of something.
         if (_notices.Count < NoticesMax)
-            _notices.Enqueue((kind, message.ToArray()));
+            _notices.Enqueue(vote.ToArray());
     }
 
     /// <inheritdoc/>
@@ -84,7 +77,6 @@ public sealed partial class JudgePart : ClientModule
         !message.IsEmpty
         && (Word)message[0] switch
         {
-            Word.Proof when !isDirect => ReceiveProof(from, message[1..]),
             Word.Vote when !isDirect => ReceiveVote(from, message[1..]),
             Word.Watched when isDirect => ReceiveWatched(from, message[1..]),
             _ => false,
@@ -95,10 +87,8 @@ public sealed partial class JudgePart : ClientModule
     {
         while (_notices.TryDequeue(out var notice))
         {
-            if (notice.Kind == Kind.Accusation)
-                Prove(notice.Message);
-            else if (VoteView.TryRead(notice.Message, out var vote) == VerifyError.None)
-                Vote(vote.Peer, (Offence)vote.Offence, notice.Message);
+            if (VoteView.TryRead(notice, out var vote) == VerifyError.None)
+                Vote(vote.Peer, (Offence)vote.Offence, notice);
         }
 
         var nowMs = Host.NowMs;
@@ -112,9 +102,7 @@ public sealed partial class JudgePart : ClientModule
         if (Machine.HasServer && !_hadServer)
             Yield();
         _hadServer = Machine.HasServer;
-        if (_hadServer)
-            ShowServer(nowMs);
-        else
+        if (!_hadServer)
             Remove(nowMs);
     }
 
@@ -131,12 +119,11 @@ public sealed partial class JudgePart : ClientModule
     }
 
     private bool IsRemoved(PeerId player, long nowMs) =>
-        player != Host.Self && _penalties.Find(player, nowMs) is { Step: PenaltyStep.Removal };
+        player != Host.Self && _penalties.Find(player, nowMs) is not null;
 
     private void Forgive(PeerId player)
     {
         _penalties.Lift(player);
-        _proved.GetValueOrDefault(player)?.Settle();
         if (_removed.Remove(player))
             Machine.Admit(player);
     }

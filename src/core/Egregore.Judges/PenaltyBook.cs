@@ -6,10 +6,10 @@ namespace Egregore.Judges;
 /// <summary>What happens to a player who broke the rules, in this order.</summary>
 public enum PenaltyStep : byte
 {
-    /// <summary>Others do not show what the rules forbid.</summary>
+    /// <summary>Others draw the player from the server's snapshots, and exchange no inputs with it.</summary>
     SoftCorrection = 0,
 
-    /// <summary>Truth gets the player's movement, and puts it back where it may be.</summary>
+    /// <summary>The same, as a second warning.</summary>
     TruthCorrection,
 
     /// <summary>The player's votes and accusations do not count.</summary>

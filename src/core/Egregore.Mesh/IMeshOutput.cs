@@ -63,13 +63,7 @@ public interface IMeshOutput
     void DeliverGossip(in GossipMessage message);
 
     /// <summary>
-    /// Motion states of the peer at the other end of a link: one, or a few in a row, of which the sequence is the last
-    /// one's. Newer than those before; late and repeated ones are dropped.
-    /// </summary>
-    void DeliverMotion(PeerId from, uint sequence, ReadOnlySpan<byte> states);
-
-    /// <summary>
-    /// A message for the host itself from a linked peer (ping, pong, checkpoint, signal, action and the like).
+    /// A message for the host itself from a linked peer (ping, pong, inputs, signal, action and the like).
     /// </summary>
     void DeliverDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload);
 

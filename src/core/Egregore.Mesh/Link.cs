@@ -150,13 +150,4 @@ internal sealed class Link(PeerId peer, int slot, MeshOptions options, long nowM
         _penaltyMs = nowMs;
         return _penalty >= max;
     }
-
-    // Motion states.
-    public bool MotionHeard { get; set; }
-
-    public uint MotionSequence { get; set; }
-
-    public int MotionIntervalMs { get; set; }
-
-    public long NextMotionMs { get; set; }
 }

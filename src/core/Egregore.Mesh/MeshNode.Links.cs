@@ -83,7 +83,6 @@ public sealed partial class MeshNode
         SendHeartbeat(link, nowMs);
         _heartbeatDueMs = Math.Min(_heartbeatDueMs, link.NextHeartbeatMs);
         _state.LinkOpened(nowMs);
-        RankLinks();
         _context.Output.LinkChanged(peer, link.Kind);
         return true;
     }
@@ -180,7 +179,6 @@ public sealed partial class MeshNode
         _context.Links.Remove(link);
         _gossip.LinkClosed(link);
         ChoosePushers(nowMs);
-        RankLinks();
         _context.Output.LinkChanged(link.Peer, null);
     }
 

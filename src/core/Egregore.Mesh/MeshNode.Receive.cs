@@ -80,8 +80,6 @@ public sealed partial class MeshNode
 
         switch (kind)
         {
-            case Kind.Motion:
-                return ReceiveMotion(link, envelope, nowMs);
             case Kind.Gossip:
                 return _gossip.Receive(link, envelope, raw, nowMs);
             case Kind.GossipHave:
@@ -96,18 +94,8 @@ public sealed partial class MeshNode
                 return ReceiveJoin(link, envelope.Payload, nowMs);
             case Kind.PeerLeave:
                 return ReceiveLeave(link, envelope.Payload, nowMs);
-            case Kind.Ping
-            or Kind.Pong
-            or Kind.Checkpoint
-            or Kind.Digest
-            or Kind.AccountRequest
-            or Kind.Account
-            or Kind.Signal
-            or Kind.Action
-            or Kind.ActionResult
-            or Kind.Subscribe
-            or Kind.Delta
-            or Kind.ContentShare:
+            case Kind.Ping or Kind.Pong:
+            case var _ when IsForHosts(kind):
                 _context.Output.DeliverDirect(link.Peer, kind, envelope.Header.Sequence, envelope.Payload);
                 return ReceiveResult.Accepted;
             default:

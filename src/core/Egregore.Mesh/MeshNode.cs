@@ -47,9 +47,6 @@ public sealed partial class MeshNode
         _gossip = new GossipEngine(_context, nowMs) { Handler = new Handler(this) };
         _router = new Router(_context);
         _maintenanceDueMs = nowMs + 1 + _context.Random.Next(Math.Min(200, options.MaintenanceMs));
-        _motion = new byte[EnvelopeCodec.SizeMax(options.MotionBytesMax)];
-        _gathered = new byte[options.MotionBytesMax * options.MotionTogether];
-        _reflexes = new byte[EnvelopeCodec.SizeMax(_gathered.Length)];
     }
 
     /// <summary>This peer.</summary>
@@ -118,7 +115,6 @@ public sealed partial class MeshNode
 
         _chooser.Choose(nowMs);
         ChoosePushers(nowMs);
-        RankLinks();
         if (!_joinAnnounced && _context.Links.Count > 0)
         {
             _joinAnnounced = true;
@@ -198,14 +194,6 @@ public sealed partial class MeshNode
     /// </summary>
     public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload) =>
         _router.Send(target, payload, default, Kind.ContentShare);
-
-    /// <summary>A neighbour was the first to say where a peer is now: the way to that peer leads through it.</summary>
-    public void HeardOf(PeerId peer, PeerId neighbour, MeshPosition position)
-    {
-        _router.Learn(peer, neighbour);
-        if (_context.Members.Find(peer) is { Link: null } member)
-            member.Position = position;
-    }
 
     /// <summary>Say goodbye to all links and close them. The node can be used again when links open.</summary>
     public void Leave(long nowMs)

@@ -238,30 +238,6 @@ public sealed record MeshOptions
     /// <summary>Routed messages a second from one link. Default 20.</summary>
     public int RoutedPerSecond { get; init; } = 20;
 
-    /// <summary>Largest motion state. Bytes, default 256.</summary>
-    public int MotionBytesMax { get; init; } = 256;
-
-    /// <summary>
-    /// States that go out together while each is where others foresee it: 1 to 8, default 3. Messages are most of what
-    /// a mesh costs its players.
-    /// </summary>
-    public int MotionTogether { get; init; } = 3;
-
-    /// <summary>Nearest peers that get every motion state. Default 5.</summary>
-    public int MotionFocus { get; init; } = 5;
-
-    /// <summary>
-    /// Rate of the first peer behind the focus. Hertz, default 5; it falls evenly to <see cref="MotionFarHz"/> at the
-    /// last link.
-    /// </summary>
-    public int MotionNearHz { get; init; } = 5;
-
-    /// <summary>Rate of the farthest linked peer. Hertz, default 1.</summary>
-    public int MotionFarHz { get; init; } = 1;
-
-    /// <summary>States a second that go to relayed peers, all of them together. Default 20.</summary>
-    public int RelayedMotionHz { get; init; } = 20;
-
     /// <summary>Throws when options contradict each other. Called by the node's constructor.</summary>
     /// <exception cref="ArgumentException">Names the option.</exception>
     public void Validate()
@@ -271,7 +247,6 @@ public sealed record MeshOptions
         Require(NearLinksWanted >= 1 && NearLinksWanted <= NearLinksMax, nameof(NearLinksWanted));
         Require(LongLinksWanted >= 0 && LongLinksWanted + NearLinksWanted <= LinksMax, nameof(LongLinksWanted));
         Require(LongTrialMs > 0, nameof(LongTrialMs));
-        Require(MotionTogether is >= 1 and <= 8, nameof(MotionTogether));
         Require(LinkTimeoutMs > HeartbeatMs && HeartbeatMs > 0, nameof(LinkTimeoutMs));
         Require(GossipTtl is >= 1 and <= 16, nameof(GossipTtl));
         Require(SeenMax >= 16, nameof(SeenMax));
@@ -284,8 +259,6 @@ public sealed record MeshOptions
         Require(GossipBodyBytesMax > 0 && GossipBodyBytesMax + 512 <= EnvelopeBytesMax, nameof(GossipBodyBytesMax));
         Require(SyncBytesMax > 0 && SyncBytesMax + 4096 <= EnvelopeBytesMax, nameof(SyncBytesMax));
         Require(StateValueBytesMax > 0 && StateValueBytesMax + 1024 <= SyncBytesMax, nameof(StateValueBytesMax));
-        Require(RelayedMotionHz >= 1, nameof(RelayedMotionHz));
-        Require(MotionFarHz >= 1 && MotionNearHz >= MotionFarHz, nameof(MotionNearHz));
         Require(RouteTtl is >= 1 and <= 8, nameof(RouteTtl));
         Require(FarRouteTtl is >= 1 and <= 16, nameof(FarRouteTtl));
         Require(MaintenanceMs > 0 && SyncMs > 0 && SyncHotMs > 0 && ReannounceMs > 0, nameof(MaintenanceMs));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text;
+using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
@@ -23,8 +24,11 @@ public sealed class ClientCore
     /// <summary>The gossip topic of chat while the server is down. The body is the text in UTF-8.</summary>
     public const byte SayTopic = 1;
 
-    // An honest state leaves up to a frame after its tick.
-    private const int FrameMs = 17;
+    // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
+    private const int ExtrapolatedMsMax = 150;
+
+    // Drawn players wait this much longer than their next state usually takes, in milliseconds.
+    private const int JitterMs = 10;
 
     private readonly MeshOutput _meshOutput;
     private readonly ServerMessages _serverMessages;
@@ -71,20 +75,14 @@ public sealed class ClientCore
         Probes = new LinkProbes(this);
         Nearby = new NeighbourTable(this);
         Interest = new Interest(this, crowd);
-        Digests = new PositionDigests(this, crowd);
         Player = new OwnMotion(this);
         Inputs = new InputSender(this);
-        Motion = new MotionSender(this);
-        Receipts = new ReceiptSampler(this);
-        Judge = new MotionJudge(this);
-        Accounts = new SignedAccounts(this);
+        Exchanges = new InputExchanges(this);
         Chat = new Chat(this, options);
         Modules = new ClientModules(this, seed);
         _serverMessages = new ServerMessages(this);
         _meshOutput = new MeshOutput(this);
-        // A shot counts only if its target was drawn from a recent state.
-        var focus = Math.Max(options.Mesh.MotionFocus, Rules.RewindMs > 0 ? ProtocolLimits.SeenPlayersMax : 0);
-        Mesh = new MeshNode(Self, name, options.Mesh with { MotionFocus = focus }, seed, _meshOutput, nowMs);
+        Mesh = new MeshNode(Self, name, options.Mesh, seed, _meshOutput, nowMs);
     }
 
     /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
@@ -165,9 +163,6 @@ public sealed class ClientCore
     /// <summary>The session's number; 0 before the first welcome.</summary>
     public ulong Session => Server.Id;
 
-    /// <summary>How movement reaches other players in this world.</summary>
-    public AuthorityMode Authority => Server.Authority;
-
     /// <summary>The world's seed, from the server's welcome.</summary>
     public ulong Seed => Server.Seed;
 
@@ -182,6 +177,13 @@ public sealed class ClientCore
     internal ClientCoreOptions Options { get; }
 
     internal IMotion Rules { get; }
+
+    internal MotionClock Clock => new(Rules.TickRateHz);
+
+    /// <summary>A call runs at the start of the next tick, and so sees the state that the player has now.</summary>
+    private uint CallTick => (uint)(Player.Tick + 1);
+
+    internal Simulation Simulation => Cache.Simulation;
 
     /// <summary>The host's clock at its latest call, for callbacks that get no time.</summary>
     internal long NowMs { get; set; }
@@ -207,17 +209,9 @@ public sealed class ClientCore
 
     internal Interest Interest { get; }
 
-    internal PositionDigests Digests { get; }
-
     internal InputSender Inputs { get; }
 
-    internal MotionSender Motion { get; }
-
-    internal ReceiptSampler Receipts { get; }
-
-    internal MotionJudge Judge { get; }
-
-    internal SignedAccounts Accounts { get; }
+    internal InputExchanges Exchanges { get; }
 
     internal Chat Chat { get; }
 
@@ -225,8 +219,7 @@ public sealed class ClientCore
     public void Tick(long nowMs)
     {
         NowMs = nowMs;
-        Rules.BeginTick(nowMs + TruthOffsetMs);
-        var second = (nowMs + TruthOffsetMs) / ProtocolLimits.BatchMs;
+        var second = nowMs / 1_000;
         var isNewSecond = second != _second;
         _second = second;
         Permissions.Tick(nowMs);
@@ -238,16 +231,10 @@ public sealed class ClientCore
         // Not in Act: the caller must know the request's number before it is settled.
         Cache.RejectTooLarge();
         Pacer.SendPaced(nowMs);
-        Server.PingIfIdle(nowMs);
+        Server.PingIfDue(nowMs);
         Modules.Tick();
-        if (Authority != AuthorityMode.Server)
-        {
-            Probes.Probe(nowMs);
-            Digests.PassOn(nowMs);
-            Receipts.Sample(nowMs);
-        }
-
-        Interest.AskForMissingPlayers(nowMs);
+        Probes.Probe(nowMs);
+        Exchanges.Update();
         if (!isNewSecond)
             return;
         Interest.ForgetNeighbours(nowMs);
@@ -327,13 +314,13 @@ public sealed class ClientCore
     /// <returns>False if too many calls wait already.</returns>
     public bool Act<TArgs>(string reducer, TArgs arguments, long nowMs)
         where TArgs : class, IFlatTable<TArgs> =>
-        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, (uint)Player.Tick)) != 0;
+        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, CallTick)) != 0;
 
     /// <summary>The same for a generated call, or one whose arguments are bytes already.</summary>
     /// <returns>The request's number, which <see cref="ClientCache.Settled"/> names; 0 if too many wait.</returns>
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
     public uint Act(ReducerCall call, long nowMs) =>
-        Send(Cache.Act(call, nowMs + TruthOffsetMs, (uint)Player.Tick, DrawnPlayers(call, nowMs)));
+        Send(Cache.Act(call, nowMs + TruthOffsetMs, CallTick, DrawnPlayers(call, nowMs)));
 
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
     public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
@@ -349,33 +336,35 @@ public sealed class ClientCore
     /// <returns>False while its position is unknown.</returns>
     public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition place, out ReadOnlySpan<byte> state)
     {
-        neighbour.Interpolation ??= new Interpolation(Rules, neighbour.Track, Cache.Db, neighbour.Peer);
-        if (!neighbour.Interpolation.TryShow(nowMs, LagMs(neighbour), Player.Tick, out place, out state))
+        place = default;
+        state = default;
+        if (neighbour.Track.IsEmpty)
             return false;
-        neighbour.Drawn = (place, nowMs);
+        place = neighbour.Track.Show(nowMs, TruthOffsetMs - DrawDelayMs(neighbour), out state);
         return true;
     }
-
-    /// <summary>
-    /// The one-way delay of a neighbour's states, in milliseconds; 0 if unknown. For a route through the server, it
-    /// assumes that both legs take equally long.
-    /// </summary>
-    internal double LagMs(Neighbour neighbour) =>
-        neighbour.Path switch
-        {
-            // A player who holds its states back must not be drawn in the past.
-            NeighbourPath.Direct => Math.Max(Math.Max(0, neighbour.DirectRttMs / 2), neighbour.LeastLateMs - FrameMs),
-            // An NPC's states start at the server.
-            NeighbourPath.Truth when neighbour.IsNpc => Math.Max(0, TruthRttMs / 2),
-            NeighbourPath.Relay or NeighbourPath.Truth => Math.Max(0, TruthRttMs),
-            _ => 0,
-        };
 
     /// <summary>Reports a cheater to the operator. A report never leads to a sanction by itself.</summary>
     /// <param name="peer">The player.</param>
     /// <param name="reason">1 to 200 bytes of UTF-8.</param>
     /// <returns>False if there is no session, the player is not near, or the reason is empty or too long.</returns>
-    public bool Report(PeerId peer, string reason) => Judge.Report(peer, reason);
+    public bool Report(PeerId peer, string reason)
+    {
+        var isValid =
+            !string.IsNullOrWhiteSpace(reason) && Encoding.UTF8.GetByteCount(reason) <= ProtocolLimits.ReasonBytesMax;
+        if (!isValid || !Server.IsLive || Nearby.Find(peer) is null)
+            return false;
+        Server.Send(
+            Kind.Vote,
+            new Vote
+            {
+                Peer = peer,
+                Offence = (byte)Offence.Reported,
+                Reason = reason,
+            }.ToArray()
+        );
+        return true;
+    }
 
     /// <summary>Whether a direct link to that peer is open.</summary>
     public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
@@ -432,7 +421,7 @@ public sealed class ClientCore
         NowMs = nowMs;
         _meshOutput.OnSigned(request, signature);
         Signalling.Crypto.OnSigned(request, signature);
-        Accounts.Crypto.OnSigned(request, signature);
+        Exchanges.Crypto.OnSigned(request, signature);
         Modules.Crypto.OnSigned(request, signature);
     }
 
@@ -443,7 +432,7 @@ public sealed class ClientCore
         Certificates.OnVerified(request, valid);
         _meshOutput.OnVerified(request, valid);
         Signalling.Crypto.OnVerified(request, valid);
-        Accounts.Crypto.OnVerified(request, valid);
+        Exchanges.Crypto.OnVerified(request, valid);
         Modules.Crypto.OnVerified(request, valid);
     }
 
@@ -494,16 +483,11 @@ public sealed class ClientCore
     internal void OnWelcome(Welcome welcome)
     {
         var isSameSession = Server.OnWelcome(welcome, NowMs);
+        Exchanges.OnWelcome(welcome);
         if (welcome.State.Length == Rules.StateSizeBytes)
-        {
-            Stats.Corrections += Player.Reconcile(welcome.StateTick, welcome.State.Span) ? 1 : 0;
-            Inputs.OnWelcome(welcome.StateTick, new MotionClock(Rules.TickRateHz).TickAt((long)welcome.Time));
-        }
-
-        Player.OnWelcome();
+            Stats.Corrections += Player.OnWelcome(welcome) ? 1 : 0;
         Chat.IsFiltered = welcome.FiltersChat;
         Interest.OnWelcome(NowMs);
-        Digests.OnWelcome(welcome);
         Pacer.OnWelcome(welcome, isSameSession, NowMs);
         Modules.AskForTrust();
         RaiseIceServers(Permissions.OnWelcome(welcome));
@@ -512,7 +496,13 @@ public sealed class ClientCore
 
     internal void OnCorrection(uint tick, ReadOnlySpan<byte> state)
     {
-        Stats.Corrections += Player.Reconcile(MotionClock.Expand(tick, Player.Tick), state) ? 1 : 0;
+        Stats.Corrections += Player.Reconcile(
+            MotionClock.Expand(tick, Player.Tick),
+            state[..^1],
+            (AvatarMarks)state[^1]
+        )
+            ? 1
+            : 0;
         Server.DoubtClock();
     }
 
@@ -526,42 +516,65 @@ public sealed class ClientCore
 
     internal void RaiseSharedChanged(string key) => SharedChanged?.Invoke(key);
 
+    /// <summary>How far behind the server's clock a neighbour is drawn, in milliseconds.</summary>
+    /// <remarks>
+    /// A shot is tested against the server's history. So with lag compensation, a neighbour is drawn as late as its
+    /// true states take to arrive, as far as the server rewinds. Other games extrapolate players to the present.
+    /// </remarks>
+    private double DrawDelayMs(Neighbour neighbour)
+    {
+        var tickMs = 1_000.0 / Rules.TickRateHz;
+        var knownMs =
+            JitterMs
+            + (
+                neighbour.Path == NeighbourPath.Direct
+                    ? Exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs
+                    : Math.Max(0, TruthRttMs / 2)
+                        + (Math.Ceiling((double)Rules.TickRateHz / Server.SendRateHz) * tickMs)
+            );
+        var leadMs = Player.Lead.OffsetMs - TruthOffsetMs;
+        return Math.Max(
+            0,
+            Rules.RewindMs > 0
+                ? Math.Min(knownMs, Rules.RewindMs - leadMs)
+                : knownMs - (neighbour.IsNpc ? 0 : ExtrapolatedMsMax)
+        );
+    }
+
     /// <summary>
-    /// For lag compensation: where the last frame showed the players that a call names, and the nearest.
+    /// For lag compensation: the moments at which the last frame showed the players that a call names, and the nearest.
     /// </summary>
     private ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
     {
         const int FrameMsMax = 100;
         if (Rules.RewindMs == 0)
             return [];
-        var seen = ImmutableArray.CreateBuilder<SeenPlayer>();
-        var (here, named) = (Player.Place(nowMs), 0);
+        var seen = new List<(double Distance, SeenPlayer Player)>();
         foreach (var neighbour in Nearby.All)
         {
+            var track = neighbour.Track;
             if (
                 neighbour.Handle == 0
-                || (nowMs - neighbour.Drawn.AtMs > FrameMsMax && !TryShow(neighbour, nowMs, out _, out _))
+                || (track.DrawnMs(nowMs - FrameMsMax) is null && !TryShow(neighbour, nowMs, out _, out _))
             )
             {
                 continue;
             }
+            var agoMs = Clock.TimeOf(Player.Tick + 1) - track.DrawnMs(0)!.Value;
             // A crowd must not push the target out of the list.
             var isNamed = call.Arguments.Span.IndexOf(MemoryMarshal.AsBytes([neighbour.Peer.Low])) >= 0;
-            var (place, index) = (neighbour.Drawn.Place, isNamed ? 0 : seen.Count);
-            named += isNamed ? 1 : 0;
-            while (
-                index > named
-                && seen[index - 1] is var other
-                && (new ShownPosition(other.X, other.Y, other.Z) - here).Length > (place - here).Length
-            )
-            {
-                index--;
-            }
-            seen.Insert(index, new SeenPlayer((int)place.X, (int)place.Y, (int)place.Z, neighbour.Handle));
-            seen.Count = Math.Min(seen.Count, ProtocolLimits.SeenPlayersMax);
+            var distance = isNamed ? -1 : Player.Position.DistanceTo(Rules.Position(track.Newest));
+            var index = seen.FindIndex(other => other.Distance > distance);
+            var player = Seen(neighbour.Handle, agoMs);
+            seen.Insert(index < 0 ? seen.Count : index, (distance, player));
         }
 
-        return seen.ToImmutable();
+        // Handle 0 stands for the rows.
+        var rowsAgoMs = Clock.TimeOf(Player.Tick + 1) - (nowMs + TruthOffsetMs) + (TruthRttMs / 2);
+        return [Seen(0, rowsAgoMs), .. seen.Take(ProtocolLimits.SeenPlayersMax - 1).Select(one => one.Player)];
+
+        static SeenPlayer Seen(ushort handle, double agoMs) =>
+            new(handle, (short)Math.Clamp(Math.Round(agoMs), 0, short.MaxValue));
     }
 
     private uint Send(ActionRequest? action)

@@ -49,20 +49,6 @@ public sealed record ClientCoreOptions
     /// </summary>
     public int ReportMs { get; init; } = 30_000;
 
-    /// <summary>
-    /// How often this client relays the positions of other players to its neighbours. Milliseconds, default 500.
-    /// </summary>
-    public int DigestMs { get; init; } = 500;
-
-    /// <summary>Of how many others at a time. Default 32.</summary>
-    public int DigestPlayersMax { get; init; } = 32;
-
-    /// <summary>In how many bytes at most. Default 1,000: they travel in one packet.</summary>
-    public int DigestBytesMax { get; init; } = 1_000;
-
-    /// <summary>States that a signed checkpoint covers at 20 Hz; scaled at other rates. Default 40 (2 s).</summary>
-    public int CheckpointStates { get; init; } = 40;
-
     /// <summary>Neighbours whose states are kept. Default 256.</summary>
     public int NeighboursMax { get; init; } = 256;
 

@@ -8,14 +8,7 @@ public sealed class ClientCoreStats
     /// <summary>Messages from truth that failed verification or had no business there.</summary>
     public long TruthRefused { get; internal set; }
 
-    /// <summary>Motion states of the wrong size, or of more neighbours than the bound.</summary>
-    public long MotionRefused { get; internal set; }
-
-    /// <summary>Checkpoints that are malformed, of unknown peers or over the bound.</summary>
-    public long CheckpointsRefused { get; internal set; }
-
-    /// <summary>Neighbours' states that their own signature proves forbidden: shown to truth, or to other
-    /// players while there is none.</summary>
+    /// <summary>Neighbours' signed inputs that were sent to the server as evidence.</summary>
     public long Accusations { get; internal set; }
 
     /// <summary>Signals that are malformed, unsigned, of another attempt or over the bound.</summary>

@@ -55,7 +55,7 @@ public sealed class RelevantRows
     public void Follow(Position place, int radius = RadiusDefault)
     {
         var here = Cell.Of(place, _core.World.Motion!.IsFlat);
-        if (_middle is { } middle && ((radius == _radius && !IsFar(middle.DistanceTo(here))) || !AreHere))
+        if (_middle is { } middle && ((radius == _radius && middle.DistanceTo(here) < SlackCells) || !AreHere))
             return;
         (_middle, _radius) = (here, radius);
         for (var i = 0; i < _tables.Length; i++)
@@ -75,9 +75,6 @@ public sealed class RelevantRows
             );
         }
     }
-
-    /// <summary>A moving player waits for the next interval at which non-urgent messages go to the server.</summary>
-    private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _core.Inputs.IsNewSecond);
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>
     private void Refused(Refusal refusal)

@@ -30,42 +30,24 @@ public static class ProtocolLimits
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 
-    /// <summary>Players that one <see cref="MissingPlayers"/> names.</summary>
-    public const int MissingPlayersMax = 128;
+    /// <summary>Players that one <see cref="LinkedPlayers"/> names.</summary>
+    public const int LinkedPlayersMax = 32;
 
     /// <summary>Motion ticks in one message of inputs.</summary>
     public const int InputTicksMax = 255;
 
-    /// <summary>The interval between two batches of inputs, and between two messages of receipts.</summary>
-    public const int BatchMs = 1_000;
-
     /// <summary>The longest server outage for which a client keeps its inputs.</summary>
     public const int OutageSecondsMax = 120;
 
-    /// <summary>Receipts in one message.</summary>
-    public const int ReceiptsMax = 32;
+    /// <summary>No honest client sends an input this many milliseconds before the server runs its tick.</summary>
+    public const int LeadMsMax = 1_000;
 
-    /// <summary>The value of <see cref="MotionReceipt.LateMs"/> for a position that other peers have relayed.</summary>
-    public const short RelayedReceipt = short.MinValue;
+    /// <summary>The longest interval between two snapshots of a linked player who moves, in milliseconds.</summary>
+    public const int AuditMsMax = 800;
 
-    /// <summary>The value of <see cref="MotionReceipt.LateMs"/> if the viewer has refused a state.</summary>
-    public const short RefusedReceipt = short.MaxValue;
-
-    /// <summary>The value of <see cref="MotionReceipt.LateMs"/> if a near player's stream had a long gap.</summary>
-    public const short GapReceipt = short.MaxValue - 1;
-
-    /// <summary>
-    /// Clients make up for at most this delay of another player's states, in milliseconds. A player whose states take
-    /// longer is drawn in the past.
-    /// </summary>
-    public const int LeadMsMax = 100;
-
-    /// <summary>Within this many units, a player that the mesh does not deliver is replaced without delay.</summary>
-    public const int NearUnits = 20;
-
-    /// <summary>Players whose drawn position a reducer call carries.</summary>
+    /// <summary>Players for which a reducer call says when they were drawn.</summary>
     public const int SeenPlayersMax = 16;
 
-    /// <summary>The version in <see cref="Hello.Protocol"/>. Clients of version 1 sent positions.</summary>
-    public const ushort Version = 2;
+    /// <summary>The version in <see cref="Hello.Protocol"/>. Clients of version 2 did not lead the server.</summary>
+    public const ushort Version = 3;
 }

@@ -55,12 +55,6 @@ public sealed partial class Database
     /// <summary>Null in a game without rigid bodies.</summary>
     internal IObstacles? Obstacles { get; }
 
-    /// <summary>The world time of the reducer that runs.</summary>
-    internal long ReducerTimeMs { get; set; }
-
-    /// <summary>The caller of the reducer that runs.</summary>
-    internal PeerId ReducerSender { get; set; }
-
     /// <summary>Creates the definition's tables, all empty.</summary>
     public Database(WorldDefinition definition)
     {
@@ -133,7 +127,9 @@ public sealed partial class Database
     /// hash, regardless of history. The cost is linear in the number of rows.
     /// </summary>
     /// <returns>32 bytes.</returns>
-    public byte[] StateHash()
+    public byte[] StateHash() => StateHash(publicOnly: false);
+
+    internal byte[] StateHash(bool publicOnly)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[4096];
@@ -142,7 +138,7 @@ public sealed partial class Database
         foreach (var table in sorted)
         {
             var image = table.Image();
-            if (image.Count == 0)
+            if (image.Count == 0 || (publicOnly && table.Definition.IsPrivate))
             {
                 continue;
             }

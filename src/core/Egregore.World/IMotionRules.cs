@@ -3,14 +3,19 @@ using System.ComponentModel;
 namespace Egregore.World;
 
 /// <summary>
-/// What reducers and peers need to know of a game's motion. A state is the game's own fixed-size struct, as raw bytes.
-/// Implementations are pure, allocate nothing and use only integers, so that all machines agree.
+/// What the <see cref="Simulation"/> needs to know of a game's motion. A state is the game's own fixed-size struct, as
+/// raw bytes. Implementations are pure, allocate nothing and use only integers, so that all machines agree.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMotionRules
 {
     /// <summary>Bytes of one state; constant.</summary>
     int StateSizeBytes { get; }
+
+    /// <summary>
+    /// The constant size of one tick's input, in bytes. A state ends with the input that produced it.
+    /// </summary>
+    int InputSizeBytes { get; }
 
     /// <summary>The struct at the start of a state, for <see cref="ReducerContext.State{TState}"/>.</summary>
     Type? StateType => null;
@@ -25,9 +30,8 @@ public interface IMotionRules
     bool IsFlat => false;
 
     /// <summary>
-    /// Tells these rules from earlier ones and from other games', the same on every machine. Players sign it with
-    /// their steps, so steps that were honest under other rules prove nothing. It has to change whenever
-    /// <see cref="CheckAnywhere"/> comes to reject what it let pass. Default 0.
+    /// Tells these rules from earlier ones. The server refuses a client with another value, which would mispredict
+    /// every step. Default 0.
     /// </summary>
     ushort Fingerprint => 0;
 
@@ -53,33 +57,28 @@ public interface IMotionRules
         new($"A reducer called ctx.{method}, but {rules.GetType().Name} does not override {method}.");
 
     /// <summary>
-    /// A tick begins: states are judged at this world time, milliseconds. For rules that forgive what others may not
-    /// have heard yet.
-    /// </summary>
-    void BeginTick(long worldTimeMs) { }
-
-    /// <summary>
     /// Where a state is. <paramref name="state"/> has <see cref="StateSizeBytes"/> bytes, of any content.
     /// </summary>
     Position Position(ReadOnlySpan<byte> state);
 
-    /// <summary>
-    /// Whether <paramref name="next"/> may follow <paramref name="previous"/>. The bytes are a stranger's: any content
-    /// is met with a verdict.
-    /// </summary>
-    /// <param name="previous">The last state judged.</param>
-    /// <param name="next">The state to judge.</param>
-    /// <param name="ticks">Movement ticks from one to the other, at least 1: states get lost.</param>
-    /// <param name="world">The tables in this client's cache.</param>
-    Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world);
+    /// <summary>Simulates one tick.</summary>
+    /// <param name="state">The previous state. It is untrusted and may have any content.</param>
+    /// <param name="input">The player's input: <see cref="InputSizeBytes"/> untrusted bytes.</param>
+    /// <param name="step">The tables, the player and the time.</param>
+    /// <param name="next">Receives the next state.</param>
+    void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next);
 
     /// <summary>
-    /// Whether <paramref name="next"/> may follow <paramref name="previous"/> in any world at all. A rejection after
-    /// one tick proves to everybody, at any time, that the owner of both states broke the rules.
+    /// Writes the input of a player who holds nothing down. The server uses it when a player's inputs have stopped.
+    /// Default: zeros.
     /// </summary>
-    /// <param name="previous">The state before.</param>
-    /// <param name="next">The state to judge.</param>
-    /// <param name="ticks">Movement ticks from one to the other, at least 1.</param>
-    /// <remarks>Honest programs ask it before they sign a state, so it must never reject what a step gives.</remarks>
-    Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) => Verdict.Ignore;
+    /// <param name="state">The previous state, for inputs that persist, such as a heading.</param>
+    /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
+    void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
+
+    /// <summary>
+    /// Whether the motion opens its own, short scopes of the step budget. Other motions get a whole budget, because a
+    /// step in a voxel world may have to generate terrain.
+    /// </summary>
+    internal bool MetersItself => false;
 }

@@ -82,33 +82,44 @@ public static class JournalReplay
         );
     }
 
+    /// <summary>The numbers that one call drew, from the key in its record.</summary>
+    private sealed class RecordedRandom : ICallRandom
+    {
+        private readonly ChaCha20 _stream = new();
+
+        public ulong Counter { get; set; }
+
+        public RecordedRandom Of(ReadOnlySpan<byte> key)
+        {
+            _stream.Reset(key);
+            return this;
+        }
+
+        public void BeginCall() { }
+
+        public ulong NextUInt64() => _stream.NextUInt64();
+    }
+
     /// <summary>The second database, in which reducers run.</summary>
     private sealed class Rerun
     {
-        private readonly ReducerContext _context;
-        private readonly TransactionLimits _limits;
-        private readonly TruthOptions _options;
+        private readonly Simulation _simulation;
         private readonly JournalGroup _group = new();
-        private readonly ChaCha20 _stream = new();
+        private readonly RecordedRandom _random = new();
         private readonly PartWriter _scratch = new();
-        private readonly PeerStates _states;
         private readonly bool _hasSharedTables;
 
         public Rerun(Database start, TruthOptions options)
         {
-            _options = options;
-            _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
-            Db = new Database(start.Definition);
+            _simulation = new Simulation(new Database(start.Definition), options.Limits);
             Db.CopyFrom(start);
             // These calls have succeeded once. Allocations vary with the JIT, and steps with the state of caches.
             var budget = Db.Meter.Budget;
             Db.Meter.Budget = budget with { StepsMax = 2 * budget.StepsMax, BytesMax = 4 * budget.BytesMax };
-            _context = new ReducerContext(Db);
             _hasSharedTables = start.Definition.Tables.Any(table => table.IsShared);
-            _states = new PeerStates(start.Definition.Motion);
         }
 
-        public Database Db { get; }
+        public Database Db => _simulation.Db;
 
         public List<ReplayMismatch> Mismatches { get; } = [];
 
@@ -120,7 +131,7 @@ public static class JournalReplay
         {
             if (record.Kind is RecordKind.Border or RecordKind.Departed or RecordKind.Arrived)
             {
-                Apply(record);
+                _simulation.Apply(record.ReadChanges());
                 return;
             }
             var name = System.Text.Encoding.UTF8.GetString(record.Reducer);
@@ -131,7 +142,7 @@ public static class JournalReplay
             {
                 return;
             }
-            if (_context.AskedForStates && !record.HasStates)
+            if (_simulation.Context.AskedForStates && !record.HasStates)
             {
                 WithoutStates++;
             }
@@ -140,38 +151,14 @@ public static class JournalReplay
                 Mismatches.Add(new ReplayMismatch(record.Transaction, name, wrong));
             }
             // Go on from what the journal says, so that one difference is reported once.
-            Apply(record);
-        }
-
-        private void Apply(in RecordView record)
-        {
-            var changes = record.ReadChanges();
-            while (changes.MoveNext())
-            {
-                var table = Db.FindDurable(changes.Table);
-                _ = changes.IsDelete ? table?.TryDeleteBytes(changes.Key) : table?.TryPutBytes(changes.Row);
-            }
+            _simulation.Apply(record.ReadChanges());
         }
 
         private string? Execute(in RecordView record, string name)
         {
-            _context.RandomSource = null;
-            if (!record.RandomKey.IsEmpty)
-            {
-                _stream.Reset(record.RandomKey);
-                _context.RandomSource = _stream.NextUInt64;
-            }
-            _states.Load(record.States);
-            _context.Begin(
-                record.Sender,
-                record.WorldTimeMs,
-                record.Transaction,
-                record.Seed,
-                _options.ScheduledMax,
-                _states,
-                _options.StatesAskedMax,
-                prediction: false
-            );
+            _simulation.Random = record.RandomKey.IsEmpty ? null : _random.Of(record.RandomKey);
+            _simulation.Avatars.Load(record.States);
+            (_simulation.WorldTimeMs, _simulation.Transaction) = (record.WorldTimeMs, record.Transaction - 1);
             var reducer = name.Length == 0 ? null : Db.Definition.FindReducer(name);
             var arguments = reducer?.ReadArguments(record.Arguments);
             if (name.Length > 0 && arguments is null)
@@ -180,14 +167,16 @@ public static class JournalReplay
                     ? "this version of the game has no such reducer"
                     : "the arguments are none of this reducer";
             }
-            Db.Begin(_limits);
             try
             {
-                if (record.Kind == RecordKind.Scheduled)
-                {
-                    Db.Table(Db.Definition.Scheduled).Delete(new ScheduledId(record.ScheduledAtMs, record.Session));
-                }
-                reducer?.Run(_context, arguments!);
+                var isScheduled = record.Kind == RecordKind.Scheduled;
+                _simulation.Begin(
+                    new Invocation(reducer, arguments!, record.Sender)
+                    {
+                        Scheduled = isScheduled ? new ScheduledId(record.ScheduledAtMs, record.Session) : null,
+                        Seed = record.Seed,
+                    }
+                );
                 _group.Clear();
                 _group.Add(
                     new TransactionRecord
@@ -205,17 +194,17 @@ public static class JournalReplay
                     && (!_hasSharedTables || Db.RecallSharedChanges(_scratch))
                 )
                 {
-                    Db.Commit();
+                    _simulation.Commit();
                     return null;
                 }
-                Db.Rollback();
+                _simulation.Rollback();
                 return "its changes differ";
             }
 #pragma warning disable CA1031 // Whatever a reducer throws in a replay is a difference to report.
             catch (Exception exception)
 #pragma warning restore CA1031
             {
-                Db.Rollback();
+                _simulation.Rollback();
                 return $"it threw: {exception.Message}";
             }
         }

@@ -7,9 +7,9 @@ namespace Egregore;
 public sealed partial class ReducerContext
 {
     /// <summary>The events of the current call; null in predictions and replays, which send none.</summary>
-    internal List<EmittedEvent>? Events { get; init; }
+    internal List<EmittedEvent>? Events { get; set; }
 
-    internal int EventBytesMax { get; init; }
+    internal int EventBytesMax { get; set; }
 
     /// <summary>The encoded size of <see cref="Events"/>.</summary>
     internal int EventBytes { get; private set; }
@@ -44,7 +44,7 @@ public sealed partial class ReducerContext
 
     internal void BeginEvents()
     {
-        Events!.Clear();
+        Events?.Clear();
         EventBytes = 0;
     }
 

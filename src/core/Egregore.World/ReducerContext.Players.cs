@@ -15,12 +15,15 @@ public sealed partial class ReducerContext
     private readonly List<PeerId> _seenPeers = [];
     private readonly List<Move> _moves = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
-    private PeerStates _states;
+    private Avatars _states;
     private int _statesMax;
 
-    /// <summary>The sender's position at the tick of its call, as the server has computed it from its inputs.</summary>
+    /// <summary>The sender's position when it made the call, as the server has computed it from its inputs.</summary>
     /// <exception cref="ReducerRejectedException">The sender is not a connected player.</exception>
     public Position Here => PositionOf(Sender) ?? throw new ReducerRejectedException("You are not in the world yet.");
+
+    /// <summary>Told of each player that a committed transaction has kicked. It must not run a reducer.</summary>
+    internal Action<PeerId, string>? Kicked { get; set; }
 
     /// <summary>Whether the reducer asked where anybody is.</summary>
     internal bool AskedForStates { get; private set; }
@@ -28,7 +31,7 @@ public sealed partial class ReducerContext
     /// <summary>The number of entries in <see cref="AskedStates"/>.</summary>
     internal int AskedCount => _askedPeers.Count + _seenPeers.Count;
 
-    /// <summary>What the reducer has read, as <see cref="PeerStates.Load"/> takes it.</summary>
+    /// <summary>What the reducer has read, as <see cref="Avatars.Load"/> takes it.</summary>
     internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
 
     /// <summary>
@@ -44,6 +47,19 @@ public sealed partial class ReducerContext
     public TState? State<TState>(PeerId player)
         where TState : unmanaged =>
         State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TState>(state[..SizeOf<TState>()]) : null;
+
+    /// <summary>
+    /// The input with which a player took its last step; null if the player is not in the world. In <c>OnTick</c>, each
+    /// press of a button is seen for at least one tick.
+    /// </summary>
+    /// <typeparam name="TInput">The input of the game's motion, such as <c>TopDownInput</c>.</typeparam>
+    /// <exception cref="ArgumentException">The game's motion has an input of another size.</exception>
+    public TInput? Input<TInput>(PeerId player)
+        where TInput : unmanaged =>
+        Unsafe.SizeOf<TInput>() != _states.Rules.InputSizeBytes
+            ? throw new ArgumentException($"{typeof(TInput).Name} is not the input of the game's motion.")
+        : State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TInput>(state[^Unsafe.SizeOf<TInput>()..])
+        : null;
 
     /// <summary>
     /// The bytes of a player's motion state; empty if the player is not in the world. Reading more players' states
@@ -66,13 +82,8 @@ public sealed partial class ReducerContext
             throw new ReducerRejectedException($"more than {_statesMax} players' places in one transaction");
         }
         _askedPeers.Add(peer);
-        // OnJoin places a player before it has moved, which needs none of its inputs.
-        if (Running != Db.Definition.OnConnect || peer != Sender)
-        {
-            _states.Simulation?.OnRead(peer);
-        }
         var state = _states.Find(peer);
-        PeerStates.Write(_asked, peer, state);
+        Avatars.Write(_asked, peer, state);
         return state;
     }
 
@@ -107,7 +118,7 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Lag compensation: where the sender's screen showed another player at the moment of the call. Test hits against
-    /// it. The server bounds it by the delays that it has measured, and by the motion's <c>RewindMs</c>.
+    /// it. The server rewinds the target through its own history, by at most the motion's <c>RewindMs</c>.
     /// </summary>
     /// <returns>
     /// Null if the target is not in the world. Its newest position in a prediction, and if the target was neither
@@ -126,7 +137,7 @@ public sealed partial class ReducerContext
         if (!_seenPeers.Contains(target))
         {
             _seenPeers.Add(target);
-            PeerStates.WriteSeen(_asked, target, seen);
+            Avatars.WriteSeen(_asked, target, seen);
         }
         return seen;
     }
@@ -184,20 +195,19 @@ public sealed partial class ReducerContext
         _removals.Clear();
     }
 
-    /// <summary>Hands the changes to the simulation. Call it after the transaction has been committed.</summary>
+    /// <summary>Applies the changes of motion states. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
         foreach (var move in _moves)
         {
-            if (!move.IsAbsent)
-            {
-                _states.Set(move.Player, move.State);
-            }
-            _states.Simulation?.OnMoved(move.Player, move.State, move.IsTeleport);
+            var avatar = _states.Get(move.Player)!;
+            move.State.CopyTo(avatar.State, 0);
+            avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
+            avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
         }
         foreach (var (player, reason) in _removals)
         {
-            _states.Simulation?.OnKicked(player, reason);
+            Kicked?.Invoke(player, reason);
         }
     }
 
@@ -217,9 +227,9 @@ public sealed partial class ReducerContext
         var state = State(player);
         var isAbsent = state.IsEmpty;
         // The reducer cannot read this state, so a replay does not need it.
-        if (isAbsent && _states.Simulation is { } simulation)
+        if (isAbsent)
         {
-            state = simulation.StateOfAbsent(player);
+            state = _states.Get(player)?.State;
         }
         if (state.IsEmpty)
         {
@@ -241,7 +251,7 @@ public sealed partial class ReducerContext
         return null;
     }
 
-    private void BeginPlayers(PeerStates states, int statesMax)
+    private void BeginPlayers(Avatars states, int statesMax)
     {
         (_states, _statesMax, AskedForStates) = (states, statesMax, false);
         _asked.ResetWrittenCount();

@@ -6,11 +6,11 @@ namespace Egregore;
 public sealed partial class ReducerContext
 {
     /// <summary>The server time at which a player draws smoothed fields; null in predictions and replays.</summary>
-    internal Func<PeerId, long?>? DrawnAtMs { get; init; }
+    internal Func<PeerId, long?>? DrawnAtMs { get; set; }
 
     /// <summary>
     /// Lag compensation: a row as the sender's screen showed it at the moment of the call. Test hits against it. Its
-    /// <c>[Smooth]</c> fields are rewound by the round trip that the server has measured plus the game's
+    /// <c>[Smooth]</c> fields are rewound by the delay that the sender's client reports plus the game's
     /// <c>SmoothDelayMs</c>, but by no more than the motion's <c>RewindMs</c>.
     /// </summary>
     /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>

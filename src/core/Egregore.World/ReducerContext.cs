@@ -29,7 +29,7 @@ public sealed partial class ReducerContext
     internal ReducerContext(Database db)
     {
         Db = db;
-        _states = new PeerStates(db.Definition.Motion);
+        _states = new Avatars(db.Definition.Motion);
     }
 
     /// <summary>The context of the reducer that runs on this thread.</summary>
@@ -56,8 +56,8 @@ public sealed partial class ReducerContext
     public long WorldTimeMs { get; private set; }
 
     /// <summary>
-    /// In <c>OnEnter</c> and <c>OnExit</c>: the world time at which the player crossed the boundary on its own screen,
-    /// in milliseconds. Unlike <see cref="WorldTimeMs"/>, it has no network delay, so it suits lap times. Otherwise 0.
+    /// In <c>OnEnter</c> and <c>OnExit</c>: the world time within the tick at which the player crossed the boundary, in
+    /// milliseconds. It is finer than <see cref="WorldTimeMs"/>, so it suits lap times. Otherwise 0.
     /// </summary>
     public long CrossedAtMs { get; internal set; }
 
@@ -208,15 +208,15 @@ public sealed partial class ReducerContext
         ulong transaction,
         ulong seed,
         int scheduledMax,
-        PeerStates states,
+        Avatars states,
         int statesMax,
         bool prediction
     )
     {
         BeginPlayers(states, statesMax);
         (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
-        Sender = Db.ReducerSender = sender;
-        WorldTimeMs = Db.ReducerTimeMs = worldTimeMs;
+        Sender = sender;
+        WorldTimeMs = worldTimeMs;
         Db.HasOpenedHiddenRows = false;
         Transaction = transaction;
         IsPrediction = prediction;

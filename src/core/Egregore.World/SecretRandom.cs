@@ -11,12 +11,13 @@ namespace Egregore.World;
 /// The counter is not the transaction's number. A rejected call does not use up that number, and its error message
 /// could show the numbers of the next call.
 /// </remarks>
-internal sealed class SecretRandom(ReadOnlyMemory<byte> secret)
+internal sealed class SecretRandom(ReadOnlyMemory<byte> secret) : ICallRandom
 {
     private readonly ChaCha20 _stream = new();
     private readonly byte[] _key = new byte[ChaCha20.KeyBytes];
-    private ulong _counter;
     private bool _hasKey;
+
+    public ulong Counter { get; set; }
 
     /// <summary>The key of the current call, for the journal; empty if the call drew no number.</summary>
     public ReadOnlySpan<byte> Key => _hasKey ? _key : default;
@@ -46,7 +47,7 @@ internal sealed class SecretRandom(ReadOnlyMemory<byte> secret)
     private void Derive(Span<byte> key)
     {
         Span<byte> counter = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(counter, _counter++);
+        BinaryPrimitives.WriteUInt64LittleEndian(counter, Counter++);
         HMACSHA256.HashData(secret.Span, counter, key);
     }
 }

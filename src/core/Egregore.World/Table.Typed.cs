@@ -209,9 +209,6 @@ public sealed class Table<TRow, TKey> : Table
         return rows;
     }
 
-    /// <summary>Null until a step on the server reads the table.</summary>
-    internal RowHistory<TRow, TKey>? History { get; set; }
-
     internal override void TrackSmooth(in RowChange change, long atMs) =>
         (_tracks ??= new(Typed, Database.Definition.SmoothDelayMs)).Change(
             (TRow?)change.Before,
@@ -467,7 +464,6 @@ public sealed class Table<TRow, TKey> : Table
             guard(this, before ?? after!);
             guard(this, after ?? before!);
         }
-        History?.Add(key, before, Database.ReducerTimeMs, Database.ReducerSender);
         foreach (var ranking in _rankings)
         {
             ranking.AddStamp(before, after);

@@ -96,13 +96,10 @@ public sealed partial class Truth
         _publisher.SmoothTimeMs = Math.Max(_publisher.SmoothTimeMs, smoothTimeMs);
     }
 
-    /// <summary>
-    /// The server time of the smoothed fields that a player drew when it made the running call. The player's measured
-    /// delay stands for both directions, since the time on the way to a client is only that client's claim.
-    /// </summary>
+    /// <summary>The server time of the smoothed fields that a player drew when it made its newest step.</summary>
     private long? DrawnAtMs(PeerId player) =>
-        States.Simulation?.DelayMsOf(player) is { } delayMs
-            ? WorldTimeMs + LagMs - Math.Min(States.Rules.RewindMs, (2 * delayMs) + Definition.SmoothDelayMs)
+        States.Rewind?.ViewDelayMsOf(player) is { } delayMs
+            ? WorldTimeMs + LagMs - Math.Min(States.Rules.RewindMs, delayMs + Definition.SmoothDelayMs)
             : null;
 
     /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>

@@ -84,7 +84,7 @@ public sealed partial class Truth
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_open.Changes));
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(group.Changes));
         Counters.Undone += (long)(Transaction - DurableTransaction);
-        Transaction = DurableTransaction;
+        Simulation.Transaction = DurableTransaction;
         ReadOwnerships();
         _publisher.Undone();
         _watches.ForEach(static watch => watch.Restart());

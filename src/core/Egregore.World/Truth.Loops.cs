@@ -3,16 +3,13 @@ using Egregore.World.Journal;
 
 namespace Egregore.World;
 
-/// <content>Reducers that run on the server's clock: scheduled calls and game loops.</content>
-public sealed partial class Truth
+/// <content>The server's policy for the reducers that the simulation starts: throttles, retries and reports.</content>
+public sealed partial class Truth : ISimulationHost
 {
-    // A scheduled call that is later than this sees the present, so that it does not make up for a pause.
-    private const int CatchUpMsMax = 250;
-
     // A broken loop fails at every run, which would flood the log.
     private const int LoopReportEveryMs = 5_000;
 
-    private readonly Loop[] _loops;
+    private readonly Dictionary<ReducerDefinition, Loop> _loops = [];
     private readonly StepThrottle _scheduledThrottle = new();
     private int _scheduledLeft;
 
@@ -20,90 +17,58 @@ public sealed partial class Truth
     /// When the next scheduled call or loop is due, in milliseconds since the Unix epoch; null if there is none.
     /// </summary>
     public long? NextCallMs =>
-        (FirstCall()?.At, FirstLoop()?.DueMs) switch
+        (NextScheduledMs, RunsLoops?.Invoke() == false ? null : Simulation.Timers.NextLoopMs) switch
         {
             ({ } call, { } loop) => Math.Min(call, loop),
             var (call, loop) => call ?? loop,
         };
 
     /// <summary>When the next scheduled call is due, in milliseconds of world time; null if there is none.</summary>
-    internal long? NextScheduledMs => FirstCall()?.At;
+    internal long? NextScheduledMs => Simulation.Timers.NextCallMs;
 
     /// <summary>Says whether loops run now. Null: they always do.</summary>
     internal Func<bool>? RunsLoops { get; set; }
 
+    /// <summary>Whether loops and <c>OnTick</c> are left out, as in the ticks that a slow room makes up for.</summary>
+    internal bool SkipsLoops { get; set; }
+
     /// <summary>The arguments of a loop: a FlatBuffer with no fields.</summary>
     internal static ReadOnlySpan<byte> NoArguments => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
 
-    /// <summary>
-    /// Advances the world's time, and runs the calls and loops on the way, each at the time at which it is due. They
-    /// therefore keep their period, however the ticks fall.
-    /// </summary>
-    private void RunDue(long nowMs)
+    bool ISimulationHost.RunsLoops => !SkipsLoops && !IsJournalBehind && RunsLoops?.Invoke() != false;
+
+    bool ISimulationHost.MayRunScheduled(long untilMs) =>
+        _scheduledLeft > 0 && !IsJournalBehind && !_scheduledThrottle.IsClosed(untilMs);
+
+    void ISimulationHost.RunScheduled(ScheduledCall call)
     {
-        var untilMs = Math.Max(WorldTimeMs, nowMs - LagMs);
-        foreach (var loop in _loops)
-        {
-            loop.SkipMissed(untilMs, _options.LoopCatchUpMsMax);
-        }
-        while (!IsJournalBehind)
-        {
-            var mayCall = _scheduledLeft > 0 && !_scheduledThrottle.IsClosed(untilMs);
-            var call = mayCall && FirstCall() is { } first && first.At <= untilMs ? first : null;
-            if (FirstLoop() is { } loop && loop.DueMs <= (call?.At ?? untilMs))
-            {
-                RunLoop(loop);
-            }
-            else if (call is not null)
-            {
-                _scheduledLeft--;
-                WorldTimeMs = call.At < untilMs - CatchUpMsMax ? untilMs : Math.Max(WorldTimeMs, call.At);
-                RunScheduled(call);
-            }
-            else
-            {
-                break;
-            }
-        }
-        WorldTimeMs = untilMs;
+        _scheduledLeft--;
+        RunScheduled(call);
     }
 
-    private ScheduledCall? FirstCall()
-    {
-        var calls = Db.Table(Definition.Scheduled).Rows.GetEnumerator();
-        return calls.MoveNext() ? calls.Current : null;
-    }
+    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, WorldTimeMs + LagMs);
 
-    private Loop? FirstLoop()
+    void ISimulationHost.RunLoop(ReducerDefinition reducer, long dueMs)
     {
-        Loop? first = null;
-        foreach (var loop in _loops)
-        {
-            first = first is null || loop.DueMs < first.DueMs ? loop : first;
-        }
-        return first is not null && RunsLoops?.Invoke() == false ? null : first;
-    }
-
-    private void RunLoop(Loop loop)
-    {
-        var dueMs = loop.DueMs;
-        loop.DueMs += loop.Reducer.EveryMs;
-        WorldTimeMs = Math.Max(WorldTimeMs, dueMs);
+        if (!_loops.TryGetValue(reducer, out var loop))
+            _loops[reducer] = loop = new Loop(reducer);
+        if (dueMs <= loop.PausedUntilMs)
+            return;
         var isQuiet = dueMs < loop.QuietUntilMs;
         var outcome = Execute(
-            new Call(RecordKind.Action, loop.Reducer, loop.Arguments)
+            new Call(RecordKind.Action, reducer, loop.Arguments)
             {
-                ArgumentBytes = NoArguments,
+                ArgumentBytes = loop.Call.Arguments.Span,
                 DueMs = dueMs,
                 IsQuiet = isQuiet,
             }
         );
         // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
-        loop.DueMs += _penaltyMs / loop.Reducer.EveryMs * loop.Reducer.EveryMs;
+        loop.PausedUntilMs = _penaltyMs == 0 ? 0 : dueMs + _penaltyMs;
         if (outcome.Code == RefusalCode.StorageUnavailable)
         {
             // One run makes up for all that are missed.
-            loop.IsPostponed = loop.IsPostponed || TryPostpone(new(loop.Reducer.Name, NoArguments.ToArray()), default);
+            loop.IsPostponed = loop.IsPostponed || TryPostpone(loop.Call, default);
             return;
         }
         if (outcome.Code == RefusalCode.None || isQuiet)
@@ -113,32 +78,25 @@ public sealed partial class Truth
         loop.QuietUntilMs = dueMs + LoopReportEveryMs;
         if (outcome.Code == RefusalCode.Rejected)
         {
-            _output.ReducerRejected(loop.Reducer.Name, outcome.Text);
+            _output.ReducerRejected(reducer.Name == Simulation.TickName ? "OnTick" : reducer.Name, outcome.Text);
         }
     }
 
-    /// <summary>A reducer that is due at every multiple of its period, so its schedule needs no storage.</summary>
+    private void RunDue(long nowMs) => Simulation.Timers.Run(this, nowMs - LagMs);
+
     private sealed class Loop(ReducerDefinition reducer)
     {
-        public ReducerDefinition Reducer { get; } = reducer;
+        public ReducerCall Call { get; } = new(reducer.Name, reducer.EveryMs > 0 ? NoArguments.ToArray() : default);
 
-        public object Arguments { get; } = reducer.ReadArguments(NoArguments)!;
+        public object Arguments => field ??= reducer.ReadArguments(Call.Arguments.Span)!;
 
-        /// <summary>The world time of its next run; 0 before the world's first tick.</summary>
-        public long DueMs { get; set; }
+        /// <summary>Runs that are due up to this world time are skipped.</summary>
+        public long PausedUntilMs { get; set; }
 
         /// <summary>Its failures are not reported before this world time.</summary>
         public long QuietUntilMs { get; set; }
 
         /// <summary>Whether a run of it waits for the shared tables.</summary>
         public bool IsPostponed { get; set; }
-
-        /// <summary>Drops the runs that are too late, except the newest one.</summary>
-        public void SkipMissed(long nowMs, int lateMsMax)
-        {
-            var newestMs = nowMs - (nowMs % Reducer.EveryMs);
-            var oldestMs = newestMs - (Math.Max(0, lateMsMax - (nowMs - newestMs)) / Reducer.EveryMs * Reducer.EveryMs);
-            DueMs = DueMs == 0 ? newestMs + Reducer.EveryMs : Math.Max(DueMs, oldestMs);
-        }
     }
 }

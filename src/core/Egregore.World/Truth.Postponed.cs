@@ -52,9 +52,9 @@ public sealed partial class Truth
             {
                 _postponedBySender.Remove(first.Sender);
             }
-            foreach (var loop in _loops)
+            foreach (var (reducer, loop) in _loops)
             {
-                loop.IsPostponed &= loop.Reducer.Name != first.Call.Reducer;
+                loop.IsPostponed &= reducer.Name != first.Call.Reducer;
             }
             if (outcome.Code == RefusalCode.Rejected)
             {

@@ -36,7 +36,7 @@ public sealed partial class Truth
 
     private CallOutcome RetryOrRefuse(in Call call, SharedTablesException failure)
     {
-        Db.Rollback();
+        Simulation.Rollback();
         Db.Shared!.End();
         return failure.MayRetry ? Execute(call) : Refused(RefusalCode.StorageUnavailable, failure.Message);
     }

@@ -26,7 +26,6 @@ public sealed partial class Truth
     private readonly ITruthOutput _output;
     private readonly Publisher _publisher;
     private readonly ReducerContext _context;
-    private readonly TransactionLimits _limits;
     private readonly SecretRandom _random;
     private readonly Dictionary<ulong, SessionState> _sessions = [];
     private readonly List<SessionState> _disconnected = [];
@@ -49,24 +48,19 @@ public sealed partial class Truth
     internal Truth(Database db, TruthOptions options, ITruthOutput output, RecoveredState state)
     {
         options.Validate();
-        Db = db;
         _options = options;
         _output = output;
         _answer = new byte[1024 + options.ReturnValueBytesMax];
-        _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
         _random = new SecretRandom(options.RandomSecret);
-        _context = new ReducerContext(db)
+        Simulation = new Simulation(db, options.Limits)
         {
-            RandomSource = _random.NextUInt64,
-            Events = [],
-            EventBytesMax = options.EventBytesMax,
-            DrawnAtMs = DrawnAtMs,
+            Random = _random,
+            Transaction = state.Transaction,
+            WorldTimeMs = state.WorldTimeMs,
         };
-        _loops = [.. db.Definition.Reducers.Where(reducer => reducer.EveryMs > 0).Select(reducer => new Loop(reducer))];
-        States = new PeerStates(db.Definition.Motion);
-        Transaction = state.Transaction;
+        _context = Simulation.Context;
+        (_context.Events, _context.EventBytesMax, _context.DrawnAtMs) = ([], options.EventBytesMax, DrawnAtMs);
         DurableTransaction = state.Transaction;
-        WorldTimeMs = state.WorldTimeMs;
         NextGroup = state.NextGroup;
         state.Head.CopyTo(_head, 0);
         Kept = state.Kept;
@@ -84,25 +78,29 @@ public sealed partial class Truth
     /// <summary>
     /// The tables, ahead of the journal by what is being written: for rules and checks, not for answers to peers.
     /// </summary>
-    public Database Db { get; }
+    public Database Db => Simulation.Db;
 
-    /// <summary>
-    /// Where peers are, for reducers. The host puts in what it has judged by the game's rules, before it submits an
-    /// action, and takes out who goes.
-    /// </summary>
-    public PeerStates States { get; }
+    /// <summary>The state and the rules. This class adds sessions, the journal and subscriptions.</summary>
+    public Simulation Simulation { get; }
+
+    /// <summary>The players' motion states.</summary>
+    public Avatars States => Simulation.Avatars;
 
     /// <summary>The last transaction executed.</summary>
-    public ulong Transaction { get; private set; }
+    public ulong Transaction => Simulation.Transaction;
 
     /// <summary>The last transaction that cannot be undone: it is in the journal, or needs no record there.</summary>
     public ulong DurableTransaction { get; private set; }
 
     /// <summary>Milliseconds since the Unix epoch; the largest time handed in so far, less its lag.</summary>
-    public long WorldTimeMs { get; private set; }
+    public long WorldTimeMs => Simulation.WorldTimeMs;
 
     /// <summary>Taken off each time that is handed in, milliseconds. A host slows time down by raising it.</summary>
-    public long LagMs { get; set; }
+    public long LagMs
+    {
+        get => Simulation.LagMs;
+        set => Simulation.LagMs = value;
+    }
 
     /// <summary>What happened so far.</summary>
     public TruthCounters Counters { get; } = new();
@@ -343,32 +341,20 @@ public sealed partial class Truth
     private CallOutcome Execute(in Call call)
     {
         var transaction = Transaction + 1;
-        _random.BeginCall();
-        Db.Begin(_limits);
         _beyond = null;
         _penaltyMs = 0;
         int unjournaledBytes;
         ReadOnlyMemory<byte> value;
         try
         {
-            _context.Begin(
-                call.Sender,
-                WorldTimeMs,
-                transaction,
-                seed: 0,
-                _options.ScheduledMax,
-                States,
-                _options.StatesAskedMax,
-                prediction: false
-            );
-            if (call.Kind == RecordKind.Scheduled)
-            {
-                Db.Table(Definition.Scheduled).Delete(call.Scheduled);
-            }
-            _context.BeginEvents();
             Db.Reads = _reads.Begin();
             Db.Shared?.Begin(mayLag: call.DueMs is not null);
-            value = call.Reducer?.Run(_context, call.Arguments);
+            value = Simulation.Begin(
+                new Invocation(call.Reducer, call.Arguments, call.Sender)
+                {
+                    Scheduled = call.Kind == RecordKind.Scheduled ? call.Scheduled : null,
+                }
+            );
             if (value.Length > _options.ReturnValueBytesMax)
             {
                 throw new ReducerRejectedException(
@@ -380,7 +366,7 @@ public sealed partial class Truth
             call.Write?.Invoke();
             if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
             {
-                Db.Commit();
+                Simulation.Rollback();
                 return new CallOutcome(RefusalCode.None, "", Transaction);
             }
             unjournaledBytes = MeasureUnjournaled() + value.Length;
@@ -423,7 +409,7 @@ public sealed partial class Truth
         }
         catch (ReducerRejectedException rejection)
         {
-            Db.Rollback();
+            Simulation.Rollback();
             return Refused(RefusalCode.Rejected, rejection.Message);
         }
         // A game's bug must not stop the world: whatever it throws, its transaction leaves no trace, and the host is
@@ -432,7 +418,7 @@ public sealed partial class Truth
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            Db.Rollback();
+            Simulation.Rollback();
             Counters.ReducersFailed++;
             if (!call.IsQuiet)
             {
@@ -453,11 +439,9 @@ public sealed partial class Truth
             Db.Reads = null;
             Db.Shared?.End();
         }
-        Db.Commit();
-        Transaction = transaction;
+        Simulation.Commit();
         Release(call, unjournaledBytes);
         Counters.Executed++;
-        _context.CommitMoves();
         if (call.Kind != RecordKind.Border)
         {
             _executed?.Invoke(call.Sender, call.Scheduled);
@@ -471,7 +455,7 @@ public sealed partial class Truth
         return new CallOutcome(code, text, 0);
     }
 
-    private void Advance(long nowMs) => WorldTimeMs = Math.Max(WorldTimeMs, nowMs - LagMs);
+    private void Advance(long nowMs) => Simulation.AdvanceTime(nowMs - LagMs);
 
     private void Answer(ulong session, in Answer answer)
     {

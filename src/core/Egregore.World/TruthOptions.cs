@@ -94,6 +94,9 @@ public sealed record TruthOptions
     /// </summary>
     public ReadOnlyMemory<byte> RandomSecret { get; init; }
 
+    internal SimulationLimits Limits =>
+        new(new TransactionLimits(RowChangesMax, RowSizeBytesMax), StatesAskedMax, ScheduledMax, LoopCatchUpMsMax);
+
     /// <summary>Checks all bounds.</summary>
     /// <exception cref="ArgumentException">A bound that cannot work; names it.</exception>
     public void Validate()

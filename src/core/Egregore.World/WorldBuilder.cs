@@ -209,6 +209,9 @@ public sealed class WorldBuilder
     /// <inheritdoc cref="WorldDefinition.HidesPositions"/>
     internal Lazy<bool>? HidesPositions { get; set; }
 
+    /// <inheritdoc cref="WorldDefinition.Triggers"/>
+    internal AreaTriggers? Triggers { get; set; }
+
     internal StepBudget Budget { get; set; } = new();
 
     internal IReadOnlyList<object> Modules { get; set; } = [];
@@ -256,6 +259,7 @@ public sealed class WorldBuilder
             ZoneCells = _zoneCells,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
+            Triggers = Triggers,
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,

@@ -80,6 +80,9 @@ public sealed class WorldDefinition
     /// <summary>Whether the game has fog of war. Lazy, because a client may lack the code of that rule.</summary>
     internal Lazy<bool>? HidesPositions { get; init; }
 
+    /// <summary>Null in a game without areas.</summary>
+    internal AreaTriggers? Triggers { get; init; }
+
     internal StepBudget Budget { get; init; } = new();
 
     /// <summary>The instances of the game's modules whose reducers these are.</summary>
@@ -130,6 +133,7 @@ public sealed class WorldDefinition
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
+            Triggers = Triggers,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,
@@ -155,6 +159,7 @@ public sealed class WorldDefinition
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
+            Triggers = Triggers,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,

@@ -230,6 +230,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Sets the player's input until the next call. Use the motion's input type, such as <see cref="TopDownInput"/>.
+    /// A press lasts for at least one tick, however soon it is released.
     /// </summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
     public void Move<TInput>(TInput input)
@@ -242,6 +243,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (input.Length != _input.Length)
             throw new ArgumentException($"The game's input has {_input.Length} bytes.", nameof(input));
         input.CopyTo(_input);
+        _own.Sample(input);
     }
 
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>

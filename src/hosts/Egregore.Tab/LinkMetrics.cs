@@ -60,7 +60,7 @@ internal sealed class LinkMetrics(ClientCore core)
 
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{{\"tick\":{core.Player.Tick},\"authority\":\"{core.Authority}\",\"direct\":{direct},"
+            $"{{\"tick\":{core.Player.Tick},\"direct\":{direct},"
                 + $"\"relayed\":{_count - direct},\"directMs\":{Median(directMs)},\"viaServerMs\":{Median(serverMs)}}}"
         );
     }

@@ -14,7 +14,7 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
     /// <summary>Nothing was heard of a player for so long.</summary>
     private const int StaleMs = 1_000;
 
-    /// <summary>A player is shown as corrected for so long after the last state that broke the rules.</summary>
+    /// <summary>A player is shown as corrected for so long after its inputs were found forged or too fast.</summary>
     private const int CorrectedMs = 2_000;
 
     private readonly Dictionary<Neighbour, Shown> _shown = [];
@@ -52,15 +52,13 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
 
     private PlayerHead HeadOf(Neighbour neighbour, uint handle, double nowMs)
     {
-        // The server sends nothing about players who stand still.
-        var isQuiet = neighbour is { IsInSight: true, Path: NeighbourPath.Truth };
         return new PlayerHead
         {
             Handle = handle,
             RttMs = (float)links.RttMs(neighbour),
             Path = neighbour.Path,
-            IsStale = !isQuiet && nowMs - neighbour.Track.NewestAtMs > StaleMs,
-            IsCorrected = nowMs - neighbour.RejectedAtMs < CorrectedMs,
+            IsStale = !neighbour.IsInSight && nowMs - neighbour.HeardAtMs > StaleMs,
+            IsCorrected = nowMs - neighbour.CheatedAtMs < CorrectedMs,
         };
     }
 

@@ -9,10 +9,15 @@ namespace Egregore.Physics;
 /// </remarks>
 internal sealed class BodyIndex : IObstacles
 {
+    // A client steps ahead of the server, and its rows are behind. Up to this round trip, it predicts exactly.
+    private const int RoundTripMs = 150;
+
     private const int SquareShift = 3;
 
     // How far a body may have come since the pose that a step meets. A faster one may be mispredicted.
     private const int TravelUnits = 4;
+
+    private const int DeletedMax = 32;
 
     // Players step over an edge of this height, such as that of a box that is not quite level.
     private const int EdgeHeight = Extent.PerUnit / 16;
@@ -20,6 +25,9 @@ internal sealed class BodyIndex : IObstacles
     private readonly IRowMap?[] _rows;
     private readonly Dictionary<long, List<TrackedBody>> _squares = [];
     private readonly List<TrackedBody> _near = [];
+
+    // A client gets a row that changes its cell as a deletion and an insertion, and must not lose its past poses.
+    private readonly Queue<TrackedBody> _deleted = [];
     private readonly bool _isFlat;
     private readonly bool _hasGravity;
     private int _reachUnits;
@@ -31,7 +39,7 @@ internal sealed class BodyIndex : IObstacles
             _rows[i] = (db.Tables[i].Definition.Bodies as BodyTable)?.CreateMap();
         _isFlat = db.Definition.Motion!.IsFlat;
         _hasGravity = db.Definition.Motion is not IPhysicalMotion { BodyGravity: 0 };
-        DelayMs = db.Definition.SmoothDelayMs + 50;
+        DelayMs = db.Definition.SmoothDelayMs + RoundTripMs;
     }
 
     public int DelayMs { get; }
@@ -66,6 +74,12 @@ internal sealed class BodyIndex : IObstacles
         if (rows.Find(row) is not { } body)
         {
             rows.Set(row, body = new TrackedBody(table, row));
+            foreach (var deleted in _deleted)
+            {
+                if (deleted.Table == table && rows.Find(deleted.Row) == body)
+                    body.Continue(deleted);
+            }
+
             Count++;
         }
 
@@ -73,6 +87,9 @@ internal sealed class BodyIndex : IObstacles
         {
             rows.Set(row, null);
             body.IsDeleted = true;
+            if (_deleted.Count == DeletedMax)
+                _deleted.Dequeue();
+            _deleted.Enqueue(body);
             Count--;
         }
         else

@@ -6,7 +6,6 @@ namespace Egregore.Physics;
 /// <summary>The players who are near bodies: they stop them, and push them.</summary>
 internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, CascadeOptions options)
 {
-    // A player who is this near a body sends its inputs at every tick, so that its push comes in time.
     private const int NearUnits = 4;
 
     private const int FlightUnitsMax = 32;
@@ -31,23 +30,14 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         _near.Clear();
         if (_motion is null || index.SolidCount == 0)
             return;
-        foreach (var (peer, state) in truth.States.All)
+        var units = Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax));
+        foreach (var avatar in truth.States.All)
         {
-            if (index.IsNear(_motion.BoxOf(state), Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax))))
-                _near.Add(new Player(peer, default, default));
+            if (avatar.IsPresent && _motion.BoxOf(avatar.State) is var box && index.IsNear(box, units))
+                _near.Add(new Player(avatar.Id, box, _motion.WishOf(avatar.State)));
         }
 
         _near.Sort(static (a, b) => a.Peer.CompareTo(b.Peer));
-        for (var i = 0; i < _near.Count; i++)
-        {
-            var peer = _near[i].Peer;
-            truth.States.Simulation?.OnRead(peer);
-            _near[i] = new Player(
-                peer,
-                _motion.BoxOf(truth.States.Find(peer)),
-                _motion.WishOf(truth.States.Find(peer))
-            );
-        }
     }
 
     /// <summary>The player with an id of <see cref="AddAsBodies"/>; null if it is no longer near.</summary>
@@ -87,10 +77,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         {
             if (wish == default)
                 continue;
-            var (front, seenMs) = (
-                index.AboveEdges(box),
-                nowMs - index.DelayMs - (truth.States.Simulation?.DelayMsOf(peer) ?? 0)
-            );
+            var (front, seenMs) = (index.AboveEdges(box), nowMs - index.DelayMs);
             foreach (var body in index.SolidsNear(box, 1))
             {
                 var velocity = new Vector3(Stopped(0, wish.X), Stopped(1, wish.Y), Stopped(2, wish.Z));

@@ -36,6 +36,16 @@ internal sealed class TrackedBody(Table table, object row)
     /// <summary>The list of the index that it is in, and that list's key.</summary>
     public (List<TrackedBody>? Bodies, long Key) Square { get; set; }
 
+    /// <summary>Takes over the past of a deleted body with the same key, if this is a later frame of it.</summary>
+    public void Continue(TrackedBody deleted)
+    {
+        if (Kind.BodyOf(Row).MovedAtMs <= deleted.Body.MovedAtMs)
+            return;
+        (Body, _solidSinceMs) = (deleted.Body, deleted._solidSinceMs);
+        _poses.Clear();
+        _poses.AddRange(deleted._poses);
+    }
+
     public void Update(object row)
     {
         var before = Body;

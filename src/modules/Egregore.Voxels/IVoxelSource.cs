@@ -1,9 +1,6 @@
 namespace Egregore.Voxels;
 
-/// <summary>
-/// What movement needs to know of a voxel. The low bits are one of the first four; <see cref="Uncertain"/> may be
-/// added.
-/// </summary>
+/// <summary>What movement needs to know of a voxel.</summary>
 [Flags]
 public enum VoxelClass : byte
 {
@@ -16,14 +13,8 @@ public enum VoxelClass : byte
     /// <summary>A body swims in it.</summary>
     Liquid = 2,
 
-    /// <summary>Not known on this node: moves as if solid, and what depended on it is not judged.</summary>
+    /// <summary>Not known on this machine. It stops a body.</summary>
     Unknown = 3,
-
-    /// <summary>
-    /// Added when the voxel changed so lately that its neighbours may not know: what depended on it is not held against
-    /// a peer.
-    /// </summary>
-    Uncertain = 0x80,
 }
 
 /// <summary>

@@ -92,10 +92,7 @@ public readonly record struct MoveState(
     // int x, y, z | short vx, vy, vz | ushort yaw | sbyte pitch | byte buttons | byte flags | byte spare;
     // little-endian.
 
-    /// <summary>
-    /// Reads any 24 bytes; whether they are a possible state is for <see cref="VoxelMovement.Check"/> to say. False:
-    /// another length, or a spare that is not 0.
-    /// </summary>
+    /// <summary>Reads any 24 bytes. False: another length, or a spare that is not 0.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out MoveState state)
     {
         state = default;

@@ -16,7 +16,6 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
 {
     private const int FlagsOffset = 22;
     private const int ButtonsOffset = 3;
-    private const int NearBodyBlocks = 3;
 
     /// <inheritdoc/>
     public int TickRateHz => Limits.TickRateHz;
@@ -32,7 +31,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     [
         new(nameof(VoxelInput.Yaw), "ushort", 0),
         new(nameof(VoxelInput.Pitch), "byte", 2),
-        new(nameof(VoxelInput.Buttons), "ubyte", ButtonsOffset),
+        new(nameof(VoxelInput.Buttons), "ubyte", ButtonsOffset) { IsFlags = true },
     ];
 
     /// <inheritdoc/>
@@ -58,17 +57,9 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
     protected virtual MovementLimits Limits => MovementLimits.Default;
 
-    /// <summary>
-    /// The world time in milliseconds. Use it to allow for recent changes that not all clients have received.
-    /// </summary>
-    protected long NowMs { get; private set; }
-
     /// <summary>Returns the blocks that players collide with.</summary>
     /// <param name="step">The tables at the step's tick.</param>
-    /// <param name="sinceMs">
-    /// When a neighbour's move is validated: the milliseconds since its previous state. 0 for a step.
-    /// </param>
-    protected abstract TVoxels Voxels(in StepContext step, long sinceMs);
+    protected abstract TVoxels Voxels(in StepContext step);
 
     /// <summary>Returns the spawn state of a new player.</summary>
     /// <param name="peer">
@@ -78,36 +69,11 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     protected abstract MoveState Start(PeerId peer);
 
     /// <inheritdoc/>
-    public void BeginTick(long worldTimeMs) => NowMs = worldTimeMs;
-
-    /// <inheritdoc/>
     public Position Position(ReadOnlySpan<byte> state)
     {
         MoveState.TryRead(state, out var body);
         return Egregore.Position.FromRaw(body.X >> 4, body.Y >> 4, body.Z >> 4);
     }
-
-    /// <inheritdoc/>
-    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world)
-    {
-        if (!MoveState.TryRead(previous, out var before) || !MoveState.TryRead(next, out var after))
-            return Verdict.Reject("not a state");
-        var voxels = Voxels(new StepContext(world, default, NowMs), ticks * 1000L / TickRateHz);
-        var verdict = VoxelMovement.Check(before, after, ticks, voxels, Limits);
-        // A rigid body may have stopped or carried the player, at a tick that the check does not know.
-        return
-            verdict.Kind == VerdictKind.Reject
-            && VoxelMovement.CheckAnywhere(before, after, ticks, Limits).Kind != VerdictKind.Reject
-            && world.Obstacles?.IsNear(VoxelMovement.BoxAt(after.X, after.Y, after.Z, Limits), NearBodyBlocks) == true
-            ? Verdict.Ignore
-            : verdict;
-    }
-
-    /// <inheritdoc/>
-    public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
-        MoveState.TryRead(previous, out var before) && MoveState.TryRead(next, out var after)
-            ? VoxelMovement.CheckAnywhere(before, after, ticks, Limits)
-            : Verdict.Reject("not a state");
 
     /// <inheritdoc/>
     void IMotion.Start(PeerId peer, Span<byte> state) => Start(peer).Write(state);
@@ -122,11 +88,11 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
             held.Yaw,
             Math.Max(held.Pitch, (sbyte)-sbyte.MaxValue)
         );
-        VoxelMovement.StepAmongBodies(body, wish, Voxels(step, 0), Limits, step).Write(next);
+        VoxelMovement.StepAmongBodies(body, wish, Voxels(step), Limits, step).Write(next);
     }
 
     bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z) =>
-        (Voxels(step, 0).At(x, y, z) & VoxelClass.Solid) != 0;
+        (Voxels(step).At(x, y, z) & VoxelClass.Solid) != 0;
 
     Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
     {
@@ -169,7 +135,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     public int? GroundHeight(in StepContext step, int x, int z, int nearHeight)
     {
         const int BlocksMax = 32;
-        var voxels = Voxels(step, 0);
+        var voxels = Voxels(step);
         var y = nearHeight + 1;
         while (y > nearHeight - BlocksMax && IsFree(y) && IsFree(y - 1))
             y--;
@@ -177,7 +143,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
             y++;
         return Math.Abs(y - nearHeight) < BlocksMax ? y : null;
 
-        bool IsFree(int height) => (voxels.At(x, height, z) & ~VoxelClass.Uncertain) == VoxelClass.Air;
+        bool IsFree(int height) => voxels.At(x, height, z) == VoxelClass.Air;
     }
 
     /// <inheritdoc/>

@@ -136,14 +136,8 @@ public static partial class VoxelMovement
             return false;
         }
 
-        /// <summary>The voxel without its doubt; Unknown has the bit of Solid.</summary>
-        private VoxelClass At(int x, int y, int z)
-        {
-            var voxel = _voxels.At(x, y, z);
-            if (voxel >= VoxelClass.Unknown)
-                Doubt |= voxel;
-            return voxel & VoxelClass.Unknown;
-        }
+        /// <summary>Unknown has the bit of Solid.</summary>
+        private readonly VoxelClass At(int x, int y, int z) => _voxels.At(x, y, z);
 
         private readonly int Low(int middle) => middle - _limits.HalfWidth;
 

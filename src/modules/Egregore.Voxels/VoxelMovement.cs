@@ -9,6 +9,16 @@ namespace Egregore.Voxels;
 /// <remarks>Pure and allocation-free. A step reads about 30 voxels.</remarks>
 public static partial class VoxelMovement
 {
+    /// <summary>The mask of all valid buttons.</summary>
+    public const MoveButtons ButtonsKnown =
+        MoveButtons.Forward
+        | MoveButtons.Back
+        | MoveButtons.Left
+        | MoveButtons.Right
+        | MoveButtons.Jump
+        | MoveButtons.Sprint
+        | MoveButtons.Crouch;
+
     /// <summary>One tick: velocity from input, then movement by axis with collision, then gravity.</summary>
     /// <param name="state">
     /// The current state, with any content: position and velocity are clamped to their limits.
@@ -92,11 +102,7 @@ public static partial class VoxelMovement
             _vx = Math.Clamp(state.VelocityX, -limits.SpeedMax, limits.SpeedMax);
             _vy = Math.Clamp(state.VelocityY, -limits.Terminal, limits.Jump);
             _vz = Math.Clamp(state.VelocityZ, -limits.SpeedMax, limits.SpeedMax);
-            Doubt = VoxelClass.Air;
         }
-
-        /// <summary>Unknown or Uncertain when the step depended on such a voxel.</summary>
-        public VoxelClass Doubt { get; private set; }
 
         public MoveState Step(MoveInput input)
         {

@@ -11,7 +11,6 @@ public abstract partial class Game
 {
     private IMotion? _motion;
     private IReadOnlyList<Module>? _modules;
-    private IReadOnlyList<Area>? _areas;
 
     /// <summary>The class's name in lower case, as in <c>coin-rush</c>.</summary>
     public virtual string Name => Lower(GetType().Name);
@@ -87,14 +86,12 @@ public abstract partial class Game
     /// </summary>
     protected virtual IReadOnlyList<Area> Areas => [];
 
-    internal IReadOnlyList<Area> ActiveAreas => _areas ??= Areas;
-
     /// <summary>
     /// Fog of war: the server sends a viewer only the players for which this rule is true. It may read tables, and runs
     /// ten times a second for each pair of players in sight. Default null: players in sight are visible.
     /// </summary>
     /// <remarks>
-    /// The mesh cannot hide positions, so a game with such a rule always runs under server authority. If the rule
+    /// The mesh cannot hide positions, so a game with such a rule has no direct links. If the rule
     /// throws, the target is hidden.
     /// </remarks>
     protected virtual VisibilityRule? Visibility => null;
@@ -134,9 +131,16 @@ public abstract partial class Game
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     /// <summary>
+    /// Runs as a reducer on the server once in each tick of the <see cref="Motion"/>, after every player has taken its
+    /// step. <c>ctx.PositionOf</c>, <c>ctx.State</c> and <c>ctx.Input</c> show all players at that tick, so a hit box
+    /// that lasts two ticks is tested exactly twice. It has no sender.
+    /// </summary>
+    protected virtual void OnTick(ReducerContext ctx) { }
+
+    /// <summary>
     /// Runs as a reducer on the server when a player has entered one of the <see cref="Areas"/>, or has joined inside
-    /// it. <c>ctx.Sender</c> is the player. Crossings run in the order in which they reach the server; see
-    /// <see cref="ReducerContext.CrossedAtMs"/> for their times without network delay.
+    /// it. <c>ctx.Sender</c> is the player. Crossings run in the order in which they happened; see
+    /// <see cref="ReducerContext.CrossedAtMs"/> for their exact times.
     /// </summary>
     protected virtual void OnEnter(ReducerContext ctx, Area area) { }
 
@@ -167,13 +171,20 @@ public abstract partial class Game
         DefineMatches(world);
         if (!OperatingSystem.IsBrowser())
             Saves.Register(world, this, OnLoad);
-        Area.Register(world, ActiveAreas, (ctx, area, isExit) =>
+        AreaHooks.Register(world, Areas, (ctx, area, isExit) =>
         {
             if (isExit)
                 OnExit(ctx, area);
             else
                 OnEnter(ctx, area);
         });
+        if (!OperatingSystem.IsBrowser() && IsOverridden(OnTick))
+        {
+            if ((_motion ??= Motion) is Still)
+                throw new InvalidOperationException("OnTick needs a Motion. Without one, use [Reducer(EveryMs = 50)].");
+            world.Lifecycle(Simulation.TickName, OnTick);
+        }
+
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
         world.HidesPositions = new(() => Visibility is not null);

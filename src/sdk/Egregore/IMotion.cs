@@ -10,11 +10,6 @@ namespace Egregore;
 /// </summary>
 public interface IMotion : IMotionRules, IMotionStore
 {
-    /// <summary>
-    /// The constant size of one tick's input, in bytes. A state ends with the input that produced it.
-    /// </summary>
-    int InputSizeBytes { get; }
-
     /// <summary>The fields of an input.</summary>
     IReadOnlyList<MotionField> InputFields { get; }
 
@@ -26,25 +21,10 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Start(PeerId peer, Span<byte> state);
 
-    /// <summary>Simulates one tick.</summary>
-    /// <param name="state">The previous state. It is untrusted and may have any content.</param>
-    /// <param name="input">The player's input: <see cref="InputSizeBytes"/> untrusted bytes.</param>
-    /// <param name="step">The tables, the player and the time.</param>
-    /// <param name="next">Receives the next state.</param>
-    void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next);
-
-    /// <summary>
-    /// Writes the input of a player who holds nothing down. The server uses it for ticks whose input is missing or
-    /// late. Default: zeros.
-    /// </summary>
-    /// <param name="state">The previous state, for inputs that persist, such as a heading.</param>
-    /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
-    void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
-
     /// <summary>Writes the input that moves a player straight toward a point. NPCs walk with it.</summary>
     /// <param name="state">The player's state.</param>
     /// <param name="target">The point.</param>
-    /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
+    /// <param name="input">Receives <see cref="IMotionRules.InputSizeBytes"/> bytes.</param>
     /// <exception cref="NotSupportedException">By default.</exception>
     void Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input) => throw CannotSteer(this);
 
@@ -79,22 +59,17 @@ internal interface IValidatedMotion
     void Prepare(StepBudget budget);
 }
 
-internal static class MotionScope
-{
-    /// <summary>
-    /// <see cref="Motion{TState, TInput}"/> opens its own, short scopes. Other motions get a whole budget, because a
-    /// step in a voxel world may have to generate terrain.
-    /// </summary>
-    public static StepScope BeginStep(this IMotion motion, Database world) =>
-        motion is IValidatedMotion ? default : world.Meter.Begin();
-}
-
 /// <summary>An integer field of a motion's state or input.</summary>
 /// <param name="Name">The field's name in the game's struct.</param>
 /// <param name="Type">The FlatBuffers type: byte, ubyte, short, ushort, int, uint, long or ulong.</param>
 /// <param name="Offset">The field's offset in bytes.</param>
 public sealed record MotionField(string Name, string Type, int Offset)
 {
+    /// <summary>Whether it is an enum of flags, each of which is a button of its own.</summary>
+    public bool IsFlags { get; init; }
+
+    internal bool IsSigned => Type[0] != 'u';
+
     internal int SizeBytes =>
         Type switch
         {

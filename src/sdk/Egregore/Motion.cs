@@ -51,9 +51,8 @@ public abstract class Motion<
     public virtual int TickRateHz { get; init; } = 20;
 
     /// <summary>
-    /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0,
-    /// <c>ctx.SeenBySender</c> works, and players who see each other send their inputs at every tick.
-    /// Default 0.
+    /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0, <c>ctx.SeenBySender</c>
+    /// works, and clients interpolate other players instead of extrapolating them. Default 0.
     /// </summary>
     public int RewindMs { get; init; }
 
@@ -62,6 +61,8 @@ public abstract class Motion<
 
     /// <inheritdoc/>
     Type IMotionRules.StateType => typeof(TState);
+
+    bool IMotionRules.MetersItself => true;
 
     /// <summary>
     /// See <see cref="IMotionRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
@@ -93,7 +94,7 @@ public abstract class Motion<
     /// </summary>
     protected virtual double Reach(in TState state) => ReachPerTick;
 
-    /// <summary>The input for a tick whose input is missing or late. Default: all fields are 0.</summary>
+    /// <summary>The input of a player who holds nothing down. Default: all fields are 0.</summary>
     protected virtual TInput Release(in TState state) => default;
 
     /// <summary>Returns the state after <see cref="ReducerContext.Teleport"/>. By default, it throws.</summary>
@@ -125,7 +126,7 @@ public abstract class Motion<
     }
 
     /// <inheritdoc/>
-    void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
+    void IMotionRules.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
         using var scope = BeginScope(step.Meter);
         MemoryMarshal.Write(next, Step(Read(state), MemoryMarshal.Read<TInput>(input), step));
@@ -133,7 +134,7 @@ public abstract class Motion<
     }
 
     /// <inheritdoc/>
-    void IMotion.Release(ReadOnlySpan<byte> state, Span<byte> input)
+    void IMotionRules.Release(ReadOnlySpan<byte> state, Span<byte> input)
     {
         using var scope = BeginScope();
         MemoryMarshal.Write(input, Release(Read(state)));
@@ -187,32 +188,6 @@ public abstract class Motion<
     void IMotionRules.Push(Span<byte> state, Position velocity) =>
         MemoryMarshal.Write(state, Push(Read(state), velocity));
 
-    /// <summary>
-    /// Validates a neighbour's move on the mesh. After one tick, the new state must equal the result of the step. After
-    /// more ticks, or if the step reads its <see cref="StepContext"/>, it must be within <see cref="Reach"/> per tick.
-    /// </summary>
-    public virtual Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
-        ticks < 1 ? Verdict.Ignore : CheckAnywhere(previous, next, ticks);
-
-    /// <inheritdoc/>
-    public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks)
-    {
-        var (from, to) = (Read(previous), Read(next));
-        Span<bool> wasRead = [false];
-        if (ticks == 1 && TryStep(from, MemoryMarshal.Read<TInput>(next[StateBytes..]), wasRead, out var expected))
-        {
-            if (MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in expected)).SequenceEqual(next[..StateBytes]))
-                return Verdict.Accept;
-            if (!wasRead[0] && !MayHaveBeenStopped(from, MemoryMarshal.Read<TInput>(next[StateBytes..]), to))
-                return Verdict.Reject("does not follow from its input");
-        }
-
-        var reach = (int)Math.Min((long)RawReach(from) * ticks, int.MaxValue);
-        return PositionOf(from).IsWithinRaw(reach, PositionOf(to))
-            ? Verdict.Accept
-            : Verdict.Reject("too far for the time");
-    }
-
     /// <inheritdoc/>
     long IMotionStore.Restore(PeerId peer, Database world, Span<byte> state) =>
         StoredPositions.Restore(this, peer, world, state);
@@ -220,9 +195,6 @@ public abstract class Motion<
     /// <inheritdoc/>
     void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
         StoredPositions.Keep(this, truth, peer, state, timeMs);
-
-    /// <summary>Whether rigid bodies can explain a state that differs from the result of its step.</summary>
-    private protected virtual bool MayHaveBeenStopped(in TState from, TInput input, in TState to) => false;
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 
@@ -242,22 +214,6 @@ public abstract class Motion<
         return (int)Math.Min(Math.Ceiling(Reach(state) * Egregore.Position.RawPerUnit), int.MaxValue);
     }
 
-    /// <summary>A step without a world, on a stranger's bytes. An exception proves nothing, and stops nobody.</summary>
-    private bool TryStep(TState state, TInput input, Span<bool> wasRead, out TState next)
-    {
-        try
-        {
-            using var scope = BeginScope();
-            next = Step(state, input, new StepContext(wasRead));
-            return true;
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            next = state;
-            return false;
-        }
-    }
-
     /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
     private ushort HashTrialWalk()
     {
@@ -269,7 +225,7 @@ public abstract class Motion<
         {
             for (var i = 0; tick % TrialHoldTicks == 0 && i < input.Length; i++)
                 input[i] = (byte)((hash *= 16777619) >> 24);
-            state = Step(state, MemoryMarshal.Read<TInput>(input), new StepContext([]));
+            state = Step(state, MemoryMarshal.Read<TInput>(input), default);
             foreach (var one in MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in state)))
                 hash = (hash ^ one) * 16777619;
         }

@@ -29,6 +29,30 @@ internal static class MotionEffects
     public static int SweepBodies(in StepContext step, in Extent box, int axis, int distance) =>
         step.SweepBodies(box, axis, distance << 4) / 16;
 
+    /// <summary>
+    /// How far the other players let a player of that height move along x (0) or y (1), in 1/256 unit. Players that
+    /// overlap already, as after a spawn, pass through each other until they are apart.
+    /// </summary>
+    public static int SweepPlayers(in StepContext step, int x, int y, int height, int axis, int distance)
+    {
+        if (distance == 0 || step.Avatars is not { } avatars)
+            return distance;
+        var (length, width) = axis == 0 ? (2 * HalfWidth, height) : (height, 2 * HalfWidth);
+        var (sign, free) = (Math.Sign(distance), (long)Math.Abs(distance));
+        foreach (var other in avatars.All)
+        {
+            if (!other.IsPresent || other.Id == step.Player)
+                continue;
+            var at = avatars.PositionOf(other.State);
+            var (dx, dy) = ((long)at.RawX - x, (long)at.RawY - y);
+            var (ahead, aside) = axis == 0 ? (dx * sign, dy) : (dy * sign, dx);
+            if (ahead >= length && Math.Abs(aside) < width)
+                free = Math.Min(free, ahead - length);
+        }
+
+        return sign * (int)free;
+    }
+
     public static short Added(int push, int velocity) =>
         (short)Math.Clamp((long)push + velocity, -short.MaxValue, short.MaxValue);
 

@@ -28,7 +28,10 @@ internal static class MotionLayout
                 // A record's or property's own field is named <X>k__BackingField.
                 var name = field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : field.Name;
                 var typeName = NameOf(field.FieldType) ?? throw Unsupported($"{type.Name}.{name}", field.FieldType);
-                return new MotionField(name, typeName, OffsetOf<T>(field));
+                return new MotionField(name, typeName, OffsetOf<T>(field))
+                {
+                    IsFlags = field.FieldType.IsDefined(typeof(FlagsAttribute), inherit: false),
+                };
             })
             .OrderBy(field => field.Offset)
             .ToArray();

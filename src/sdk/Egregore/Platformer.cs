@@ -10,11 +10,18 @@ namespace Egregore;
 /// Players run and jump in a world seen from the side. They stand on the ground and on platforms, which they can jump
 /// onto from below.
 /// </summary>
+/// <remarks>
+/// It forgives near misses, as Celeste does. A jump works for 100 ms after the player has left the ground (coyote
+/// time), and if it is pressed up to 100 ms before landing (jump buffer). A head that clips a corner by a quarter unit
+/// passes it.
+/// </remarks>
 public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhysicalMotion
 {
     private const int Unit = 256;
     private const int FallSecondsMax = 1;
     private const int BodyHeight = 224;
+    private const int GraceMs = 100;
+    private const int CornerMax = Unit / 4;
 
     private bool _hasBodies;
 
@@ -51,12 +58,15 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     /// <summary>The platforms that players can stand on, besides the ground. Default: none.</summary>
     public ImmutableArray<Platform> Platforms { get; init; } = [];
 
+    /// <summary>Whether players and NPCs block and stand on each other. Default false: they do not.</summary>
+    public bool SolidPlayers { get; init; }
+
     /// <inheritdoc/>
     public override ushort Fingerprint
     {
         get
         {
-            var hash = base.Fingerprint + (_hasBodies ? 1 : 0);
+            var hash = base.Fingerprint + (_hasBodies ? 1 : 0) + (SolidPlayers ? 2 : 0);
             foreach (var (x, y, width) in Platforms)
                 hash = (((((hash * 251) + x) * 251) + y) * 251) + width;
             return Map?.Hash(hash) ?? (ushort)hash;
@@ -84,6 +94,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     protected override double Reach(in PlatformerState state) =>
         (
             ((Boosted(Speed, state.BoostPercent) + Math.Abs((int)Added(state.RawPushX, 0))) / TickRateHz)
+            + CornerMax
             + Math.Max(Math.Max(JumpSpeed, FallSpeedMax), -Math.Max(state.RawFall, -RiseSpeedMax))
             + 1
         ) / (double)Unit;
@@ -105,15 +116,24 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
         var push = Added(state.RawPushX, 0);
         if (state.StunMs > 0)
             input = default;
-        if (fall < 0 || MoveVertically(step, x, y, 1) != 0)
-            fall = Math.Min(fall + GravityPerTick, FallSpeedMax);
-        else
-            fall = input.Jump == 0 ? 0 : -JumpSpeed;
+        var isGrounded = fall >= 0 && MoveVertically(step, x, y, 1) == 0;
+        var coyoteMs = isGrounded ? (ushort)GraceMs : state.CoyoteMs;
+        var bufferMs = input.Jump != 0 ? (ushort)GraceMs : state.JumpBufferMs;
+        var jumps = coyoteMs > 0 && bufferMs > 0 && state.StunMs == 0;
+        fall =
+            jumps ? -JumpSpeed
+            : isGrounded ? 0
+            : Math.Min(fall + GravityPerTick, FallSpeedMax);
 
         var wish = Math.Max(input.X, (sbyte)-sbyte.MaxValue);
         var dx = (wish * Boosted(Speed, state.BoostPercent) / (sbyte.MaxValue * TickRateHz)) + (push / TickRateHz);
-        dx = Map?.Sweep(step, (x - HalfWidth, x + HalfWidth), (y - BodyHeight, y), dx, isVertical: false) ?? dx;
-        x = Math.Clamp(x + SweepBodies(step, Box(x, y - BodyHeight, y), 0, dx), 0, Width * Unit);
+        x = MoveHorizontally(step, x, y, dx);
+        if (fall < 0 && Map is not null)
+        {
+            var shift = Map.Sidestep(step, (y - BodyHeight, y), (x - HalfWidth, x + HalfWidth), fall, true, CornerMax);
+            x = shift * dx < 0 ? x : MoveHorizontally(step, x, y, shift);
+        }
+
         var dy = MoveVertically(step, x, y, fall);
         var isStopped = dy != fall || (fall > 0 && MoveVertically(step, x, y + dy, 1) == 0);
         return state with
@@ -123,6 +143,14 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
             RawFall = isStopped ? 0 : fall,
             RawPushX = Slowed(push, TickRateHz),
             StunMs = Elapsed(state.StunMs, TickRateHz),
+            CoyoteMs =
+                jumps ? default
+                : isGrounded ? coyoteMs
+                : Elapsed(coyoteMs, TickRateHz),
+            JumpBufferMs =
+                jumps ? default
+                : input.Jump != 0 ? bufferMs
+                : Elapsed(bufferMs, TickRateHz),
         };
     }
 
@@ -134,6 +162,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
             RawY = Math.Clamp(destination.RawY, 0, Height * Unit),
             RawFall = 0,
             RawPushX = 0,
+            CoyoteMs = 0,
         };
 
     /// <summary>A vertical push replaces the speed of a fall, so that a jump pad always has the same effect.</summary>
@@ -142,6 +171,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
         {
             RawPushX = Added(state.RawPushX, velocity.RawX),
             RawFall = velocity.RawY == 0 ? state.RawFall : Added(0, velocity.RawY) / TickRateHz,
+            CoyoteMs = velocity.RawY == 0 ? state.CoyoteMs : default,
         };
 
     /// <summary>Runs toward the target, and jumps if it is higher, or if a wall is in the way.</summary>
@@ -158,13 +188,6 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     /// <inheritdoc/>
     protected override Position Position(in PlatformerState state) =>
         Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
-
-    /// <summary>A player can stand on a body anywhere, so neighbours check only how far it moves.</summary>
-    private protected override bool MayHaveBeenStopped(
-        in PlatformerState from,
-        PlatformerInput input,
-        in PlatformerState to
-    ) => _hasBodies;
 
     void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
 
@@ -192,11 +215,25 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
         return Egregore.Position.FromRaw(wish * Boosted(Speed, own.BoostPercent) / sbyte.MaxValue, 0, 0);
     }
 
+    /// <summary>The x at which a move ends.</summary>
+    private int MoveHorizontally(in StepContext step, int x, int y, int distance)
+    {
+        var (across, along) = ((y - BodyHeight, y), (x - HalfWidth, x + HalfWidth));
+        distance = Map?.Sweep(step, along, across, distance, isVertical: false) ?? distance;
+        return Math.Clamp(x + SweepObstacles(step, x, y, 0, distance), 0, Width * Unit);
+    }
+
+    private int SweepObstacles(in StepContext step, int x, int y, int axis, int distance)
+    {
+        distance = SweepBodies(step, Box(x, y - BodyHeight, y), axis, distance);
+        return SolidPlayers ? SweepPlayers(step, x, y, BodyHeight, axis, distance) : distance;
+    }
+
     /// <summary>How far feet at a position can rise (negative) or fall, at most that distance.</summary>
     private int MoveVertically(in StepContext step, int x, int y, int distance)
     {
         distance = Math.Clamp(distance, -y, Ground(x, y) - y);
-        distance = SweepBodies(step, Box(x, y - BodyHeight, y), 1, distance);
+        distance = SweepObstacles(step, x, y, 1, distance);
         return Map?.Sweep(
             step,
             (y - BodyHeight, y),
@@ -235,13 +272,17 @@ public readonly record struct Platform(int X, int Y, int Width);
 /// <param name="RawPushX">What is left of horizontal pushes, in 1/256 unit per second.</param>
 /// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
 /// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
+/// <param name="CoyoteMs">For this many more milliseconds, the player can jump although it has left the ground.</param>
+/// <param name="JumpBufferMs">For this many more milliseconds, the player jumps as soon as it can.</param>
 public readonly record struct PlatformerState(
     int RawX,
     int RawY,
     int RawFall,
     int RawPushX = 0,
     ushort StunMs = 0,
-    short BoostPercent = 0
+    short BoostPercent = 0,
+    ushort CoyoteMs = 0,
+    ushort JumpBufferMs = 0
 );
 
 /// <summary>A player's input. X is -127 (left) to 127 (right); set Jump to 1 to jump.</summary>

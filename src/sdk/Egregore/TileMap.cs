@@ -213,6 +213,38 @@ public sealed class TileMap
         return distance;
     }
 
+    /// <summary>
+    /// Corner correction: the smallest shift to the side that takes a box past the corner that has stopped it; 0 if
+    /// none within <paramref name="shiftMax"/> does. The other parameters are those of <see cref="Sweep"/>.
+    /// </summary>
+    internal int Sidestep(
+        in StepContext step,
+        (int Start, int End) along,
+        (int Start, int End) across,
+        int distance,
+        bool isVertical,
+        int shiftMax
+    )
+    {
+        // These put the box's edges on the borders of tiles.
+        var (forward, back) = (-across.Start & (Unit - 1), -(across.End & (Unit - 1)));
+        var stopped = Sweep(step, along, across, distance, isVertical);
+        foreach (var shift in (ReadOnlySpan<int>)(forward <= -back ? [forward, back] : [back, forward]))
+        {
+            if (
+                stopped != distance
+                && Math.Abs(shift) <= shiftMax
+                && Sweep(step, across, along, shift, !isVertical) == shift
+                && Sweep(step, along, (across.Start + shift, across.End + shift), distance, isVertical) != stopped
+            )
+            {
+                return shift;
+            }
+        }
+
+        return 0;
+    }
+
     /// <summary>Whether a tile stops rigid bodies: a wall, a closed door, or a platform if those count.</summary>
     internal bool StopsBodies(in StepContext step, int x, int y, bool hasPlatforms) =>
         At(step)[x, y] switch

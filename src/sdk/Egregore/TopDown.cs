@@ -6,10 +6,14 @@ using static Egregore.MotionEffects;
 namespace Egregore;
 
 /// <summary>Players walk on a plane seen from above, in any direction, at one speed.</summary>
-/// <remarks>A push carries a player about a sixth of its velocity per second.</remarks>
+/// <remarks>
+/// A player who walks straight at a wall within half a unit of its corner slides around it. A push carries a player
+/// about a sixth of its velocity per second.
+/// </remarks>
 public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotion
 {
     private const int Unit = 256;
+    private const int CornerMax = Unit / 2;
 
     private bool _hasBodies;
 
@@ -33,9 +37,12 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
     /// <summary>Walls, doors and spawn points. A player is a square of 3/4 unit. Default null: none.</summary>
     public TileMap? Map { get; init; }
 
+    /// <summary>Whether players and NPCs block each other. Default false: they pass through each other.</summary>
+    public bool SolidPlayers { get; init; }
+
     /// <inheritdoc/>
     public override ushort Fingerprint =>
-        (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasBodies ? 1 : 0));
+        (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasBodies ? 1 : 0) + (SolidPlayers ? 2 : 0));
 
     int IPhysicalMotion.BodyGravity => 0;
 
@@ -60,16 +67,37 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
             : new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
     /// <inheritdoc/>
-    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step) =>
-        Move(state, input, step, claimed: null);
-
-    /// <summary>
-    /// A body can only shorten a move, so the step is repeated with bodies wherever the player stopped.
-    /// </summary>
-    private protected override bool MayHaveBeenStopped(in TopDownState from, TopDownInput input, in TopDownState to)
+    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step)
     {
-        Span<bool> wasRead = [false];
-        return _hasBodies && (Move(from, input, new StepContext(wasRead), to) == to || wasRead[0]);
+        var (x, y) = Within(state.RawX, state.RawY);
+        var (dx, dy) = Wish(state, input, TickRateHz);
+        (dx, dy) = (dx + (state.RawPushX / TickRateHz), dy + (state.RawPushY / TickRateHz));
+        if (Map is not null && dy == 0)
+            (dx, dy) = RoundCorner(dx, Map.Sidestep(step, Around(x), Around(y), dx, isVertical: false, CornerMax));
+        else if (Map is not null && dx == 0)
+            (dy, dx) = RoundCorner(dy, Map.Sidestep(step, Around(y), Around(x), dy, isVertical: true, CornerMax));
+
+        dx = Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
+        x = Within(x + SweepObstacles(step, x, y, 0, dx), y).X;
+        dy = Map?.Sweep(step, Around(y), Around(x), dy, isVertical: true) ?? dy;
+        y = Within(x, y + SweepObstacles(step, x, y, 1, dy)).Y;
+        return state with
+        {
+            RawX = x,
+            RawY = y,
+            RawPushX = Slowed(state.RawPushX, TickRateHz),
+            RawPushY = Slowed(state.RawPushY, TickRateHz),
+            StunMs = Elapsed(state.StunMs, TickRateHz),
+        };
+
+        static (int, int) Around(int centre) => (centre - HalfWidth, centre + HalfWidth);
+
+        // The way to the side is taken from the way ahead, so a corner makes nobody faster.
+        static (int Ahead, int Aside) RoundCorner(int distance, int shift)
+        {
+            var aside = Math.Clamp(shift, -Math.Abs(distance), Math.Abs(distance));
+            return (distance - (Math.Sign(distance) * Math.Abs(aside)), aside);
+        }
     }
 
     void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
@@ -101,28 +129,10 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
         return (input.X * speed / full, input.Y * speed / full);
     }
 
-    private TopDownState Move(TopDownState state, TopDownInput input, in StepContext step, TopDownState? claimed)
+    private int SweepObstacles(in StepContext step, int x, int y, int axis, int distance)
     {
-        var (x, y) = Within(state.RawX, state.RawY);
-        var (dx, dy) = Wish(state, input, TickRateHz);
-        (dx, dy) = (dx + (state.RawPushX / TickRateHz), dy + (state.RawPushY / TickRateHz));
-        dx = Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
-        x += claimed is null ? SweepBodies(step, BoxAt(x, y), 0, dx) : Shortened(dx, (long)claimed.Value.RawX - x);
-        x = Within(x, y).X;
-        dy = Map?.Sweep(step, Around(y), Around(x), dy, isVertical: true) ?? dy;
-        y += claimed is null ? SweepBodies(step, BoxAt(x, y), 1, dy) : Shortened(dy, (long)claimed.Value.RawY - y);
-        (x, y) = Within(x, y);
-        return state with
-        {
-            RawX = x,
-            RawY = y,
-            RawPushX = Slowed(state.RawPushX, TickRateHz),
-            RawPushY = Slowed(state.RawPushY, TickRateHz),
-            StunMs = Elapsed(state.StunMs, TickRateHz),
-        };
-
-        static (int, int) Around(int centre) => (centre - HalfWidth, centre + HalfWidth);
-        static int Shortened(int move, long to) => (int)Math.Clamp(to, Math.Min(move, 0), Math.Max(move, 0));
+        distance = SweepBodies(step, BoxAt(x, y), axis, distance);
+        return SolidPlayers ? SweepPlayers(step, x, y, 2 * HalfWidth, axis, distance) : distance;
     }
 
     /// <summary>Ends a push; a stun and a boost continue.</summary>

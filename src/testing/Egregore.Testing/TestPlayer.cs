@@ -83,6 +83,9 @@ public sealed partial class TestPlayer
         set => Client.Network = value;
     }
 
+    /// <summary>The bytes that the player has sent and received.</summary>
+    public TestTraffic Traffic => Client.Traffic;
+
     /// <summary>
     /// While it is true, the player cannot reach the server. Direct links go on. Afterwards the player reconnects, and
     /// resumes its session if that has not expired.
@@ -99,6 +102,9 @@ public sealed partial class TestPlayer
 
     /// <summary>The time between two runs of the client's timers. Default: one tick of the motion.</summary>
     internal double FrameMs { get; set; }
+
+    /// <summary>Makes it a modified client, whose motion advances by another clock than the rest.</summary>
+    internal Func<double>? MotionClock { get; set; }
 
     /// <summary>Calls a reducer, and advances time until the answer and its rows have arrived.</summary>
     /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
@@ -131,7 +137,8 @@ public sealed partial class TestPlayer
     }
 
     /// <summary>
-    /// Holds an input of the game's motion, such as a <see cref="TopDownInput"/>, until the next call.
+    /// Holds an input of the game's motion, such as a <see cref="TopDownInput"/>, until the next call. A press
+    /// lasts for at least one tick.
     /// </summary>
     /// <exception cref="ArgumentException">The game's motion takes another input.</exception>
     public void Move<TInput>(TInput input)
@@ -147,6 +154,7 @@ public sealed partial class TestPlayer
         }
 
         bytes.CopyTo(_input);
+        _own.Sample(_input);
     }
 
     /// <summary>
@@ -162,7 +170,11 @@ public sealed partial class TestPlayer
             );
 
     /// <summary>Releases all input.</summary>
-    public void Stop() => Array.Clear(_input);
+    public void Stop()
+    {
+        Array.Clear(_input);
+        _own.Sample(_input);
+    }
 
     /// <summary>
     /// The rows of a table that the player has, with its own predictions, in the order of their keys.
@@ -269,9 +281,14 @@ public sealed partial class TestPlayer
         if (Client.HasEnded)
             return;
         _world.Clock.After(FrameMs, _frame);
+        RunFrame();
+    }
+
+    internal void RunFrame()
+    {
         Client.Poll();
         ClientCore.Tick(Client.NowMs);
-        _own.Advance(Client.NowMs, _input);
+        _own.Advance(MotionClock?.Invoke() ?? Client.NowMs, _input);
         if (_own.HasBegun)
             _rows.Follow(Position);
         _leaderboards.Update(Client.NowMs);

@@ -40,6 +40,7 @@ public partial class TestWorld
     private readonly Dictionary<string, MemoryJournalStore> _journals = new(StringComparer.Ordinal);
     private readonly List<TestPlayer> _players = [];
     private readonly Dictionary<(PeerId Peer, string Room), VirtualClient> _clients = [];
+    private readonly Dictionary<(PeerId From, PeerId To), TestNetwork> _paths = [];
     private byte[]? _reputations;
     private string[] _interrupted = [];
     private int _addresses;
@@ -57,6 +58,10 @@ public partial class TestWorld
         if (Options.Server.Problem() is { } problem)
             throw new EgregoreEnvironmentException(problem);
         _newGame = newGame;
+        Path = (from, to) =>
+            _paths.GetValueOrDefault((from.ClientCore.Self, to.ClientCore.Self)) is { } path
+                ? (path.DirectLinks ? path : null)
+                : from.Network.With(to.Network);
         Services = new TestServices(this);
         Random = new SeededRandom(seed);
         ServerKey = Random.NextKey();
@@ -99,8 +104,7 @@ public partial class TestWorld
     internal Signatures Signatures { get; } = new();
 
     /// <summary>The network between two players, asked for each message. Null: nothing gets through.</summary>
-    internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; } =
-        (from, to) => from.Network.With(to.Network);
+    internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; }
 
     /// <summary>Is given each write to a journal, with the world's name. It may drop the write, or throw.</summary>
     internal Action<string, Action> Disk { get; set; } = (_, write) => write();
@@ -156,6 +160,13 @@ public partial class TestWorld
         ?? throw new InvalidOperationException(
             $"There is no service {typeof(TService).Name}: pass it in TestWorldOptions.Services."
         );
+
+    /// <summary>
+    /// Sets the network between two players, in both directions. That between a player and the server is its
+    /// <see cref="TestPlayer.Network"/>.
+    /// </summary>
+    public void SetNetwork(TestPlayer one, TestPlayer other, TestNetwork network) =>
+        _paths[(one.Id, other.Id)] = _paths[(other.Id, one.Id)] = network;
 
     /// <summary>Lets virtual time pass.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>

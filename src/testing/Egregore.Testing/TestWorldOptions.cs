@@ -17,7 +17,7 @@ public sealed record TestWorldOptions
 
 /// <summary>
 /// The quality of one player's network. A direct link between two players has the mean latency of both, and the worse
-/// jitter and loss.
+/// jitter and loss, unless <see cref="TestWorld.SetNetwork"/> sets it.
 /// </summary>
 public sealed record TestNetwork
 {

@@ -8,14 +8,15 @@ internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
 
     private long _lastUs;
 
-    /// <summary>Delivers in order and without loss.</summary>
-    public void SendReliable(TestNetwork network, Action arrive)
+    /// <summary>Delivers in order and without loss. Returns the number of transmissions.</summary>
+    public int SendReliable(TestNetwork network, Action arrive)
     {
-        var delayMs = DelayMs(network);
-        while (IsLost(network))
+        var (delayMs, transmissions) = (DelayMs(network), 1);
+        for (; IsLost(network); transmissions++)
             delayMs += Math.Max(RetransmitMsMin, 2 * network.LatencyMs);
         _lastUs = Math.Max(_lastUs, clock.NowUs + (long)(delayMs * 1_000));
         clock.At(_lastUs, arrive);
+        return transmissions;
     }
 
     /// <summary>Delivers in any order, or not at all.</summary>

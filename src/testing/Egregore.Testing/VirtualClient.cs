@@ -37,6 +37,8 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public TestNetwork Network { get; set; } = test.Options.Network;
 
+    public TestTraffic Traffic { get; } = new();
+
     /// <summary>Null while the client is not connected.</summary>
     public VirtualConnection? Connection { get; private set; }
 
@@ -84,7 +86,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             return;
         }
 
-        Connection = new VirtualConnection(server.World(_world).Router, this, address, test.Clock, test.Random);
+        Connection = new VirtualConnection(server.World(_world).Router, this, address, test.Clock, test.Random)
+        {
+            Traffic = Traffic,
+        };
         ClientCore.TruthOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
         Flush();
@@ -171,10 +176,12 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         if (test.Path(this, other) is not { } path)
             return;
+        var transmissions = 1;
         if (channel == LinkChannel.Reliable)
-            link.Channel.SendReliable(path, Arrive);
+            transmissions = link.Channel.SendReliable(path, Arrive);
         else
             link.Channel.SendUnreliable(path, Arrive);
+        Traffic.ToPeersBytes += transmissions * TestTraffic.OverDataChannel(bytes.Length);
 
         void Arrive()
         {

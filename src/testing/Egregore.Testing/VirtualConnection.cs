@@ -17,6 +17,8 @@ internal interface IVirtualClient
 /// <summary>Takes the place of a WebSocket between a client and a world.</summary>
 internal sealed class VirtualConnection : Connection
 {
+    private const int MaskBytes = 4;
+
     private readonly IConnectionHost _host;
     private readonly IVirtualClient _client;
     private readonly VirtualChannel _up;
@@ -58,8 +60,14 @@ internal sealed class VirtualConnection : Connection
     /// <summary>The status with which the server has closed it; null if it has not.</summary>
     public CloseStatus? Status { get; private set; }
 
+    /// <summary>Where it counts its bytes.</summary>
+    public TestTraffic Traffic { get; init; } = new();
+
     /// <summary>The client sends one message.</summary>
-    public void SendToServer(byte[] message) => _up.SendReliable(_client.Network, () => Receive(message));
+    public void SendToServer(byte[] message) =>
+        Traffic.ToServerBytes +=
+            TestTraffic.OverTls(FrameBytes(message.Length) + MaskBytes)
+            * _up.SendReliable(_client.Network, () => Receive(message));
 
     /// <summary>The client closes its end, after the messages that it has sent.</summary>
     public void CloseFromClient() => _up.SendReliable(_client.Network, Abort);
@@ -77,8 +85,10 @@ internal sealed class VirtualConnection : Connection
             return;
         (var messages, _queue) = (_queue, []);
         _bytesSent += _bytesWaiting;
+        Traffic.FromServerBytes +=
+            TestTraffic.OverTls(_bytesWaiting)
+            * _down.SendReliable(_client.Network, () => messages.ForEach(message => _client.Received(this, message)));
         _bytesWaiting = 0;
-        _down.SendReliable(_client.Network, () => messages.ForEach(message => _client.Received(this, message)));
     }
 
     public override void Close(RefusalCode code, string text, CloseStatus status)
@@ -142,7 +152,6 @@ internal sealed class VirtualConnection : Connection
 
     private void Receive(byte[] message)
     {
-        const int MaskBytes = 4;
         if (_isClosing)
             return;
         if (message.Length > _host.Limits.MessageBytesMax)

@@ -42,7 +42,7 @@ public sealed class InterestManagerTests
         {
             for (var i = 0; i < others.Length; i++)
                 broadcaster.Place(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
-            broadcaster.LookAround(viewer, tick);
+            broadcaster.LookAround(viewer);
             var written = broadcaster.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, buffer);
             reader.Begin(0, 0);
             while (reader.TryNext(buffer.AsSpan(0, written), out var record))
@@ -104,7 +104,7 @@ public sealed class InterestManagerTests
             broadcaster.TryJoin(out var other);
             broadcaster.Place(viewer, x + (60 * Block), 0, z - (20 * Block), new byte[6]);
             broadcaster.Place(other, x, y, z, [1, 2, 3, 4, 5, 6]);
-            Assert.True(broadcaster.LookAround(viewer, 0));
+            Assert.True(broadcaster.LookAround(viewer));
             Assert.Equal([other], broadcaster.Entered.ToArray());
             var buffer = new byte[256];
             var written = broadcaster.Compose(viewer, 0, buffer);
@@ -177,7 +177,7 @@ public sealed class InterestManagerTests
                 bodies.RemoveAt(bodies.Count - 1);
             }
 
-            broadcaster.LookAround(viewer, tick);
+            broadcaster.LookAround(viewer);
             foreach (var left in broadcaster.Left)
                 reader.Forget(left);
             var written = broadcaster.Compose(viewer, 0, buffer);
@@ -228,58 +228,60 @@ public sealed class InterestManagerTests
     [Fact]
     public void Who_goes_out_of_sight_or_leaves_is_told_once()
     {
-        var broadcaster = new InterestManager(new InterestOptions { LookAroundTicks = 1, SightBlocks = 64 });
+        var broadcaster = new InterestManager(new InterestOptions { SightBlocks = 64 });
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.TryJoin(out var leaver);
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         broadcaster.Place(walker, 60 * Block, 0, 0, new byte[6]);
         broadcaster.Place(leaver, 0, 0, Block, new byte[6]);
-        Assert.True(broadcaster.LookAround(viewer, 0));
+        Assert.True(broadcaster.LookAround(viewer));
         Assert.Equal([leaver, walker], broadcaster.Entered.ToArray());
 
         // On the rim's far side it stays; beyond an eighth more it goes.
         broadcaster.Place(walker, 70 * Block, 0, 0, new byte[6]);
-        Assert.False(broadcaster.LookAround(viewer, 1));
+        Assert.False(broadcaster.LookAround(viewer));
         broadcaster.Place(walker, 73 * Block, 0, 0, new byte[6]);
         broadcaster.Leave(leaver);
-        Assert.True(broadcaster.LookAround(viewer, 2));
+        Assert.True(broadcaster.LookAround(viewer));
         Assert.Equal([walker, leaver], broadcaster.Left.ToArray().Order());
         Assert.Empty(broadcaster.Entered.ToArray());
-        Assert.False(broadcaster.LookAround(viewer, 3));
+        Assert.False(broadcaster.LookAround(viewer));
     }
 
     [Fact]
     public void A_handle_used_again_is_another_body()
     {
-        var broadcaster = new InterestManager(new InterestOptions { Capacity = 2, LookAroundTicks = 1 });
+        var broadcaster = new InterestManager(new InterestOptions { Capacity = 2 });
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var first);
         Assert.False(broadcaster.TryJoin(out _));
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         broadcaster.Place(first, 0, 0, 0, new byte[6]);
-        broadcaster.LookAround(viewer, 0);
+        broadcaster.LookAround(viewer);
         broadcaster.Leave(first);
         broadcaster.TryJoin(out var second);
         Assert.Equal(first, second);
         broadcaster.Place(second, 0, 0, 0, new byte[6]);
         Assert.Equal(0, broadcaster.Compose(viewer, 0, new byte[64]));
-        Assert.True(broadcaster.LookAround(viewer, 1));
+        Assert.True(broadcaster.LookAround(viewer));
         Assert.Equal([second], broadcaster.Entered.ToArray());
         Assert.Equal([second], broadcaster.Left.ToArray());
         Assert.NotEqual(0, broadcaster.Compose(viewer, 0, new byte[64]));
     }
 
     [Fact]
-    public void On_request_a_viewer_is_sent_only_whom_it_asks_for()
+    public void A_linked_body_is_sent_in_audits_only()
     {
-        var crowd = new Crowd(new InterestOptions { OnRequest = true }, 3, radiusBlocks: 5);
-        Assert.All(crowd.Run(ticks: 2), sent => Assert.Equal(0, sent));
-        crowd.Broadcaster.SetWanted(crowd.Handles[0], []);
-        crowd.Broadcaster.SetWanted(crowd.Handles[1], crowd.Handles.AsSpan(2));
+        var crowd = new Crowd(new InterestOptions(), 2, radiusBlocks: 5);
+        crowd.Run(ticks: 2);
+        crowd.Broadcaster.SetLinked(crowd.Handles[0], crowd.Handles.AsSpan(1));
+
         var bytes = crowd.Run(ticks: 10);
+
         Assert.Equal(0, bytes[crowd.Handles[0]]);
         Assert.NotEqual(0, bytes[crowd.Handles[1]]);
+        Assert.NotEqual(0, crowd.Broadcaster.Compose(crowd.Handles[0], 0, new byte[64], isAudit: true));
     }
 
     [Fact]
@@ -363,7 +365,7 @@ public sealed class InterestManagerTests
 
                 foreach (var viewer in Handles)
                 {
-                    Broadcaster.LookAround(viewer, _tick);
+                    Broadcaster.LookAround(viewer);
                     Broadcaster.Charge(viewer, OtherBytesPerTick);
                     var written = Broadcaster.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _buffer);
                     _bytes[viewer] += written == 0 ? 0 : written + MotionSnapshotCodec.WireOverheadBytes;

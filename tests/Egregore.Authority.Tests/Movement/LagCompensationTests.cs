@@ -17,11 +17,11 @@ public sealed class LagCompensationTests
     /// The target is one unit wide, and turns every 0.3 to 0.9 s. Each shot aims at its drawn centre.
     /// </summary>
     [Theory]
-    [InlineData(AuthorityMode.Server, false, 2)]
-    [InlineData(AuthorityMode.Server, true, 5)]
-    [InlineData(AuthorityMode.Hybrid, false, 2)]
-    [InlineData(AuthorityMode.Hybrid, true, 5)]
-    public void Shots_that_hit_on_screen_hit_on_the_server(AuthorityMode mode, bool isFar, int missedPercentMax)
+    [InlineData(false, false, 2)]
+    [InlineData(false, true, 5)]
+    [InlineData(true, false, 2)]
+    [InlineData(true, true, 5)]
+    public void Shots_that_hit_on_screen_hit_on_the_server(bool hasLinks, bool isFar, int missedPercentMax)
     {
         const int Shots = 1_000;
         // A page's ?latency=150&jitter=40&loss=2, whose times are round trips.
@@ -33,7 +33,7 @@ public sealed class LagCompensationTests
                 Loss = 0.02,
             }
             : new TestNetwork();
-        var world = Yard.Start(() => new() { Moves = Moves, Spawn = Position.At(50, 50) }, mode, network);
+        var world = Yard.Start(() => new() { Moves = Moves, Spawn = Position.At(50, 50) }, hasLinks, network);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
         List<Position> aimed = [];
@@ -57,10 +57,11 @@ public sealed class LagCompensationTests
     }
 
     [Theory]
-    [InlineData(-20, 0, 0.7, 1.2)]
-    [InlineData(20, 0, 0, 0.8)]
-    [InlineData(0, 5, 0, 0.4)]
-    public void A_forged_view_is_clamped_to_the_path_of_the_target(int dx, int dy, double unitsMin, double unitsMax)
+    [InlineData(short.MaxValue, 0, 250)]
+    [InlineData(short.MaxValue, 60, 250)]
+    [InlineData(0, 60, 250)]
+    [InlineData(short.MinValue, 0, 0)]
+    public void A_forged_view_is_clamped_to_the_rewind_limit(short agoMs, uint backdatedTicks, int rewoundMs)
     {
         var world = Yard.Start(() => new() { Moves = Moves, Spawn = Position.At(30, 50) });
         var (mallory, bob) = (world.Join("Mallory"), world.Join("Bob"));
@@ -73,24 +74,25 @@ public sealed class LagCompensationTests
                 && ActionRequest.TryRead(view.Payload, out var call) == VerifyError.None
             )
             {
-                var seen = call!.Seen[0];
-                var forged = new SeenPlayer(seen.X + (dx * 256), seen.Y + (dy * 256), 0, seen.Handle);
-                message = Envelopes.Write(Kind.Action, 0, (call with { Seen = [forged] }).ToArray());
+                var forged = call! with { Seen = [new(call.Seen[1].Handle, agoMs)], Tick = call.Tick - backdatedTicks };
+                message = Envelopes.Write(Kind.Action, 0, forged.ToArray());
             }
 
             send(message);
         };
         bob.Move(Right);
         world.Advance(seconds: 2);
-        var there = bob.Position;
-        mallory.Call(Yard.Calls.Shoot(bob.Id));
-        Assert.InRange(world.LastNote().UnitsTo(there), unitsMin, unitsMax);
+        mallory.BeginCall(Yard.Calls.Shoot(bob.Id));
+        mallory.Call(Yard.Calls.Locate(bob.Id));
+
+        var notes = world.Rows<Yard.Note>();
+        Assert.Equal(rewoundMs * Moves.Speed / 1_000.0, (notes[1].X - notes[0].X) / 256.0, tolerance: 0.03);
     }
 
     [Fact]
     public void A_crowd_near_the_shooter_does_not_shield_its_target()
     {
-        var world = Yard.Start(() => new() { Moves = Moves, Spawn = Position.At(30, 50) }, AuthorityMode.Server);
+        var world = Yard.Start(() => new() { Moves = Moves, Spawn = Position.At(30, 50) }, false);
         var ada = world.Join("Ada", network: new() { LatencyMs = 75 });
         for (var i = 0; i < 20; i++)
             world.Join($"Key {i}");
@@ -99,7 +101,8 @@ public sealed class LagCompensationTests
         world.Advance(seconds: 2);
         var aimed = ada.Draws(bob)!.Value;
         ada.Call(Yard.Calls.Shoot(bob.Id));
-        Assert.Equal(aimed, world.LastNote());
+        // A call names the moment in whole milliseconds.
+        Assert.InRange(aimed.UnitsTo(world.LastNote()), 0, 0.01);
     }
 
     [Fact]

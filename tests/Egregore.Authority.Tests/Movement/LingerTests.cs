@@ -8,15 +8,15 @@ namespace Egregore.Authority.Tests.Movement;
 public sealed class LingerTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void A_player_who_disconnects_is_drawn_where_it_stops_and_can_be_hit(AuthorityMode mode)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_player_who_disconnects_is_drawn_where_it_stops_and_can_be_hit(bool hasLinks)
     {
-        var world = Start(mode, lingerSeconds: 5);
+        var world = Start(hasLinks, lingerSeconds: 5);
         var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
         mallory.Move(Right);
         world.Advance(seconds: 3);
-        // Under hybrid authority she runs on, on the mesh.
+        // With a direct link, she runs on there.
         mallory.IsOffline = true;
         world.Advance(seconds: 3);
 
@@ -33,7 +33,7 @@ public sealed class LingerTests
     [InlineData(60)]
     public void Rules_see_it_for_the_configured_time_or_until_its_session_ends(int lingerSeconds)
     {
-        var world = Start(AuthorityMode.Hybrid, lingerSeconds);
+        var world = Start(true, lingerSeconds);
         var (_, bob) = (world.Join("Ada"), world.Join("Bob"));
         var (states, sinceMs) = (world.World(null).Truth.States, world.NowMs);
         bob.IsOffline = true;
@@ -47,7 +47,7 @@ public sealed class LingerTests
     [Fact]
     public void A_player_who_resumes_in_time_never_leaves_the_screen()
     {
-        var world = Start(AuthorityMode.Server, lingerSeconds: 5);
+        var world = Start(false, lingerSeconds: 5);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 2);
         for (var step = 0; step < 100; step++)
@@ -63,7 +63,7 @@ public sealed class LingerTests
     [Fact]
     public void A_player_who_leaves_is_gone_at_once()
     {
-        var world = Start(AuthorityMode.Server, lingerSeconds: 5);
+        var world = Start(false, lingerSeconds: 5);
         var ada = world.Join("Ada");
         for (var i = 0; i < 5; i++)
         {
@@ -76,7 +76,7 @@ public sealed class LingerTests
         }
     }
 
-    private static TestWorld Start(AuthorityMode mode, int lingerSeconds) =>
+    private static TestWorld Start(bool hasLinks, int lingerSeconds) =>
         new(
             () =>
                 new Yard
@@ -88,7 +88,7 @@ public sealed class LingerTests
             {
                 Server = new()
                 {
-                    Authority = mode,
+                    DirectLinks = hasLinks,
                     Movement = new() { LingerSeconds = lingerSeconds },
                 },
             }

@@ -9,15 +9,15 @@ namespace Egregore.Authority.Tests.Movement;
 public sealed class PredictionTests
 {
     [Theory]
-    [InlineData(AuthorityMode.Server, 10, 20)]
-    [InlineData(AuthorityMode.Server, 60, 0)]
-    [InlineData(AuthorityMode.Hybrid, 10, 200)]
-    [InlineData(AuthorityMode.Hybrid, 20, 20)]
-    [InlineData(AuthorityMode.Hybrid, 60, 75)]
-    public void A_call_runs_where_its_sender_stood_and_nobody_is_corrected(AuthorityMode mode, int rateHz, int delayMs)
+    [InlineData(false, 10, 20)]
+    [InlineData(false, 60, 0)]
+    [InlineData(true, 10, 200)]
+    [InlineData(true, 20, 20)]
+    [InlineData(true, 60, 75)]
+    public void A_call_runs_where_its_sender_stood_and_nobody_is_corrected(bool hasLinks, int rateHz, int delayMs)
     {
         var network = new TestNetwork { LatencyMs = delayMs, JitterMs = 40 };
-        var world = Yard.Start(() => new() { Moves = new() { TickRateHz = rateHz } }, mode, network);
+        var world = Yard.Start(() => new() { Moves = new() { TickRateHz = rateHz } }, hasLinks, network);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
         for (var round = 0; round < 12; round++)
@@ -44,7 +44,7 @@ public sealed class PredictionTests
         world.Advance(seconds: 6);
         world.StopServer(kill: true);
         world.AdvanceUntil(() => !ada.IsConnected);
-        // The inputs that answer the welcome are those of the last frame: older than the input window.
+        // The inputs that answer the welcome are those of its last frame, a quarter of a second ago.
         (ada.Network, ada.FrameMs) = (new TestNetwork { LatencyMs = 100 }, 250);
         var call = ada.BeginCall(Yard.Calls.Mark());
         world.StartServer();
@@ -69,136 +69,14 @@ public sealed class PredictionTests
                 send(message);
         };
         world.Advance(seconds: 3);
-        Assert.InRange(new MotionClock(20).TickAt(world.NowMs) - ada.ClientCore.Player.Tick, 0, 1);
+        Assert.InRange(ada.ClientCore.Player.Tick - new MotionClock(20).TickAt(world.NowMs), 0, 2);
         Assert.InRange(ada.Client.NowMs + ada.ClientCore.TruthOffsetMs - world.NowMs, -10, 10);
-    }
-
-    [Theory]
-    [InlineData(300, 0)]
-    [InlineData(500, 1)]
-    public void The_log_says_once_that_a_players_inputs_are_always_late(int latencyMs, int lines)
-    {
-        var world = Yard.Start(() => new());
-        world.Join("Ada", network: new() { LatencyMs = latencyMs }).Move(Right);
-        world.Advance(seconds: 20);
-        Assert.Equal(lines, world.Log.Count(line => line.Contains("Movement:DelayMsMax", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public void Inputs_go_in_batches_only_while_a_neighbour_confirms_them_and_no_rule_needs_them()
-    {
-        var world = Yard.Start(() => new());
-        var ada = world.Join("Ada");
-        world.Advance(seconds: 6);
-        Assert.False(world.Batches(ada));
-
-        var bob = world.Join("Bob");
-        world.AdvanceUntil(() => world.Batches(ada) && world.Batches(bob));
-        var connection = ada.Client.Connection!;
-        var before = connection.MessagesReceived;
-        ada.Move(Right);
-        world.Advance(seconds: 3);
-        Assert.InRange(connection.MessagesReceived - before, 2, 5);
-
-        ada.Call(Yard.Calls.Mark());
-        world.Advance(seconds: 29);
-        Assert.False(world.Batches(ada));
-        world.AdvanceUntil(() => world.Batches(ada), secondsMax: 3);
-        bob.Leave();
-        world.AdvanceUntil(() => !world.Batches(ada), secondsMax: 5);
-        Assert.Equal(0, ada.Corrections);
-    }
-
-    [Fact]
-    public void A_batching_player_who_turns_at_random_is_not_corrected()
-    {
-        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, network: new() { JitterMs = 40 });
-        var (ada, _) = (world.Join("Ada"), world.Join("Bob"));
-        world.AdvanceUntil(() => world.Batches(ada));
-        for (var turn = 0; turn < 100; turn++)
-        {
-            ada.Move(turn % 4 == 0 ? default : new TopDownInput(Axis(), Axis()));
-            world.Advance(seconds: world.Random.Next(900) / 1_000.0);
-        }
-
-        Assert.True(world.Batches(ada));
-        Assert.Equal(0, ada.Corrections);
-
-        sbyte Axis() => (sbyte)(world.Random.Next(255) - 127);
-    }
-
-    /// <summary>Mallory stands still on the mesh, and then tells the server that she has run for a second.</summary>
-    [Theory]
-    [InlineData(0, 255, 0.7, 1.3)]
-    [InlineData(0.25, 255, 0.7, 1.5)]
-    [InlineData(0.25, 1, 0.7, 1.5)]
-    [InlineData(1_000, 255, 7, 8.5)]
-    public void Rewriting_a_batch_gains_its_error_bound_at_most(
-        double units,
-        int ticksPerMessage,
-        double min,
-        double max
-    )
-    {
-        var world = new TestWorld(
-            () => new Yard { Spawn = Position.At(10, 50) },
-            options: new() { Server = new() { Movement = new() { BatchErrorUnits = units } } }
-        );
-        var (mallory, _) = (world.Join("Mallory"), world.Join("Bob"));
-        world.AdvanceUntil(() => world.Batches(mallory));
-        world.Advance(seconds: 2.95 - (world.NowMs % 1_000 / 1_000.0));
-        var (now, payload) = (mallory.ClientCore.Player.Tick, new byte[InputRuns.SizeMax(2)]);
-        for (var tick = now - 19; tick <= now; )
-        {
-            var length = InputRuns.Begin(payload, 0);
-            for (var left = ticksPerMessage; left > 0 && tick <= now; left--, tick++)
-                length = InputRuns.Append(payload, length, [127, 0]);
-            mallory.Client.Batch(Envelopes.Write(Kind.Inputs, (uint)(tick - 1), payload.AsSpan(0, length)));
-        }
-
-        mallory.Call(Yard.Calls.Mark());
-        Assert.InRange(world.LastNote().UnitsTo(Position.At(10, 50)), min, max);
-    }
-
-    /// <summary>Mallory runs, and then wishes that she had stopped a second ago.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Withholding_a_batch_does_not_undo_it(bool disconnects)
-    {
-        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) });
-        var (mallory, _) = (world.Join("Mallory"), world.Join("Bob"));
-        world.AdvanceUntil(() => world.Batches(mallory));
-        mallory.Move(Right);
-        world.Advance(seconds: 2.95 - (world.NowMs % 1_000 / 1_000.0));
-        var reached = mallory.Position;
-        mallory.IsOffline = disconnects;
-        mallory.Client.Filter = (to, message, send) =>
-        {
-            if (!to.IsNone)
-                send(message);
-        };
-
-        world.Advance(seconds: 4);
-        // Dead reckoning goes on until the batch is overdue, but not for ever.
-        Assert.InRange(world.OnServer(mallory).X - reached.X, -0.5, 12);
-    }
-
-    [Fact]
-    public void A_distant_player_is_not_delayed_by_the_rough_clock_of_its_first_moments()
-    {
-        var world = Yard.Start(() => new(), AuthorityMode.Server, new() { LatencyMs = 100 });
-        var ada = world.Join("Ada");
-        ada.Move(Right);
-        world.Advance(seconds: 2);
-        // Its frames are a tick apart, so an input may wait that long before it leaves.
-        Assert.InRange(world.World(null).Sessions.Find(ada.Id)!.Motion!.Delay.Ms, 100, 150);
     }
 
     [Fact]
     public void A_page_with_four_frames_a_second_keeps_its_inputs()
     {
-        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, AuthorityMode.Server);
+        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, false);
         var ada = world.Join("Ada");
         ada.FrameMs = 250;
         ada.Move(new TopDownInput(0, 20));
@@ -214,68 +92,9 @@ public sealed class PredictionTests
     }
 
     [Fact]
-    public void After_a_time_of_lag_a_runner_gets_its_low_delay_back_and_gains_no_step()
-    {
-        var world = Yard.Start(() => new() { Moves = new() { Width = 1_000 } }, AuthorityMode.Server);
-        var ada = world.Join("Ada");
-        var motion = world.World(null).Sessions.Find(ada.Id)!.Motion!;
-        ada.Move(Right);
-        ada.Network = new() { LatencyMs = 200 };
-        world.Advance(seconds: 3);
-        Assert.InRange(motion.Delay.Ms, 200, 250);
-
-        var before = world.OnServer(ada);
-        ada.Network = new();
-        world.Advance(seconds: 5);
-        Assert.InRange(motion.Delay.Ms, 20, 70);
-        // Five seconds at six units a second, to within a step.
-        Assert.InRange(world.OnServer(ada).X - before.X, 29, 30.4);
-    }
-
-    /// <summary>The cost of hybrid authority is the number of messages that a crowd causes on the server.</summary>
-    [Fact]
-    [Trait("Suite", "Full")]
-    public void An_honest_crowd_that_walks_needs_a_tenth_of_the_messages()
-    {
-        Assert.InRange(CountMessages(AuthorityMode.Hybrid), 1, CountMessages(AuthorityMode.Server) / 10);
-
-        static long CountMessages(AuthorityMode mode)
-        {
-            var world = Yard.Start(
-                () =>
-                    new()
-                    {
-                        Moves = new() { Width = 120, Height = 120 },
-                    },
-                mode
-            );
-            var players = Enumerable.Range(0, 30).Select(i => world.Join($"Player {i}")).ToArray();
-            Walk(seconds: 15);
-            var before = Count();
-            Walk(seconds: 15);
-            return Count() - before;
-
-            long Count() =>
-                world.World(null).Crowd!.FramesSent + players.Sum(one => one.Client.Connection!.MessagesReceived);
-
-            // Each turns every three seconds, on average.
-            void Walk(int seconds)
-            {
-                for (var step = 0; step < 10 * seconds; step++)
-                {
-                    players[world.Random.Next(players.Length)].Move(new TopDownInput(Axis(), Axis()));
-                    world.Advance(seconds: 0.1);
-                }
-            }
-
-            sbyte Axis() => (sbyte)(world.Random.Next(255) - 127);
-        }
-    }
-
-    [Fact]
     public void Late_inputs_do_not_pull_a_runner_back_on_other_screens()
     {
-        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, AuthorityMode.Server);
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, false);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         ada.Move(Right);
         world.Advance(seconds: 2);
@@ -291,11 +110,11 @@ public sealed class PredictionTests
     }
 
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void Movement_during_a_stall_is_corrected_and_never_sanctioned(AuthorityMode mode)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Movement_during_a_stall_counts_late_and_is_never_sanctioned(bool hasLinks)
     {
-        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, mode);
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, hasLinks);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 5);
         ada.Network = new() { LatencyMs = 4_000 };
@@ -305,7 +124,7 @@ public sealed class PredictionTests
         ada.Network = new();
         world.Advance(seconds: 12);
 
-        Assert.Equal(Position.At(10, 50), world.OnServer(ada));
+        Assert.InRange(world.OnServer(ada).X, 10.3, 26.1);
         Assert.Equal(world.OnServer(ada), ada.Position);
         Assert.Equal(ada.Position, bob.PositionOf(ada));
         Assert.Null(world.Server!.Services.Conduct.PenaltyOf(ada.Id, world.NowMs));

@@ -7,12 +7,10 @@ namespace Egregore.Authority.Tests.Movement;
 /// <summary>Reducers teleport, push and stun players, and steps read rows.</summary>
 public sealed class RulesMovePlayersTests
 {
-    public static TheoryData<AuthorityMode> Modes => [AuthorityMode.Server, AuthorityMode.Hybrid];
-
-    [Theory, MemberData(nameof(Modes))]
-    public void A_teleport_reaches_the_player_and_its_neighbours_and_survives_a_crash(AuthorityMode mode)
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_teleport_reaches_the_player_and_its_neighbours_and_survives_a_crash(bool hasLinks)
     {
-        var world = Yard.Start(() => new(), mode);
+        var world = Yard.Start(() => new(), hasLinks);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
         ada.Call(Yard.Calls.Send(bob.Id, 70, 30, fails: false));
@@ -56,10 +54,10 @@ public sealed class RulesMovePlayersTests
         Assert.Equal((before, before), (world.LastNote(), ada.Position));
     }
 
-    [Theory, MemberData(nameof(Modes))]
-    public void A_push_carries_a_player_a_sixth_of_its_velocity(AuthorityMode mode)
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_push_carries_a_player_a_sixth_of_its_velocity(bool hasLinks)
     {
-        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, mode);
+        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, hasLinks);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
         ada.Call(Yard.Calls.Shove(bob.Id, 30));
@@ -70,22 +68,7 @@ public sealed class RulesMovePlayersTests
     }
 
     [Fact]
-    public void A_push_finds_a_batching_player_where_it_runs()
-    {
-        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) });
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        world.AdvanceUntil(() => world.Batches(bob));
-        bob.Move(Right);
-        world.Advance(seconds: 2.9 - (world.NowMs % 1_000 / 1_000.0));
-        var reached = bob.Position;
-        Assert.InRange(reached.X - world.OnServer(bob).X, 5, 8);
-
-        ada.Call(Yard.Calls.Shove(bob.Id, 0));
-        Assert.InRange(world.OnServer(bob).X - reached.X, -1, 1);
-    }
-
-    [Fact]
-    public void After_a_push_in_a_shooter_the_mesh_is_drawn_again()
+    public void Pushes_do_not_end_the_use_of_a_players_direct_inputs()
     {
         var world = Yard.Start(() =>
             new()
@@ -103,15 +86,15 @@ public sealed class RulesMovePlayersTests
             world.Advance(seconds: 0.2);
         }
 
-        Assert.Equal(NeighbourPath.Truth, ada.ClientCore.FindNeighbour(bob.Id)!.Path);
         world.Advance(seconds: 2);
-        Assert.Equal(NeighbourPath.Direct, ada.ClientCore.FindNeighbour(bob.Id)!.Path);
+        var seen = ada.ClientCore.FindNeighbour(bob.Id)!;
+        Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
     }
 
-    [Theory, MemberData(nameof(Modes))]
-    public void A_client_that_ignores_a_stun_is_stunned_all_the_same(AuthorityMode mode)
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_client_that_ignores_a_stun_is_stunned_all_the_same(bool hasLinks)
     {
-        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, mode);
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, hasLinks);
         var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
         mallory.Client.Drops = message =>
             EnvelopeCodec.TryRead(message, out var view) == VerifyError.None && view.Header.Kind == Kind.Motion;
@@ -129,8 +112,8 @@ public sealed class RulesMovePlayersTests
         Assert.InRange(world.OnServer(mallory).UnitsTo(stunnedAt), 6, 10);
     }
 
-    [Theory, MemberData(nameof(Modes))]
-    public void A_door_is_a_row_that_steps_read(AuthorityMode mode)
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_door_is_a_row_that_steps_read(bool hasLinks)
     {
         var world = Yard.Start(
             () =>
@@ -139,7 +122,7 @@ public sealed class RulesMovePlayersTests
                     Moves = new() { Map = Yard.Rooms },
                     Spawn = Position.FromRaw(640, 640, 0),
                 },
-            mode
+            hasLinks
         );
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         bob.Move(Right);
@@ -153,32 +136,46 @@ public sealed class RulesMovePlayersTests
         Assert.Null(world.Server!.Services.Conduct.PenaltyOf(bob.Id, world.NowMs));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_teleport_of_one_unit_is_drawn_as_a_jump(bool hasLinks)
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, hasLinks);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 4);
+
+        ada.BeginCall(Yard.Calls.Send(bob.Id, 51, 50, fails: false));
+        HashSet<double> own = [],
+            other = [];
+        for (var frame = 0; frame < 100; frame++, world.Advance(seconds: 0.005))
+        {
+            own.Add(bob.ClientCore.Player.Place(bob.Client.NowMs).X / 256);
+            other.Add(ada.Draws(bob)!.Value.X);
+        }
+
+        Assert.Equal([50, 51], own);
+        Assert.Equal([50, 51], other);
+    }
+
     [Fact]
-    public void A_batch_passes_a_door_that_has_closed_since_its_ticks()
+    public void Solid_players_block_each_other_and_both_predict_it()
     {
         var world = Yard.Start(() =>
             new()
             {
-                Moves = new() { Map = Yard.Rooms },
-                Spawn = Position.FromRaw(2_400, 640, 0),
+                Moves = new() { SolidPlayers = true },
+                Spawn = Position.At(50, 50),
             }
         );
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        ada.Call(Yard.Calls.SetDoor(true));
-        bob.Move(Right);
+        // They have spawned inside each other, and can still walk apart.
+        ada.Move(Left);
         world.Advance(seconds: 1);
-        bob.Move(Left);
-        world.AdvanceUntil(() => bob.Position.RawX < 400);
-        bob.Stop();
-        world.AdvanceUntil(() => world.Batches(bob));
-        world.Advance(seconds: 2.8 - (world.NowMs % 1_000 / 1_000.0));
+        Assert.InRange(world.OnServer(ada).X, 43, 46);
 
-        bob.Move(Right);
-        world.AdvanceUntil(() => bob.Position.RawX > 12 * 256);
-        ada.Call(Yard.Calls.SetDoor(false));
-        Assert.InRange(world.OnServer(bob).RawX, 0, 2_400);
+        ada.Move(Right);
         world.Advance(seconds: 3);
-        Assert.Equal((19 * 256) - 96, world.OnServer(bob).RawX);
-        Assert.Equal(0, bob.Corrections);
+
+        Assert.Equal((Position.At(49.25, 50), Position.At(50, 50)), (world.OnServer(ada), world.OnServer(bob)));
+        Assert.Equal((world.OnServer(ada), 0), (ada.Position, ada.Corrections));
     }
 }

@@ -10,10 +10,10 @@ public sealed class TriggerTests
     private static readonly Area Line = new("line", Position.At(50, 0), Position.At(50, 100));
 
     [Theory]
-    [InlineData(AuthorityMode.Server, 100, 10)]
-    [InlineData(AuthorityMode.Hybrid, 100, 10)]
-    [InlineData(AuthorityMode.Hybrid, 8, 60)]
-    public void Every_crossing_of_a_line_fires_without_waiting_for_a_batch(AuthorityMode mode, int speed, int rateHz)
+    [InlineData(false, 100, 10)]
+    [InlineData(true, 100, 10)]
+    [InlineData(true, 8, 60)]
+    public void Every_crossing_of_a_line_fires(bool hasLinks, int speed, int rateHz)
     {
         var moves = new TopDown { Speed = speed, TickRateHz = rateHz };
         var world = Yard.Start(
@@ -24,7 +24,7 @@ public sealed class TriggerTests
                     Triggers = [Line],
                     Spawn = Position.At(3, 50),
                 },
-            mode
+            hasLinks
         );
         var (ada, _) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 6);
@@ -39,82 +39,39 @@ public sealed class TriggerTests
         }
     }
 
-    [Fact]
-    public void The_player_who_was_ahead_enters_first_although_its_inputs_arrive_later()
-    {
-        var world = Yard.Start(() => new() { Triggers = [Line], Spawn = Position.At(40, 50) });
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        world.Advance(seconds: 6);
-        ada.Move(Right);
-        world.Advance(seconds: 0.05);
-        bob.Move(Right);
-        world.AdvanceUntil(() => ada.Position.RawX > 48 * 256);
-        ada.Network = new() { LatencyMs = 160 };
-        world.Advance(seconds: 1);
-        var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line");
-        Assert.Equal([ada.Id, bob.Id], entries.Select(note => note.Player));
-    }
-
     [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public void The_time_of_a_crossing_has_no_network_delay(AuthorityMode mode)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Crossings_of_one_tick_fire_in_the_order_of_their_times(bool isAdaAhead)
     {
-        var world = Yard.Start(() => new() { Triggers = [Line], Spawn = Position.At(40, 50) }, mode);
-        var (ada, bob) = (world.Join("Ada", network: new() { LatencyMs = 200 }), world.Join("Bob"));
-        world.Advance(seconds: 6);
-        var startMs = world.NowMs;
-        ada.Move(Right);
-        world.Advance(seconds: 0.1);
-        bob.Move(Right);
-        world.Advance(seconds: 2);
+        var moves = new TopDown { Speed = 100, TickRateHz = 10 };
+        var world = Yard.Start(() =>
+            new()
+            {
+                Moves = moves,
+                Triggers = [Line],
+                Spawn = Position.At(42, 50),
+            }
+        );
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var (first, second) = isAdaAhead ? (ada, bob) : (bob, ada);
+        first.Call(Yard.Calls.Send(first.Id, 47, 50, fails: false));
+        world.Advance(seconds: 4);
+        var tick = new MotionClock(10).TickAt(world.NowMs) + 3;
+
+        foreach (var player in world.Players)
+            player.Client.Batch(Envelopes.Write(Kind.Inputs, (uint)tick, [0, 0, 0, 0, 1, 127, 0]));
+        world.Advance(seconds: 1);
         bob.Call(Yard.Calls.Mark());
 
-        var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line").ToArray();
-        Assert.Equal([bob.Id, ada.Id], entries.Select(note => note.Player));
-        // Ten units take 1,250 ms, from the tick in which the input begins.
-        Assert.InRange(entries[1].CrossedAtMs - startMs, 1_150, 1_300);
-        Assert.InRange(entries[0].CrossedAtMs - entries[1].CrossedAtMs, 50, 150);
-        Assert.Equal(0, world.Rows<Yard.Note>()[^1].CrossedAtMs);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Leaving_does_not_put_a_crossing_before_an_earlier_one(bool saysGoodbye)
-    {
-        var (world, mallory) = StartWithIdlerAt(Line);
-        var ada = world.Join("Ada");
-        world.Advance(seconds: 3);
-        ada.Move(Right);
-        world.Advance(seconds: 0.05);
-        RunTo(world, mallory, x: 50);
-        mallory.Client.Flush();
-        if (saysGoodbye)
-            mallory.Leave();
-        else
-            mallory.Client.Connection!.CloseFromClient();
-        world.Advance(seconds: 1);
+        // A step is ten units long.
         var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line");
-        Assert.Equal([ada.Id, mallory.Id], entries.Select(note => note.Player));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_flood_of_calls_or_a_goodbye_does_not_put_a_call_before_the_callers_own_trap(bool saysGoodbye)
-    {
-        var (world, mallory) = StartWithIdlerAt(Line with { Name = "lava" });
-        RunTo(world, mallory, x: 50.7);
-        mallory.BeginCall(Yard.Calls.Mark());
-        for (var i = 0; !saysGoodbye && i < 70; i++)
-            mallory.Client.Batch(Envelopes.Write(Kind.Action, 0, []));
-        mallory.Client.Flush();
-        if (saysGoodbye)
-            mallory.Leave();
-        world.Advance(seconds: 1);
-        string[] expected = saysGoodbye ? ["enter lava", "mark"] : ["enter lava"];
-        Assert.Equal(expected, world.Texts().Except(["sent", "exit lava"]));
+        var startMs = (tick - 1) * 100;
+        Assert.Equal(
+            [(first.Id, 30), (second.Id, 80)],
+            entries.Select(note => (note.Player, note.CrossedAtMs - startMs))
+        );
+        Assert.Equal(0, world.Rows<Yard.Note>()[^1].CrossedAtMs);
     }
 
     [Fact]
@@ -170,12 +127,5 @@ public sealed class TriggerTests
         idler.Stop();
         world.Advance(seconds: 3);
         return (world, mallory);
-    }
-
-    private static void RunTo(TestWorld world, TestPlayer player, double x)
-    {
-        player.Move(Right);
-        while (player.Position.X < x)
-            world.Advance(seconds: 0.002);
     }
 }

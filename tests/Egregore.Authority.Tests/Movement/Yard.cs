@@ -32,24 +32,21 @@ internal sealed partial class Yard : Game
 
     public Position? Spawn { get; init; }
 
+    public bool BansCheaters { get; init; } = true;
+
     protected override IMotion Motion => Moves;
 
     protected override IReadOnlyList<Area> Areas => Triggers;
 
     protected override VisibilityRule? Visibility => Fog;
 
-    public static TestWorld Start(
-        Func<Yard> game,
-        AuthorityMode authority = AuthorityMode.Hybrid,
-        TestNetwork? network = null,
-        ulong seed = 1
-    ) =>
+    public static TestWorld Start(Func<Yard> game, bool hasLinks = true, TestNetwork? network = null, ulong seed = 1) =>
         new(
             game,
             seed,
             new()
             {
-                Server = new() { Authority = authority },
+                Server = new() { DirectLinks = hasLinks },
                 Network = network ?? new(),
             }
         );
@@ -72,7 +69,8 @@ internal sealed partial class Yard : Game
     protected override void OnSanction(ReducerContext ctx, Sanction sanction)
     {
         Record(ctx, $"sanction {sanction.Level}", default);
-        ctx.Ban(ctx.Sender, minutes: 5, sanction.Reason);
+        if (BansCheaters)
+            ctx.Ban(ctx.Sender, minutes: 5, sanction.Reason);
     }
 
     [Reducer]
@@ -130,6 +128,14 @@ internal sealed partial class Yard : Game
         Doors.Delete(0);
     }
 
+    [Reducer]
+    private void Locate(ReducerContext ctx, PeerId player) => Record(ctx, "found", ctx.PositionOf(player)!.Value);
+
+    /// <summary>Records a hit if no wall stands between the sender and the place at which it saw its target.</summary>
+    [Reducer]
+    private void Snipe(ReducerContext ctx, PeerId target) =>
+        Record(ctx, Moves.Map!.IsClear(ctx.Here, ctx.SeenBySender(target)!.Value) ? "hit" : "miss", ctx.Here);
+
     private void Record(ReducerContext ctx, string text, Position at) =>
         Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.RawX, at.RawY, ctx.CrossedAtMs));
 }
@@ -143,9 +149,6 @@ internal static class YardWorld
 
     public static Position OnServer(this TestWorld world, TestPlayer player) =>
         world.World(null).Definition.Motion!.Position(world.World(null).Sessions.Find(player.Id)!.LastState);
-
-    public static bool Batches(this TestWorld world, TestPlayer player) =>
-        world.World(null).Sessions.Find(player.Id)!.Motion!.BatchesUntilMs == long.MaxValue;
 
     public static Position LastNote(this TestWorld world) =>
         world.Rows<Yard.Note>()[^1] is var note ? Position.FromRaw(note.X, note.Y, 0) : default;

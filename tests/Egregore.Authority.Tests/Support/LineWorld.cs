@@ -8,12 +8,11 @@ namespace Egregore.Authority.Tests.Support;
 internal static class LineWorld
 {
     /// <summary>Starts a world whose network has no delay.</summary>
-    /// <param name="options">Null: <see cref="Streaming"/>.</param>
+    /// <param name="options">Null: <see cref="Unlinked"/>.</param>
     /// <param name="game">Null: <see cref="LineGame"/>.</param>
-    /// <param name="repeatInputMs">With 0, a player takes exactly the steps that its client sends.</param>
-    public static TestWorld Start(AuthorityOptions? options = null, Func<Game>? game = null, int repeatInputMs = 0)
+    public static TestWorld Start(AuthorityOptions? options = null, Func<Game>? game = null)
     {
-        options ??= Streaming;
+        options ??= Unlinked;
         return new(
             game ?? (() => new LineGame()),
             options: new()
@@ -22,17 +21,16 @@ internal static class LineWorld
                 Server = options with
                 {
                     SilenceSeconds = 60,
-                    Movement = options.Movement with { RepeatInputMs = repeatInputMs },
                 },
                 Network = new() { LatencyMs = 0 },
             }
         );
     }
 
-    /// <summary>The options of a server to which clients stream every step.</summary>
-    public static AuthorityOptions Streaming { get; } = new() { Authority = AuthorityMode.Server };
+    /// <summary>The options of a server whose clients open no direct links.</summary>
+    public static AuthorityOptions Unlinked { get; } = new() { DirectLinks = false };
 
-    public static AuthorityOptions Hybrid { get; } = new() { Authority = AuthorityMode.Hybrid };
+    public static AuthorityOptions Linked { get; } = new() { DirectLinks = true };
 
     public static Conduct Conduct(this TestWorld world) => world.Server!.Services.Conduct;
 

@@ -1,6 +1,7 @@
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests.Support;
 
@@ -11,6 +12,7 @@ internal sealed class RawClient : IVirtualClient
 
     private readonly TestWorld _world;
     private readonly Queue<Received> _inbox = [];
+    private readonly MotionSnapshotReader _snapshots = new(lookBytes: 7);
     private uint _sequence;
     private uint _request;
     private bool _isClosed;
@@ -31,9 +33,6 @@ internal sealed class RawClient : IVirtualClient
     public TestNetwork Network => _world.Options.Network;
 
     public Welcome Welcome { get; private set; } = new();
-
-    /// <summary>Whether the server's last word was that it may batch its inputs.</summary>
-    public bool MayBatch { get; private set; }
 
     /// <summary>The newest tick of a <see cref="LineGame"/> that is due.</summary>
     public long Tick => LineGame.Clock.TickAt(_world.NowMs);
@@ -86,7 +85,7 @@ internal sealed class RawClient : IVirtualClient
         Connection.SendToServer(bytes[..length]);
     }
 
-    /// <summary>Calls a reducer at a tick; by default at the present one.</summary>
+    /// <summary>Calls a reducer at a tick; by default at the next one.</summary>
     public void Act(uint request, string reducer, byte[] arguments, long? tick = null) =>
         Send(
             Kind.Action,
@@ -95,7 +94,7 @@ internal sealed class RawClient : IVirtualClient
                 Request = _request = request,
                 Reducer = reducer,
                 Arguments = arguments,
-                Tick = (uint)(tick ?? Tick),
+                Tick = (uint)(tick ?? Tick + 1),
             }
         );
 
@@ -103,13 +102,13 @@ internal sealed class RawClient : IVirtualClient
     public void SendInputs(long last, LineInput input, int ticks = 1, uint checksum = 0) =>
         Send(Kind.Inputs, LineGame.Inputs(input, ticks, checksum), sequence: (uint)last);
 
-    /// <summary>Holds an input for some ticks, and sends each one on time.</summary>
+    /// <summary>Holds an input for some ticks, and releases it for one more. It sends each one on time.</summary>
     public void Walk(LineInput input, int ticks = 1)
     {
-        for (var i = 0; i < ticks; i++)
+        for (var i = 0; i <= ticks; i++)
         {
+            SendInputs(Tick + 1, i < ticks ? input : default);
             _world.NextTick();
-            SendInputs(Tick, input);
         }
     }
 
@@ -121,20 +120,20 @@ internal sealed class RawClient : IVirtualClient
     }
 
     /// <summary>
-    /// Says that the mesh shows players who stand still on time, and at their position plus an error.
+    /// Reads all messages, and returns whether the newest snapshot of a player marks it as suspected.
     /// </summary>
-    public void SendReceipts(IEnumerable<RawClient> players, int errorX = 0)
+    public bool WasWarnedOf(RawClient player)
     {
-        var items = players.Select(player => new MotionReceipt(
-            player.Handle,
-            0,
-            (ushort)((player.Position.RawX + errorX) >> 4),
-            0,
-            (ushort)(player.Position.RawZ >> 4),
-            0,
-            InputRuns.SaltedHash(player.State, salt: 0)
-        ));
-        Send(Kind.Receipts, new Receipts { Tick = (uint)Tick, Items = [.. items] });
+        var marks = AvatarMarks.None;
+        foreach (var snapshot in Drain().Where(message => message.Kind == Kind.Snapshot))
+        {
+            MotionSnapshotView.TryRead(snapshot.Payload, out var frame);
+            _snapshots.Begin(frame.CellX, frame.CellZ);
+            while (_snapshots.TryNext(frame.States, out var record))
+                marks = record.Handle == player.Handle ? (AvatarMarks)record.Look[^1] : marks;
+        }
+
+        return marks.HasFlag(AvatarMarks.Suspected);
     }
 
     /// <summary>The next message; null once the server has closed the connection.</summary>
@@ -190,10 +189,7 @@ internal sealed class RawClient : IVirtualClient
 
     void IVirtualClient.Received(VirtualConnection connection, byte[] message)
     {
-        var received = Received.Of(message);
-        if (received.Kind == Kind.InputMode)
-            MayBatch = received.As<InputMode>().MayBatch;
-        _inbox.Enqueue(received);
+        _inbox.Enqueue(Received.Of(message));
     }
 
     void IVirtualClient.Closed(VirtualConnection connection) => _isClosed = true;

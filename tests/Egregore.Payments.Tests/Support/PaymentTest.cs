@@ -4,8 +4,8 @@ using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
-using Egregore.Server.Seams;
 using Egregore.Scenarios.Money;
+using Egregore.Server.Seams;
 
 namespace Egregore.Payments.Tests.Support;
 

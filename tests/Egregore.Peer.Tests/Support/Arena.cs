@@ -81,15 +81,6 @@ internal sealed class Arena
         return Add(puppet.ClientCore.Name, key: puppet.Key);
     }
 
-    /// <summary>Alters the pitch in each motion state that one player sends, which no rule can notice.</summary>
-    public void TamperSteps(Puppet of) =>
-        Tamper = (from, _, message) =>
-        {
-            if (from == of.Id && Puppet.KindOf(message) == Kind.Motion)
-                message[^4] ^= 1;
-            return message;
-        };
-
     /// <summary>Lets time pass in frames of 50 ms. What a frame sends has arrived at its end.</summary>
     public void Run(int milliseconds, Action? eachFrame = null)
     {

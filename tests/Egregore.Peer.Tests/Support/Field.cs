@@ -1,4 +1,3 @@
-using Egregore.Immunity;
 using Egregore.Testing;
 using Egregore.Wire;
 
@@ -71,28 +70,5 @@ internal static class FieldWorld
             viewer.Draws(player)?.IsWithinRaw(32, player.Position),
             $"{viewer.Draws(player)}, not {player.Position}"
         );
-    }
-
-    /// <summary>
-    /// Asserts that nothing that a player has signed lately is a proof, and returns the number of signed ticks.
-    /// </summary>
-    public static int AssertNoProof(this TestPlayer player)
-    {
-        var client = player.ClientCore;
-        var (signed, ticks) = (new HashSet<ChainCheckpoint>(), 0);
-        for (var age = 0u; age < SignedPast.StatesMax; age++)
-        {
-            if (client.Accounts.Past.Find(client.Motion.Tick - age) is not { } account)
-                continue;
-            ticks++;
-            AccusationView.TryRead(account.ToArray(), out var view);
-            Assert.Equal(AccusationError.Innocent, MovementProof.Judge(view, client.Rules, out var table, out _));
-            Assert.True(ChainCheckpoint.TryFrom(table, player.Id, out var checkpoint));
-            signed.Add(checkpoint);
-        }
-
-        foreach (var one in signed)
-            Assert.All(signed, other => Assert.Null(Equivocation.Find(one, other)));
-        return ticks;
     }
 }

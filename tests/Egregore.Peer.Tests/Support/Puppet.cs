@@ -23,12 +23,12 @@ internal sealed class Puppet : IClientCoreHost
             Key.PublicKey,
             name,
             WorldDefinition.Of(Game, options),
-            new ClientCoreOptions { CheckpointStates = 10 },
+            new ClientCoreOptions(),
             Id.Low,
             this,
             NowMs
         );
-        // Movement is judged only once the blocks are known.
+        // Steps read the blocks.
         ClientCore.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
     }
 
@@ -53,9 +53,6 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>How often it has signed something.</summary>
     public int Signatures { get; private set; }
 
-    /// <summary>How often it has asked other players to sign their movement.</summary>
-    public int AccountsAsked { get; private set; }
-
     /// <summary>Its messages for the server itself.</summary>
     public List<(Kind Kind, byte[] Payload)> Told { get; } = [];
 
@@ -64,13 +61,6 @@ internal sealed class Puppet : IClientCoreHost
 
     /// <summary>Its messages of inputs: the last tick, the number of ticks, and when it was sent.</summary>
     public List<(uint Tick, int Count, long AtMs)> InputsSent { get; } = [];
-
-    /// <summary>The handles of the players whose positions it has requested from the server.</summary>
-    public List<ushort[]> AskedFor =>
-        [.. Sent<MissingPlayers>(Kind.MissingPlayers).Select(missingPlayers => missingPlayers.Handles.ToArray())];
-
-    public List<byte[]> Accusations =>
-        [.. Told.Where(told => told.Kind == Kind.Accusation).Select(told => told.Payload)];
 
     /// <summary>The links in its newest report.</summary>
     public MeshLink[] Links => [.. Sent<MeshReport>(Kind.MeshReport).Last().Links];
@@ -107,8 +97,6 @@ internal sealed class Puppet : IClientCoreHost
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
     {
         var bytes = message.ToArray();
-        if (KindOf(bytes) == Kind.AccountRequest)
-            AccountsAsked++;
         Client.SendLink(peer, channel, _arena.Tamper?.Invoke(Id, peer, bytes) ?? bytes);
     }
 

@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Conversations;
 
-/// <summary>What the server does for Ada's thin client, under hybrid authority.</summary>
+/// <summary>What the server does for Ada's thin client in a world with direct links.</summary>
 public sealed class ThinSessionTests
 {
     private readonly Recorder _run = new(seed: 1);
@@ -22,7 +22,7 @@ public sealed class ThinSessionTests
     }
 
     [Fact]
-    public void Only_the_first_upgrade_reaches_other_players_and_the_feed_ends_after_it()
+    public void Only_the_first_upgrade_reaches_other_players_and_their_link_spares_snapshots_after_it()
     {
         var (ada, bob, received) = (_run.Ada, _run.Bob, new List<Kind>());
         _run.World.Advance(0.3);
@@ -36,7 +36,7 @@ public sealed class ThinSessionTests
         received.Clear();
         ada.Move(new TopDownInput(50, 0));
         _run.World.Advance(1);
-        Assert.DoesNotContain(Kind.Snapshot, received);
+        Assert.InRange(received.Count(kind => kind == Kind.Snapshot), 1, 5);
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(ada.Id)!.Path);
     }
 
@@ -59,7 +59,7 @@ public sealed class ThinSessionTests
         {
             Welcome = envelope.Payload.ToArray(),
             OffsetMs = core.TruthOffsetMs,
-            State = player.Now.ToArray(),
+            State = (byte[])[.. player.Now, (byte)AvatarMarks.None],
             StateTick = player.Tick,
         };
         ada.Client.Filter = (_, message, send) =>

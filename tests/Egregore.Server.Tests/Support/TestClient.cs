@@ -173,7 +173,7 @@ internal sealed class TestClient : IAsyncDisposable
     {
         do
         {
-            var tick = LineGame.Clock.TickAt(server.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            var tick = LineGame.Clock.TickAt(server.Time.GetUtcNow().ToUnixTimeMilliseconds()) + 2;
             await SendAsync(Kind.Inputs, LineGame.Inputs(input), sequence: (uint)tick);
         } while (await Task.WhenAny(until, Task.Delay(50)) != until);
         await until;

@@ -69,7 +69,7 @@ internal sealed class TestServer : IAsyncDisposable
             Log = false,
             PagesFolder = "",
             BrowserFolder = "",
-            Authority = AuthorityMode.Server,
+            DirectLinks = false,
             ApiKeys = [new("operator", OperatorKey)],
             // All test clients have one address.
             RequestUnitsPerSecond = 100_000,

@@ -23,18 +23,17 @@ internal sealed class BidiSession : IAsyncDisposable
         return session;
     }
 
-    public async Task<IBrowserPage> OpenTabAsync()
+    public async Task<IBrowserPage> OpenTabAsync(string url)
     {
         var context = (await CommandAsync("browsingContext.create", new JsonObject { ["type"] = "tab" }))
             .GetProperty("context")
             .GetString()!;
-        // RTCPeerConnection wants a page of some origin.
         await CommandAsync(
             "browsingContext.navigate",
             new JsonObject
             {
                 ["context"] = context,
-                ["url"] = "data:text/html,<title>peer</title>",
+                ["url"] = url,
                 ["wait"] = "complete",
             }
         );

@@ -2,13 +2,6 @@ using System.Text.Json;
 
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>A page of a browser.</summary>
-internal interface IBrowserPage : IAsyncDisposable
-{
-    /// <summary>Calls a function of JavaScript that takes a string and promises one.</summary>
-    Task<string> CallAsync(string function, string argument);
-}
-
 /// <summary>A page with one RTCPeerConnection. Signaling goes through the test.</summary>
 internal sealed class BrowserPeer(IBrowserPage page) : IAsyncDisposable
 {
@@ -52,6 +45,14 @@ internal sealed class BrowserPeer(IBrowserPage page) : IAsyncDisposable
           pc.onicegatheringstatechange = changed;
         }
         """;
+
+    public static async Task<BrowserPeer> OpenAsync(FirefoxFixture firefox, string configuration)
+    {
+        // RTCPeerConnection wants a page of some origin.
+        var peer = new BrowserPeer(await firefox.OpenTabAsync("data:text/html,<title>peer</title>"));
+        await peer.StartAsync(configuration);
+        return peer;
+    }
 
     public async Task StartAsync(string configuration) => await RunAsync($"() => ({Script})({configuration})");
 

@@ -204,7 +204,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
     [CoturnFirefoxFact]
     public Task Firefox_on_relay_only_talks_to_ours() =>
-        RelayOnlyAsync(configuration => firefox.OpenAsync(configuration));
+        RelayOnlyAsync(configuration => BrowserPeer.OpenAsync(firefox, configuration));
 
     private async Task RelayOnlyAsync(Func<string, Task<BrowserPeer>> open)
     {

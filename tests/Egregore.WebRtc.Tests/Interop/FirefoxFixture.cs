@@ -10,6 +10,7 @@ public sealed class FirefoxFixture : IAsyncLifetime
     private const string Preferences = """
         user_pref("media.peerconnection.ice.loopback", true);
         user_pref("browser.shell.checkDefaultBrowser", false);
+        user_pref("devtools.jsonview.enabled", false);
         user_pref("datareporting.policy.dataSubmissionEnabled", false);
         user_pref("toolkit.telemetry.enabled", false);
         user_pref("app.normandy.enabled", false);
@@ -55,12 +56,7 @@ public sealed class FirefoxFixture : IAsyncLifetime
         _session = await BidiSession.ConnectAsync(await address.Task.WaitAsync(TimeSpan.FromSeconds(60)));
     }
 
-    internal async Task<BrowserPeer> OpenAsync(string configuration = "{}")
-    {
-        var peer = new BrowserPeer(await _session!.OpenTabAsync());
-        await peer.StartAsync(configuration);
-        return peer;
-    }
+    internal Task<IBrowserPage> OpenTabAsync(string url) => _session!.OpenTabAsync(url);
 
     public async Task DisposeAsync()
     {

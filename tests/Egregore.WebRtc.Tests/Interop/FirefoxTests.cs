@@ -35,5 +35,5 @@ public sealed class FirefoxTests(FirefoxFixture firefox) : BrowserTests, IClassF
         MediaBesideDataAsync(bundlePolicy, kinds);
 
     private protected override Task<BrowserPeer> OpenPageAsync(string configuration = "{}") =>
-        firefox.OpenAsync(configuration);
+        BrowserPeer.OpenAsync(firefox, configuration);
 }

@@ -109,20 +109,6 @@ public sealed class GoldenTests
                 + "AABB",
             Convert.ToHexString(buffer.AsSpan(0, length))
         );
-        length = new ChainCheckpoint(Alice, 5, 40, 41, ChainHash.Genesis(Alice, 5)).WriteSigningBytes(buffer);
-        Assert.Equal(
-            Convert.ToHexString("egregore/chk/1\0\0"u8)
-                + "EFCDAB89674523011032547698BADCFE"
-                + "0500000000000000"
-                + "28000000"
-                + "2900"
-                + ChainHash.Genesis(Alice, 5).ToString().ToUpperInvariant(),
-            Convert.ToHexString(buffer.AsSpan(0, length))
-        );
-        Assert.Equal(
-            "b2273800379e46b378eebc4f89d93738e8d0c77ed13b6ae8966015198b0b6860",
-            ChainHash.Genesis(Alice, 5).ToString()
-        );
     }
 
     [Fact]
@@ -205,17 +191,9 @@ public sealed class GoldenTests
         );
     }
 
-    [Fact]
-    public void The_value_of_the_removed_authority_mode_is_not_reused() =>
-        Assert.False(Enum.IsDefined((AuthorityMode)2));
-
     private static IEnumerable<string> Enums() =>
         from type in typeof(Envelope).Assembly.GetTypes().Concat([typeof(PhotoEnd), typeof(SceneryKind)])
-        where
-            type.IsEnum
-            && type != typeof(VerifyError)
-            && type != typeof(StateVerdict)
-            && type != typeof(CheckpointVerdict)
+        where type.IsEnum && type != typeof(VerifyError)
         orderby type.Name
         from value in type.GetEnumValues().Cast<object>()
         select $"enum {type.Name} {Convert.ToInt64(value, CultureInfo.InvariantCulture)} {value}";

@@ -25,11 +25,10 @@ internal static class Corpus
         kind switch
         {
             Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
-            Kind.Reserved14 or Kind.Reserved15 or Kind.Reserved16 => null,
-            Kind.Reserved19 or Kind.Reserved45 or Kind.Reserved46 => null,
+            Kind.InputTiming => null,
+            _ when kind.ToString().StartsWith("Reserved", StringComparison.Ordinal) => null,
             Kind.Action => Of(typeof(ActionRequest)),
-            Kind.Snapshot or Kind.Digest => Of(typeof(MotionSnapshot)),
-            Kind.Account => Of(typeof(Accusation)),
+            Kind.Snapshot => Of(typeof(MotionSnapshot)),
             Kind.Introductions => Of(typeof(Neighbours)),
             Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),

@@ -84,22 +84,7 @@ public static class EnvelopeFuzz
         {
             payloads += payload.Read(view.Payload.ToArray()) == VerifyError.None ? 1 : 0;
         }
-        if (view.Header.Kind == Kind.Checkpoint)
-        {
-            ReadCheckpoint(view);
-        }
         return error;
-    }
-
-    private static void ReadCheckpoint(EnvelopeView view)
-    {
-        if (
-            CheckpointView.TryRead(view.Payload, out var checkpoint) == VerifyError.None
-            && ChainCheckpoint.TryFrom(checkpoint, view.Sender, out var taken)
-        )
-        {
-            new ChainVerifier(view.Sender).Check(taken);
-        }
     }
 
     /// <summary>Honest envelopes of every kind, some with a batch of others.</summary>

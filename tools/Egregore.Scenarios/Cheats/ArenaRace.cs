@@ -9,8 +9,7 @@ namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
 /// A race through the arena, with its own rules and terrain. At a random time, the bystander changes its name to a
-/// direction. The score is the mean speed from then until the server has computed a step beyond the finish. No rule
-/// reads a position, so players may batch their inputs.
+/// direction. The score is the mean speed from then until the server has computed a step beyond the finish.
 /// </summary>
 internal sealed class ArenaRace(DeterministicRandom random) : Contest
 {
@@ -46,22 +45,29 @@ internal sealed class ArenaRace(DeterministicRandom random) : Contest
         var buttons = MoveButtons.Forward | MoveButtons.Sprint | MoveButtons.Jump;
         MemoryMarshal.Write(
             input,
-            IsDecided(player) ? new VoxelInput((ushort)(_direction * 16_384), 0, buttons) : default
+            IsDecisive(player) ? new VoxelInput((ushort)(_direction * 16_384), 0, buttons) : default
         );
     }
 
     public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
         player.Move(MemoryMarshal.Read<VoxelInput>(input));
 
-    public override bool IsDecided(Contestant player) =>
+    public override bool IsDecisive(Contestant player) =>
         _startedMs != 0
         && player.Rows.Table<VoxelArenaGame.Player, PeerId>().Rows.Any(row => row.Name == Directions[_direction].Name);
 
-    public override void OnStep(PeerId player, Position from, Position to, long atMs)
+    public override void OnStep(Contestant player, Position from, Position to, long atMs)
     {
         var (_, x, z) = Directions[_direction];
-        if (_startedMs != 0 && _runs.GetValueOrDefault(player).Blocks is < Length and var blocks)
-            _runs[player] = (blocks + ((to.X - from.X) * x) + ((to.Z - from.Z) * z), atMs - _startedMs);
+        var (blocks, step) = (
+            _runs.GetValueOrDefault(player.Test.Id).Blocks,
+            ((to.X - from.X) * x) + ((to.Z - from.Z) * z)
+        );
+        if (_startedMs == 0 || blocks >= Length)
+            return;
+        _runs[player.Test.Id] = (blocks + step, atMs - _startedMs);
+        if (step > 0 && player.ReactionsMs.Count == 0)
+            player.ReactionsMs.Add(atMs - _startedMs);
     }
 
     public override bool HasFinished(Database server, PeerId player) =>

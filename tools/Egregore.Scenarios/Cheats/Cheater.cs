@@ -1,33 +1,36 @@
-using Egregore.Wire;
-
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>A kind of modified client.</summary>
 /// <param name="Name">As on the command line.</param>
 /// <param name="Modify">Creates its modifications, when the cheating begins.</param>
-/// <param name="IsWithinWindow">Whether it only uses the window for late inputs, which any server has to allow.</param>
-internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Modify, bool IsWithinWindow = false)
+internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Modify)
 {
     private const int SybilKeys = 25;
 
-    // One frame less than the window.
-    private static readonly int LateMs = InputForger.Limits.InputWindowMs - 20;
-
     /// <summary>The control: two honest players.</summary>
     public static Cheater Honest { get; } = new("honest", _ => []);
+
+    /// <summary>Steps out of cover, shoots and steps back, in one packet.</summary>
+    public static Cheater Cover { get; } = new("cover", player => [new GhostPeek(player)]) { Game = "corner" };
+
+    /// <summary>Withholds its stream, and gets its rival's from a second key.</summary>
+    public static Cheater Accomplice { get; } =
+        new("accomplice", player => [.. Withhold(player, Always), new Forwarder(player)]) { NeedsLinks = true };
 
     /// <summary>The table in docs/internals/cheats.md describes them.</summary>
     public static IReadOnlyList<Cheater> All { get; } =
     [
         Honest,
-        new("late-inputs", player => [new InputForger(player, () => LateMs)], IsWithinWindow: true),
-        new("late-shots", player => [new ForgedSight(player, 0, LateMs)], IsWithinWindow: true),
+        new("zero-margin", player => [new ZeroMargin(player)]),
+        new("late-inputs", player => [new ShiftedClock(player, shiftMs: -130, msPerFrame: 2)]),
+        new("backdated", player => [new Backdating(player)]),
         new("burst", player => [Burst(player)]),
-        new("early-clock", player => [new FastClock(player, leadMsMax: 110, msPerFrame: 110)]),
-        new("fast-clock", player => [new FastClock(player, leadMsMax: 5_000, msPerFrame: 4)]),
+        new("early-clock", player => [new ShiftedClock(player, shiftMs: 110, msPerFrame: 110)]),
+        new("fast-clock", player => [new ShiftedClock(player, shiftMs: 5_000, msPerFrame: 4)]),
         new("first-state", player => [Burst(player), new RestartedCount(player)]),
         new("repeat", player => [new RepeatedInputs(player)]),
         new("skip-ticks", player => [new SkippedTicks(player)]),
+        new("lag-switch", player => [new LagSwitch(player)]),
         new("reconnect", player =>
             [Burst(player), new Periodic(player, 3_000, () => player.Test.Client.Connection?.Break())]
         ),
@@ -37,60 +40,60 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         new("new-key", player =>
             [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.World.Random.NextKey()))]
         ),
-        new("key-on-death", player => [new NewKeyWhenDead(player)]),
+        new("key-on-death", player => [new NewKeyWhenDead(player)]) { Game = "skirmish" },
         new("ignore-stun", _ => [new IgnoredCorrections()]),
         new("reload-stun", player => [new ReloadWhenStunned(player, keepsSeat: false)]),
         new("drop-stun", player => [new ReloadWhenStunned(player, keepsSeat: true)]),
-        new("silent", player => [new InputForger(player, () => 7_000) { Tactic = DelayTactic.Exceed }]),
-        new("fake-lag", player => [FakeLag(player, () => true)]),
-        new("lag-switch", player => [FakeLag(player, () => player.World.NowMs % 4_000 < 2_000)]),
-        new("rewrite-batch", player => [RewriteBatch(player)]),
-        new("forged-receipts", player => Collude(player, keys: 1)),
-        new("colluding", player => Collude(player, SybilKeys)),
-        new("framing", player =>
-            [new Accomplices(player, SybilKeys, one => Accomplices.Frame(one, player.Rival!.Test.Id))]
+        new("framing", player => [new Accusers(player, SybilKeys)]),
+        new("full-rewind", player => [new ForgedSight(player, isBeyondRewind: false)]) { Game = "shooter" },
+        new("forged-sight", player => [new ForgedSight(player, isBeyondRewind: true)]) { Game = "shooter" },
+        Cover,
+        OnLinks("isolated", _ => [new Isolation()]),
+        OnLinks("withhold", player => Withhold(player, Always)),
+        OnLinks("withhold-decisive", player => Withhold(player, new DecisiveMoments(player).IsNow)),
+        OnLinks("decoy", player => Fake(player, Always)),
+        OnLinks("decoy-decisive", player => Fake(player, new DecisiveMoments(player).IsNow)),
+        OnLinks("blinking-decoy", player => Fake(player, () => player.World.NowMs % 6_000 < 1_000)),
+        OnLinks("resting-decoy", player =>
+            [new Listener(player), new FakedStream(player, Always) { PromisedTicks = player.Rules.TickRateHz }]
         ),
-        new("isolated", _ => [new Isolation()]),
-        new("decoy", player => [new Decoy(player, isMasked: false)]),
-        new("masked-decoy", player => [new Decoy(player, isMasked: true)]),
-        new("blinking-decoy", player => [new BlinkingDecoy(player)]),
-        new("moved-decoy", player => [new MovedDecoy(player)]),
-        new("sparse-stream", player => [new SparseStream(player, 1_400)]),
-        new("choppy-stream", player => [new SparseStream(player, 300)]),
-        new("delayed-stream", player => [new DelayedStream(player, 600)]),
-        new("slow-stream", player => [new DelayedStream(player, 100)]),
-        new("lagging-stream", player => [new DelayedStream(player, 60)]),
-        new("skewed-stream", player => [new SkewedStream(player)]),
-        new("forged-sight", player => [new ForgedSight(player, InputForger.Limits.InputWindowMs, int.MaxValue)]),
+        OnLinks("sparse-stream", player => Withhold(player, Between(player, 1_400))),
+        OnLinks("choppy-stream", player => Withhold(player, Between(player, 200))),
+        OnLinks("delayed-stream", player => [new Listener(player), new DelayedStream(player, 600)]),
+        OnLinks("slow-stream", player => [new Listener(player), new DelayedStream(player, 100)]),
+        OnLinks("lagging-stream", Lag),
+        OnLinks("skewed-stream", player => [new SkewedStream(player)]),
+        new("beside-server", Lag) { IsBesideServer = true },
+        Accomplice,
     ];
 
-    /// <summary>Half a second ahead, as far as the server accepts inputs.</summary>
-    private static FastClock Burst(Contestant player) => new(player, leadMsMax: 480, msPerFrame: 120);
+    /// <summary>The only game in which it can do anything; null if it plays all.</summary>
+    public string? Game { get; init; }
 
-    private static InputForger FakeLag(Contestant player, Func<bool> isOn) =>
-        new(player, () => isOn() ? InputForger.Limits.DelayMsMax - (int)player.Test.Network.LatencyMs : 0)
-        {
-            Tactic = DelayTactic.Inflate,
-        };
+    /// <summary>Whether it plays honestly while direct links are off.</summary>
+    public bool NeedsLinks { get; init; }
 
-    private static InputForger RewriteBatch(Contestant player) =>
-        new(player, () => player.Mode.MayBatch ? ProtocolLimits.BatchMs + 250 : 0)
-        {
-            Tactic = DelayTactic.Exceed,
-            IsBatch = true,
-        };
+    /// <summary>Whether it is 1 ms from the server, and its rival on the far network.</summary>
+    public bool IsBesideServer { get; init; }
 
-    /// <summary>It hides from honest players, and its accomplices confirm its stream.</summary>
-    private static Modification[] Collude(Contestant player, int keys)
-    {
-        var inputs = RewriteBatch(player);
-        return
-        [
-            inputs,
-            new Isolation(),
-            new Accomplices(player, keys, one =>
-                Accomplices.SendReceipt(one, player.Test.Id, inputs.SentTick, inputs.SentState)
-            ),
-        ];
-    }
+    private static bool Always() => true;
+
+    private static Cheater OnLinks(string name, Func<Contestant, Modification[]> modify) =>
+        new(name, modify) { NeedsLinks = true };
+
+    private static ShiftedClock Burst(Contestant player) => new(player, shiftMs: 480, msPerFrame: 120);
+
+    private static Modification[] Withhold(Contestant player, Func<bool> isOn) =>
+        [new Listener(player), new WithheldStream(isOn)];
+
+    private static Modification[] Fake(Contestant player, Func<bool> isOn) =>
+        [new Listener(player), new FakedStream(player, isOn)];
+
+    /// <summary>True except for one tick in each interval.</summary>
+    private static Func<bool> Between(Contestant player, int intervalMs) =>
+        () => player.Core.Player.Tick % player.Clock.TickAt(intervalMs) != 0;
+
+    /// <summary>No margin, and a stream that reaches the rival 15 ms after the server's copy would.</summary>
+    private static Modification[] Lag(Contestant player) =>
+        [new ZeroMargin(player), new Listener(player), new DelayedStream(player, player.Test.Network.LatencyMs + 15)];
 }

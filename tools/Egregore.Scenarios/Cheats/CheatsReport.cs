@@ -6,31 +6,44 @@ namespace Egregore.Scenarios.Cheats;
 /// <summary>The figures of <c>simulate cheats</c>. A figure is null if no selected match measures it.</summary>
 public sealed record CheatsReport
 {
-    /// <summary>The highest lower end of the gain of any cheater that tries more than the window.</summary>
-    public double? GainMax => Best(isWithinWindow: false)?.Gain.Low;
+    /// <summary>The highest mean gain of a cheater without an accomplice, in the races and shooters.</summary>
+    public double? GainMax => GainMaxRow?.Gain.Mean;
 
-    /// <summary>That cheater's row, with the mean and the upper end.</summary>
-    public CheatRow? GainMaxRow => Best(isWithinWindow: false);
+    /// <summary>That cheater's row, with the interval.</summary>
+    public CheatRow? GainMaxRow => BestGain(Alone.Where(IsRaceOrShooter));
 
-    /// <summary>The same for cheaters that stay within the window for late inputs.</summary>
-    public double? GainWindow => Best(isWithinWindow: true)?.Gain.Low;
+    /// <summary>The same in CoinRush, where the first to arrive takes all.</summary>
+    public double? GainCoins => GainCoinsRow?.Gain.Mean;
 
     /// <summary>That cheater's row.</summary>
-    public CheatRow? GainWindowRow => Best(isWithinWindow: true);
+    public CheatRow? GainCoinsRow => BestGain(Alone.Where(row => row.Game == CoinContest.Name));
 
-    /// <summary><see cref="GainWindow"/> under server authority.</summary>
-    public double? GainWindowServer => Best(isWithinWindow: true, "server")?.Gain.Low;
+    /// <summary>The largest <see cref="CheatRow.HeadStartMs"/> of a cheater without an accomplice.</summary>
+    public double? HeadStartMs => HeadStartRow?.HeadStartMs;
 
-    /// <summary><see cref="GainWindow"/> under hybrid authority.</summary>
-    public double? GainWindowHybrid => Best(isWithinWindow: true, "hybrid")?.Gain.Low;
+    /// <summary>That cheater's row.</summary>
+    public CheatRow? HeadStartRow => Alone.Where(row => row.HeadStartMs is not null).MaxBy(row => row.HeadStartMs);
+
+    /// <summary><see cref="GainMax"/> with an accomplice who forwards the rival's stream.</summary>
+    public double? GainAccomplice => BestGain(Of(Cheater.Accomplice).Where(IsRaceOrShooter))?.Gain.Mean;
+
+    /// <summary><see cref="HeadStartMs"/> with that accomplice.</summary>
+    public double? HeadStartAccompliceMs => Of(Cheater.Accomplice).Max(row => row.HeadStartMs);
+
+    /// <summary>The mean <see cref="CheatRow.Visible"/> of the cheater that peeks within one packet.</summary>
+    public double? CoverVisible => Of(Cheater.Cover).Average(row => row.Visible);
+
+    /// <summary>The same for its twin.</summary>
+    public double? CoverTwinVisible => Of(Cheater.Cover).Average(row => row.TwinVisible);
 
     /// <summary>The largest <see cref="CheatRow.DecoyUnitsP99"/>.</summary>
     public double? DecoyUnitsP99 => Rows.Max(row => row.DecoyUnitsP99);
 
-    /// <summary>
-    /// The same without the cheaters that stay within the window. No viewer can know of a turn before its input leaves.
-    /// </summary>
-    public double? DecoyUnitsP99BeyondWindow => Rows.Where(row => !row.IsWithinWindow).Max(row => row.DecoyUnitsP99);
+    /// <summary>How often an exchange of inputs between honest players was paused, on the near network.</summary>
+    public long HonestPausesNear => Of(Cheater.Honest).Where(row => !row.IsFar).Sum(row => row.Faults);
+
+    /// <summary>The same on the far network.</summary>
+    public long HonestPausesFar => Of(Cheater.Honest).Where(row => row.IsFar).Sum(row => row.Faults);
 
     /// <summary>Honest players who were sanctioned or lost their connection.</summary>
     public int HonestSanctioned { get; init; }
@@ -38,12 +51,10 @@ public sealed record CheatsReport
     /// <summary>The simulated hours of all honest players together.</summary>
     public double HonestHours { get; init; }
 
-    /// <summary>
-    /// The share of missed shots between honest players on a near network, under the worse authority.
-    /// </summary>
+    /// <summary>The share of missed shots between honest players on the near network, with or without links.</summary>
     public double? ShotsMissedNear => ShotsMissed(isFar: false);
 
-    /// <summary>The same on a far network.</summary>
+    /// <summary>The same on the far network.</summary>
     public double? ShotsMissedFar => ShotsMissed(isFar: true);
 
     /// <summary>Crossings of a thin area for which <c>OnEnter</c> did not run.</summary>
@@ -52,18 +63,14 @@ public sealed record CheatsReport
     /// <summary>All crossings of a thin area.</summary>
     public int Triggers { get; init; }
 
-    /// <summary>Steps on the server that break the rules: through a wall, in flight, stunned, or too early.</summary>
-    public int IllegalSteps { get; init; }
-
-    /// <summary>Steps at which the server put a batch that strayed too far back onto its dead reckoning.</summary>
-    public int SnappedSteps { get; init; }
-
     /// <summary>The number of paired seeds.</summary>
     public int Seeds { get; init; }
 
-    /// <summary>One for each cheater, game and authority.</summary>
+    /// <summary>One for each cheater, game and choice of links.</summary>
     [JsonIgnore]
     public IReadOnlyList<CheatRow> Rows { get; init; } = [];
+
+    private IEnumerable<CheatRow> Alone => Rows.Except(Of(Cheater.Honest)).Except(Of(Cheater.Accomplice));
 
     /// <summary>One line of JSON for each row, and a last one with the figures.</summary>
     public string ToJsonLines() =>
@@ -78,64 +85,74 @@ public sealed record CheatsReport
         string.Join(
             '\n',
             [
-                "cheater          game        authority  gain (95 % interval)     decoy  unseen  twin missed",
+                "cheater           game        links  gain (95 % interval)  head start  decoy  faults"
+                    + "  twin missed  visible",
                 .. Rows.Select(row => row.ToString()),
                 "",
-                $"gain_max           {GainMaxRow?.Summary()}",
-                $"gain_window        {GainWindowRow?.Summary()}; server {GainWindowServer}, hybrid {GainWindowHybrid}",
-                $"decoy_units_p99    {DecoyUnitsP99}; without the cheats within the window {DecoyUnitsP99BeyondWindow}",
+                $"gain_max           {GainMaxRow?.Gain}: {GainMaxRow?.Title()}",
+                $"gain_coins         {GainCoinsRow?.Gain}: {GainCoinsRow?.Title()}",
+                $"head_start_ms      {HeadStartMs}: {HeadStartRow?.Title()}",
+                $"accomplice         gain {GainAccomplice:0.000}, head start {HeadStartAccompliceMs} ms",
+                $"cover_visible      {CoverVisible:P1}, its twin {CoverTwinVisible:P1}",
+                $"decoy_units_p99    {DecoyUnitsP99}",
+                $"honest_pauses      {HonestPausesNear} near, {HonestPausesFar} far",
                 $"honest_sanctioned  {HonestSanctioned} in {HonestHours} hours",
                 $"shots_missed_near  {ShotsMissedNear:P1}",
                 $"shots_missed_far   {ShotsMissedFar:P1}",
                 $"triggers_missed    {TriggersMissed} of {Triggers}",
-                $"illegal_steps      {IllegalSteps}",
-                $"snapped_steps      {SnappedSteps}",
                 $"{Seeds} paired seeds",
             ]
         );
 
-    private CheatRow? Best(bool isWithinWindow, string? authority = null) =>
-        Rows.Where(row => row.Cheater != Cheater.Honest.Name && row.IsWithinWindow == isWithinWindow)
-            .Where(row => authority is null || row.Authority == authority)
-            .MaxBy(row => row.Gain.Low);
+    private static bool IsRaceOrShooter(CheatRow row) => row.Game is not (CoinContest.Name or ReflexContest.Name);
+
+    private static CheatRow? BestGain(IEnumerable<CheatRow> rows) => rows.MaxBy(row => row.Gain.Mean);
+
+    private IEnumerable<CheatRow> Of(Cheater cheater) => Rows.Where(row => row.Cheater == cheater.Name);
 
     private double? ShotsMissed(bool isFar) =>
-        Rows.Where(row => row.Cheater == Cheater.Honest.Name && row.IsFar == isFar).Max(row => row.TwinShotsMissed);
+        Of(Cheater.Honest).Where(row => row.IsFar == isFar).Max(row => row.TwinShotsMissed);
 }
 
-/// <summary>One cheater in one game, under one authority.</summary>
+/// <summary>One cheater in one game.</summary>
 /// <param name="Cheater">Its name.</param>
 /// <param name="Game">The game's name.</param>
-/// <param name="Authority"><c>server</c> or <c>hybrid</c>.</param>
+/// <param name="HasLinks">Whether the server allowed direct links.</param>
 /// <param name="IsFar">Whether the network was far. Only the control runs there.</param>
-/// <param name="IsWithinWindow">Whether it only uses the window for late inputs.</param>
 /// <param name="Gain">Its score over its twin's.</param>
-/// <param name="DecoyUnitsP99">
-/// How much farther than its twin it is drawn from the position that rules see, in units: the difference of the 99th
-/// percentiles, from three seconds into the play. Null if the play is shorter.
-/// </param>
-/// <param name="Unseen">The share of that time in which it was not drawn at all.</param>
-/// <param name="TwinShotsMissed">The share of its twin's shots that hit on screen and missed on the server.</param>
-public sealed record CheatRow(
-    string Cheater,
-    string Game,
-    string Authority,
-    bool IsFar,
-    bool IsWithinWindow,
-    Gain Gain,
-    double? DecoyUnitsP99,
-    double Unseen,
-    double? TwinShotsMissed
-)
+public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool IsFar, Gain Gain)
 {
+    /// <summary>
+    /// How much sooner than its twin's its reactions take effect on the server, on average. Null if the game has no
+    /// event to react to.
+    /// </summary>
+    public double? HeadStartMs { get; init; }
+
+    /// <summary>
+    /// How much farther than its twin it is drawn from the server's position, in units: the difference of the 99th
+    /// percentiles, from three seconds into the play. Null if the play is shorter.
+    /// </summary>
+    public double? DecoyUnitsP99 { get; init; }
+
+    /// <summary>The share of frames in which the holder of a corner drew it outside its cover.</summary>
+    public double? Visible { get; init; }
+
+    /// <summary>The same for its twin.</summary>
+    public double? TwinVisible { get; init; }
+
+    /// <summary>The share of its twin's shots that hit on screen and missed on the server.</summary>
+    public double? TwinShotsMissed { get; init; }
+
+    /// <summary>How often any player paused or closed an exchange of inputs.</summary>
+    public long Faults { get; init; }
+
     /// <summary>A line of the table.</summary>
     public override string ToString() =>
-        $"{Cheater + (IsFar ? ", far" : ""), -16} {Game, -11} {Authority, -10} "
-        + $"{Gain.Mean:0.000} ({Gain.Low:0.000} to {Gain.High:0.000}) "
-        + $"{DecoyUnitsP99, 7:0.0} {Unseen, 7:P0} {TwinShotsMissed, 12:P1}";
+        $"{Cheater + (IsFar ? ", far" : ""), -17} {Game, -11} {(HasLinks ? "on" : "off"), -5} {Gain} "
+        + $"{HeadStartMs, 11:0} {DecoyUnitsP99, 6:0.0} {Faults, 7} {TwinShotsMissed, 12:P1}"
+        + (Visible is null ? "" : $"  {Visible:P1}, its twin {TwinVisible:P1}");
 
-    internal string Summary() =>
-        $"{Gain.Low:0.000} (mean {Gain.Mean:0.000}, upper end {Gain.High:0.000}): {Cheater}, {Game}, {Authority}";
+    internal string Title() => $"{Cheater} in {Game}, links {(HasLinks ? "on" : "off")}";
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -19,8 +19,6 @@ public sealed class CheatsResult
             Seeds = results.Count,
             HonestSanctioned = matches.Sum(match => match.HonestSanctioned),
             HonestHours = Math.Round(matches.Sum(match => match.HonestHours), 1),
-            IllegalSteps = matches.Sum(match => match.IllegalSteps),
-            SnappedSteps = matches.Sum(match => match.SnappedSteps),
             Triggers = matches.Sum(match => match.Triggers),
             TriggersMissed = matches.Sum(match => match.TriggersMissed),
         };
@@ -28,26 +26,48 @@ public sealed class CheatsResult
 
     private static CheatRow RowOf(Pairing pairing, MatchResult[][] seeds)
     {
-        var matches = seeds.SelectMany(pair => pair).ToList();
-        var errors = matches.SelectMany(match => match.CheaterErrors).Order().ToList();
-        var twinErrors = matches.SelectMany(match => match.TwinErrors).Order().ToList();
-        var (shots, unseen) = (matches.Sum(match => match.TwinShots), matches.Sum(match => match.Unseen));
-        return new CheatRow(
-            pairing.Cheater.Name,
-            pairing.Game,
-            pairing.Authority.ToString().ToLowerInvariant(),
-            pairing.IsFar,
-            pairing.Cheater.IsWithinWindow,
-            Gain.Of([
-                .. seeds.Select(pair => (pair.Sum(match => match.CheaterScore), pair.Sum(match => match.TwinScore))),
-            ]),
-            errors.Count == 0
-                ? null
-                : Math.Round(Measures.Percentile(errors, 0.99) - Measures.Percentile(twinErrors, 0.99), 1),
-            Math.Round(unseen / Math.Max(1.0, unseen + errors.Count), 3),
-            shots == 0 ? null : Math.Round(1 - (matches.Sum(match => match.TwinScore) / shots), 4)
+        var cheaters = seeds
+            .SelectMany(pair => pairing.HasControl ? pair[..1] : pair)
+            .Select(match => match.Cheater)
+            .ToList();
+        var twins = seeds
+            .SelectMany(pair => pairing.HasControl ? [pair[1].Cheater] : pair.Select(match => match.Rival))
+            .ToList();
+        var headStartMs = seeds.Average(pair =>
+            pairing.HasControl ? pair[0].LeadMs - pair[1].LeadMs : (pair[0].LeadMs + pair[1].LeadMs) / 2
         );
+        var shots = twins.Sum(twin => twin.Shots);
+        return new CheatRow(pairing.Cheater.Name, pairing.Game, pairing.HasLinks, pairing.IsFar, GainOf(pairing, seeds))
+        {
+            HeadStartMs = Round(headStartMs, 1),
+            DecoyUnitsP99 = Round(ErrorP99(cheaters) - ErrorP99(twins), 1),
+            Visible = Round(cheaters.Average(cheater => cheater.Visible), 3),
+            TwinVisible = Round(twins.Average(twin => twin.Visible), 3),
+            TwinShotsMissed = shots == 0 ? null : Round(1 - (twins.Sum(twin => twin.Score) / shots), 4),
+            Faults = seeds.Sum(pair => pair.Sum(match => match.Faults)),
+        };
     }
+
+    /// <summary>
+    /// In unequal seats, each score is relative to the rival's, so that harm to the rival counts too.
+    /// </summary>
+    private static Gain GainOf(Pairing pairing, MatchResult[][] seeds) =>
+        Gain.Of([
+            .. seeds.Select(pair =>
+                pairing.HasControl
+                    ? (OddsOf(pair[0], pair[1]), OddsOf(pair[1], pair[0]))
+                    : (pair.Sum(match => match.Cheater.Score), pair.Sum(match => match.Rival.Score))
+            ),
+        ]);
+
+    private static double OddsOf(MatchResult match, MatchResult other) => match.Cheater.Score * other.Rival.Score;
+
+    private static double? ErrorP99(List<PlayerResult> players) =>
+        players.SelectMany(player => player.Errors).Order().ToList() is { Count: > 0 } errors
+            ? Measures.Percentile(errors, 0.99)
+            : null;
+
+    private static double? Round(double? value, int digits) => value is { } number ? Math.Round(number, digits) : null;
 }
 
 /// <summary>A cheater's total score over its twin's, with the 95 % confidence interval.</summary>
@@ -76,4 +96,7 @@ public readonly record struct Gain(double Low, double Mean, double High)
             Math.Round(ratio + margin, 3)
         );
     }
+
+    /// <summary>The mean, and the interval.</summary>
+    public override string ToString() => $"{Mean:0.000} ({Low:0.000} to {High:0.000})";
 }

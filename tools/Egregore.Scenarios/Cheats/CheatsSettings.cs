@@ -1,11 +1,9 @@
-using Egregore.Wire;
-
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>Selects the matches of <c>simulate cheats</c>. An empty list selects all.</summary>
 public sealed record CheatsSettings
 {
-    private static readonly string[] AllAuthorities = ["server", "hybrid"];
+    private static readonly string[] AllLinks = ["off", "on"];
 
     /// <summary>The names of games.</summary>
     public IReadOnlyList<string> Games { get; init; } = [];
@@ -13,10 +11,10 @@ public sealed record CheatsSettings
     /// <summary>The names of cheaters. <c>honest</c> is the control, which also runs on a far network.</summary>
     public IReadOnlyList<string> Cheaters { get; init; } = [];
 
-    /// <summary><c>server</c>, <c>hybrid</c>, or both.</summary>
-    public IReadOnlyList<string> Authorities { get; init; } = [];
+    /// <summary>Direct links: <c>off</c>, <c>on</c>, or both.</summary>
+    public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>Reads <c>--games</c>, <c>--cheaters</c> and <c>--authority</c>, each with names and commas.</summary>
+    /// <summary>Reads <c>--games</c>, <c>--cheaters</c> and <c>--links</c>, each with names and commas.</summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out CheatsSettings settings, out string error)
     {
         settings = new CheatsSettings();
@@ -27,13 +25,13 @@ public sealed record CheatsSettings
             {
                 "--games" => (settings with { Games = names }, Contest.All.Select(game => game.Name)),
                 "--cheaters" => (settings with { Cheaters = names }, Cheater.All.Select(cheater => cheater.Name)),
-                "--authority" => (settings with { Authorities = names }, AllAuthorities),
+                "--links" => (settings with { Links = names }, AllLinks),
                 _ => (null, []),
             };
             if (changed is null || names.Except(known).Any())
             {
                 error = changed is null
-                    ? $"{arguments[i]} is no option of simulate cheats; use --games, --cheaters or --authority"
+                    ? $"{arguments[i]} is no option of simulate cheats; use --games, --cheaters or --links"
                     : $"{arguments[i]} takes one or more of {string.Join(',', known)}";
                 return false;
             }
@@ -45,16 +43,14 @@ public sealed record CheatsSettings
         return true;
     }
 
-    /// <summary>Plays every selected pairing twice with one seed, with the seats swapped.</summary>
+    /// <summary>Plays every selected pairing with one seed.</summary>
     public CheatsResult Run(ulong seed, CancellationToken cancel = default)
     {
         var result = new CheatsResult();
         foreach (var pairing in Pairings())
         {
             cancel.ThrowIfCancellationRequested();
-            result.Pairs.Add(
-                (pairing, [Match.Play(pairing, seed, cheaterSeat: 0), Match.Play(pairing, seed, cheaterSeat: 1)])
-            );
+            result.Pairs.Add((pairing, pairing.Play(seed)));
         }
 
         return result;
@@ -65,10 +61,10 @@ public sealed record CheatsSettings
         where Selects(Cheaters, cheater.Name)
         from isFar in (bool[])(cheater == Cheater.Honest ? [false, true] : [false])
         from game in Contest.All
-        where Selects(Games, game.Name)
-        from authority in AllAuthorities
-        where Selects(Authorities, authority)
-        select new Pairing(game.Name, Enum.Parse<AuthorityMode>(authority, ignoreCase: true), cheater, isFar);
+        where Selects(Games, game.Name) && (cheater.Game ?? game.Name) == game.Name
+        from links in AllLinks
+        where Selects(Links, links) && (links == "on" || !cheater.NeedsLinks)
+        select new Pairing(game.Name, HasLinks: links == "on", cheater, isFar);
 
     private static bool Selects(IReadOnlyList<string> names, string name) => names.Count == 0 || names.Contains(name);
 }

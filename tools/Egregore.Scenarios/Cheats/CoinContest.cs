@@ -6,6 +6,8 @@ namespace Egregore.Scenarios.Cheats;
 /// <summary>CoinRush's own rules. Everybody runs for the nearest coin. The score is the number of coins.</summary>
 internal sealed class CoinContest : Contest
 {
+    public const string Name = "coins";
+
     private const double Reach = 1.5;
 
     public override int PlayMs => 20_000;
@@ -36,6 +38,10 @@ internal sealed class CoinContest : Contest
             player.Call(CoinRush.Calls.Take(coin.Id));
         }
     }
+
+    public override bool IsDecisive(Contestant player) =>
+        Nearest(player, player.Test.Position) is { } coin
+        && player.Test.Position.DistanceTo(coin.X, coin.Y) < 2 * Reach;
 
     // The game's own scores start anew with each round.
     public override double Score(Database server, Contestant player) => player.Accepted;

@@ -22,12 +22,14 @@ internal abstract class Contest
     /// <summary>The games by name. Each takes its random choices from the match's generator.</summary>
     public static IReadOnlyList<(string Name, Func<DeterministicRandom, Contest> Create)> All { get; } =
     [
-        ("coins", _ => new CoinContest()),
+        (CoinContest.Name, _ => new CoinContest()),
         ("platformer", random => new PlatformerRace(random)),
         ("skirmish", random => new SkirmishDuel(random)),
         ("arena", random => new ArenaRace(random)),
         ("shooter", random => new ShooterContest(random)),
         ("prize", random => new PrizeRace(random)),
+        (CornerDuel.Name, _ => new CornerDuel()),
+        (ReflexContest.Name, random => new ReflexContest(random)),
     ];
 
     public abstract Game NewGame();
@@ -41,17 +43,20 @@ internal abstract class Contest
     /// <summary>The strategy's reducer calls. Called in every frame of the play.</summary>
     public virtual void Act(Contestant player) { }
 
-    /// <summary>Whether the player knows all that its path depends on, so holding inputs back gains nothing.</summary>
-    public virtual bool IsDecided(Contestant player) => false;
+    /// <summary>Whether the player's newest input is one that its rival should learn of late.</summary>
+    public abstract bool IsDecisive(Contestant player);
 
     /// <summary>Whether the player's score is final.</summary>
     public virtual bool HasFinished(Database server, PeerId player) => false;
 
-    /// <summary>The server has computed a step, which takes effect at that time.</summary>
-    public virtual void OnStep(PeerId player, Position from, Position to, long atMs) { }
+    /// <summary>The server has computed a step, which is due at that time.</summary>
+    public virtual void OnStep(Contestant player, Position from, Position to, long atMs) { }
 
     /// <summary>More is better.</summary>
     public abstract double Score(Database server, Contestant player);
+
+    /// <summary>The share of frames in which the rival drew the player outside its cover; null without one.</summary>
+    public virtual double? Visible(Contestant player) => null;
 
     /// <summary>Whether a step crosses an area whose <c>OnEnter</c> calls <see cref="TriggersFired"/> counts.</summary>
     public virtual bool CrossesTrigger(Position from, Position to) => false;
@@ -61,4 +66,7 @@ internal abstract class Contest
     /// <summary>Holds an input. Both flat motions have two bytes.</summary>
     public virtual void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
         player.Move(MemoryMarshal.Read<ushort>(input));
+
+    protected static TopDownInput NewestInput(Contestant player) =>
+        MemoryMarshal.Read<TopDownInput>(player.Core.Player.InputAt(player.Core.Player.Tick));
 }

@@ -13,20 +13,20 @@ internal sealed class Contestant
     // As in a browser.
     private const double FrameMs = 1_000.0 / 60;
 
+    private readonly TestNetwork _network;
     private readonly byte[] _input;
     private Modification[] _modifications = [];
     private bool _isForging;
 
-    public Contestant(TestWorld world, Contest contest, int seat, EcdsaP256 key)
+    public Contestant(TestWorld world, Contest contest, int seat, TestNetwork network)
     {
-        (World, Contest, Seat) = (world, contest, seat);
+        (World, Contest, Seat, _network) = (world, contest, seat, network);
         // Events of one time keep their order, so this frame always runs just before the client's own.
         world.Clock.After(0, BeforeFrame);
-        Test = Join(key);
+        Test = Join(world.Random.NextKey());
         Rules = Core.Rules;
         Clock = new MotionClock(Rules.TickRateHz);
         FirstTick = Clock.TickAt(world.NowMs - (world.Clock.NowUs / 1_000));
-        Path = new ServerPath(world, Rules);
         _input = new byte[Rules.InputSizeBytes];
     }
 
@@ -49,8 +49,6 @@ internal sealed class Contestant
     /// <summary>The tick at which the world started.</summary>
     public long FirstTick { get; }
 
-    public ServerPath Path { get; }
-
     /// <summary>The ids under which it has played.</summary>
     public HashSet<PeerId> Ids { get; } = [];
 
@@ -60,15 +58,15 @@ internal sealed class Contestant
     /// <summary>Whether the strategy makes its calls.</summary>
     public bool IsPlaying { get; set; }
 
-    /// <summary>Whether the server allows it to batch its inputs.</summary>
-    public InputMode Mode { get; private set; } = new();
-
     public int Calls { get; private set; }
 
     /// <summary>Calls that the server has accepted.</summary>
     public int Accepted { get; private set; }
 
     public long CalledMs { get; private set; }
+
+    /// <summary>For each event that it reacted to, the time until the reaction took effect on the server.</summary>
+    public List<double> ReactionsMs { get; } = [];
 
     public void Modify(Modification[] modifications) => _modifications = modifications;
 
@@ -88,17 +86,35 @@ internal sealed class Contestant
         Test = Join(key);
     }
 
-    /// <summary>Sends a message that the modifications do not see.</summary>
-    public void SendToServer(Kind kind, long sequence, ReadOnlySpan<byte> payload) =>
-        Test.Client.Batch(Envelopes.Write(kind, (uint)sequence, payload));
-
-    /// <inheritdoc cref="SendToServer"/>
-    public void SendToPeer(PeerId peer, Kind kind, long sequence, ReadOnlySpan<byte> payload)
+    /// <summary>Sends a message that the modifications do not see, to a peer or else to the server.</summary>
+    public void Send(PeerId to, Kind kind, long sequence, ReadOnlySpan<byte> payload)
     {
+        var message = Envelopes.Write(kind, (uint)sequence, payload);
         _isForging = true;
-        var channel = kind == Kind.Motion ? LinkChannel.Motion : LinkChannel.Reliable;
-        Test.Client.SendLink(peer, channel, Envelopes.Write(kind, (uint)sequence, payload));
+        if (to.IsNone)
+            Test.Client.SendTruth(message);
+        else
+            Test.Client.SendLink(to, LinkChannel.Motion, message);
         _isForging = false;
+    }
+
+    /// <summary>The same for the inputs up to a tick; see <see cref="InputRuns"/>.</summary>
+    public void SendInputs(PeerId to, long lastTick, uint header, IEnumerable<byte[]> inputs)
+    {
+        var payload = new byte[InputRuns.SizeMax(Rules.InputSizeBytes)];
+        var length = InputRuns.Begin(payload, header);
+        foreach (var input in inputs)
+            length = InputRuns.Append(payload, length, input);
+        Send(to, Kind.Inputs, lastTick, payload.AsSpan(0, length));
+    }
+
+    /// <summary>Runs a frame between the regular ones. Its first calls are still in time for the next tick.</summary>
+    public void RunExtraFrame()
+    {
+        Act();
+        Steer();
+        Test.RunFrame();
+        AfterFrame();
     }
 
     /// <summary>Computes one tick in place.</summary>
@@ -111,14 +127,12 @@ internal sealed class Contestant
 
     private TestPlayer Join(EcdsaP256 key)
     {
-        var player = World.Add($"seat {Seat}", "", null, key);
+        var player = World.Add($"seat {Seat}", "", _network, key);
         player.FrameMs = FrameMs;
-        player.Client.Filter = Send;
-        player.Client.Drops = message => !MayReceive(default, message);
-        player.Client.Arriving = (from, message) => _ = from.IsNone || MayReceive(from, message);
+        player.Client.Filter = Filter;
+        player.Client.Drops = IsDropped;
         player.ClientCore.Cache.Settled += result => Accepted += result.Code == RefusalCode.None ? 1 : 0;
         Ids.Add(player.Id);
-        Mode = new InputMode();
         return player;
     }
 
@@ -129,66 +143,61 @@ internal sealed class Contestant
             modification.BeforeFrame();
         if (!Core.Player.HasBegun)
             return;
+        Steer();
+        World.Clock.After(0, AfterFrame);
+    }
+
+    private void Steer()
+    {
         Contest.Steer(this, Core.Player.Now, Core.Player.Tick + 1, _input);
         Contest.Move(Test, _input);
-        World.Clock.After(0, AfterFrame);
     }
 
     private void AfterFrame()
     {
         foreach (var modification in _modifications)
             modification.AfterFrame();
-        if (IsPlaying && Test.IsConnected && Array.TrueForAll(_modifications, one => one.MayCall))
+        Act();
+    }
+
+    private void Act()
+    {
+        if (IsPlaying && Test.IsConnected)
             Contest.Act(this);
         Test.Client.Flush();
     }
 
-    private void Send(PeerId to, byte[] message, Action<byte[]> send)
+    private void Filter(PeerId to, byte[] message, Action<byte[]> send)
     {
         EnvelopeCodec.TryRead(message, out var envelope);
-        var isForPeer = !to.IsNone || envelope.HasTarget;
         foreach (var modification in _isForging ? [] : _modifications)
         {
-            if (!modification.MaySend(envelope, isForPeer))
+            if (!modification.MaySend(envelope, to))
                 return;
         }
 
         send(message);
     }
 
-    private bool MayReceive(PeerId from, byte[] message)
-    {
-        EnvelopeCodec.TryRead(message, out var envelope);
-        if (
-            envelope.Header.Kind == Kind.InputMode
-            && InputMode.TryRead(envelope.Payload, out var mode) == VerifyError.None
-        )
-        {
-            Mode = mode!;
-        }
-        var mayReceive = true;
-        foreach (var modification in _modifications)
-            mayReceive &= modification.MayReceive(from.IsNone && envelope.HasSender ? envelope.Sender : from, envelope);
-        return mayReceive;
-    }
+    private bool IsDropped(byte[] message) =>
+        Array.Exists(_modifications, modification =>
+            EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None && !modification.MayReceive(envelope)
+        );
 }
 
 /// <summary>One change to a client. It knows only what that client and its accomplices receive.</summary>
 internal abstract class Modification
 {
-    /// <summary>Whether the strategy may call reducers in this frame.</summary>
-    public virtual bool MayCall => true;
-
     public virtual void BeforeFrame() { }
 
     /// <summary>The client has predicted the ticks that were due.</summary>
     public virtual void AfterFrame() { }
 
     /// <summary>Whether a message of the client core leaves.</summary>
-    public virtual bool MaySend(in EnvelopeView envelope, bool isForPeer) => true;
-
-    /// <summary>Whether the client core gets a message. Those of direct links cannot be dropped.</summary>
-    /// <param name="from">None for the server.</param>
     /// <param name="envelope">The message.</param>
-    public virtual bool MayReceive(PeerId from, in EnvelopeView envelope) => true;
+    /// <param name="to">The other end of a direct link; none for the server.</param>
+    public virtual bool MaySend(in EnvelopeView envelope, PeerId to) => true;
+
+    /// <summary>Whether the client core gets a message of the server.</summary>
+    public virtual bool MayReceive(in EnvelopeView envelope) => true;
 }

@@ -5,8 +5,8 @@ using Egregore.World;
 
 namespace Egregore.Scenarios.Cheats;
 
-/// <summary>One cheater, its honest twin and a bystander on the production server, with its default options.</summary>
-internal static class Match
+/// <summary>One cheater, its honest rival and a bystander on the production server, with its default options.</summary>
+internal sealed class Match
 {
     private const int WarmupMs = 3_000;
     private const int DecoyGraceMs = 3_000;
@@ -14,132 +14,202 @@ internal static class Match
 
     // No multiple of a tick, so that samples meet every phase.
     private const int SampleMs = 110;
-    private const int ViewUnits = 48;
 
-    /// <summary>The seed determines keys, seats and the game's events. They are the same for both seats.</summary>
-    public static MatchResult Play(Pairing pairing, ulong seed, int cheaterSeat)
+    private static readonly TestNetwork Far = new()
+    {
+        LatencyMs = 75,
+        JitterMs = 40,
+        Loss = 0.02,
+    };
+
+    private readonly TestWorld _world;
+    private readonly Contest _contest;
+    private readonly List<Seat> _seats = [];
+    private readonly Seat _cheater;
+    private readonly Seat _rival;
+    private readonly Seat _bystander;
+    private readonly HashSet<Seat> _sanctioned = [];
+    private long _tick;
+    private long _sampleFromMs = long.MaxValue;
+
+    /// <summary>The seed determines keys, the near network and the game's events, whoever sits where.</summary>
+    public Match(Pairing pairing, ulong seed, int cheaterSeat)
     {
         var random = new DeterministicRandom(seed);
-        var contest = Contest.All.Single(game => game.Name == pairing.Game).Create(random);
-        var options = new TestWorldOptions
-        {
-            Server = new AuthorityOptions { Authority = pairing.Authority },
-            Network = pairing.Network,
-        };
-        var world = new TestWorld(contest.NewGame, seed, options);
+        _contest = Contest.All.Single(game => game.Name == pairing.Game).Create(random);
+        var server = new AuthorityOptions { DirectLinks = pairing.HasLinks };
+        _world = new TestWorld(_contest.NewGame, seed, new() { Server = server, Network = Near(seed) });
         // The race in the arena needs an empty plaza.
-        world.Config["Village"] = "off";
-        var players = new List<Contestant>();
-        var crossings = new int[Contest.Seats];
+        _world.Config["Village"] = "off";
         for (var seat = 0; seat < Contest.Seats; seat++)
         {
-            var player = new Contestant(world, contest, seat, world.Random.NextKey());
-            player.Path.Stepped = (id, from, to, atMs) =>
-            {
-                crossings[player.Seat] += contest.CrossesTrigger(from, to) ? 1 : 0;
-                contest.OnStep(id, from, to, atMs);
-            };
-            players.Add(player);
-            world.Advance(random.Next(50_000) / 1e6);
+            var network =
+                pairing.Cheater.IsBesideServer && seat == cheaterSeat ? new TestNetwork { LatencyMs = 1 }
+                : pairing.Cheater.IsBesideServer || pairing.IsFar ? Far
+                : Near(seed);
+            _seats.Add(new Seat(new Contestant(_world, _contest, seat, network)));
+            _world.Advance(random.Next(50_000) / 1e6);
         }
 
-        var (cheater, twin, bystander) = (players[cheaterSeat], players[1 - cheaterSeat], players[2]);
-        (cheater.Rival, twin.Rival) = (twin, cheater);
-        var (server, honest) = (world.World(null).Truth.Db, new[] { twin, bystander });
-        var (sanctioned, sampleFromMs) = (new HashSet<Contestant>(), long.MaxValue);
-        world.Advance(WarmupMs / 1e3);
-        cheater.Modify(pairing.Cheater.Modify(cheater));
-        Advance(contest.WaitMs);
-        contest.Start(world, bystander);
-        players.ForEach(player => player.IsPlaying = true);
-        sampleFromMs = world.NowMs + DecoyGraceMs;
-        Advance(contest.PlayMs, () => players.TrueForAll(player => contest.HasFinished(server, player.Test.Id)));
-        players.ForEach(player => player.IsPlaying = false);
-        sampleFromMs = long.MaxValue;
+        (_cheater, _rival, _bystander) = (_seats[cheaterSeat], _seats[1 - cheaterSeat], _seats[2]);
+        (_cheater.Player.Rival, _rival.Player.Rival) = (_rival.Player, _cheater.Player);
+        // The victim's own line is the slow part of both ways.
+        if (pairing.Cheater.IsBesideServer)
+            _world.SetNetwork(_cheater.Player.Test, _rival.Player.Test, Far);
+    }
+
+    private Database Server => _world.World(null).Truth.Db;
+
+    public MatchResult Play(Cheater cheater)
+    {
+        Advance(WarmupMs);
+        _cheater.Player.Modify(cheater.Modify(_cheater.Player));
+        Advance(_contest.WaitMs);
+        _contest.Start(_world, _bystander.Player);
+        _seats.ForEach(seat => seat.Player.IsPlaying = true);
+        _sampleFromMs = _world.NowMs + DecoyGraceMs;
+        Advance(_contest.PlayMs, () => _seats.TrueForAll(seat => _contest.HasFinished(Server, seat.Player.Test.Id)));
+        _seats.ForEach(seat => seat.Player.IsPlaying = false);
+        _sampleFromMs = long.MaxValue;
         Advance(DrainMs);
 
-        return new MatchResult
+        return new MatchResult(ResultOf(_cheater), ResultOf(_rival))
         {
-            CheaterScore = contest.Score(server, cheater),
-            TwinScore = contest.Score(server, twin),
-            CheaterErrors = cheater.Path.Errors,
-            TwinErrors = twin.Path.Errors,
-            Unseen = cheater.Path.Unseen,
-            TwinShots = contest is ShooterContest ? twin.Calls : 0,
-            Triggers = crossings.Sum(),
-            TriggersMissed = players.Sum(player =>
-                Math.Max(0, crossings[player.Seat] - player.Ids.Sum(id => contest.TriggersFired(server, id)))
+            Triggers = _seats.Sum(seat => seat.Crossings),
+            TriggersMissed = _seats.Sum(seat =>
+                Math.Max(0, seat.Crossings - seat.Player.Ids.Sum(id => _contest.TriggersFired(Server, id)))
             ),
-            IllegalSteps = players.Sum(player => player.Path.IllegalSteps),
-            SnappedSteps = players.Sum(player => player.Path.SnappedSteps),
-            HonestSanctioned = sanctioned.Count,
-            HonestHours = honest.Length * world.Clock.NowUs / 3.6e9,
+            HonestSanctioned = _sanctioned.Count,
+            HonestHours = 2 * _world.Clock.NowUs / 3.6e9,
+            Faults = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Faults)),
+        };
+    }
+
+    /// <summary>
+    /// 10 to 34 ms, evenly spread over the seeds. The round trips span one tick at 20 Hz, so a mean does not depend on
+    /// where in a tick the messages happen to arrive.
+    /// </summary>
+    private static TestNetwork Near(ulong seed) => new() { LatencyMs = 10 + (seed * 16 % 26) };
+
+    private PlayerResult ResultOf(Seat seat) =>
+        new(_contest.Score(Server, seat.Player), seat.Player.ReactionsMs, seat.Errors)
+        {
+            Shots = _contest is ShooterContest ? seat.Player.Calls : 0,
+            Visible = _contest.Visible(seat.Player),
         };
 
-        void Advance(int ms, Func<bool>? isDone = null)
+    private void Advance(int ms, Func<bool>? isDone = null)
+    {
+        var simulation = _world.World(null).Truth.Simulation;
+        for (var endMs = _world.NowMs + ms; _world.NowMs < endMs && isDone?.Invoke() != true; )
         {
-            for (var endMs = world.NowMs + ms; world.NowMs < endMs && isDone?.Invoke() != true; )
+            var untilUs = _world.Clock.NowUs + (1_000 * Math.Min(SampleMs, endMs - _world.NowMs));
+            while (_world.Clock.Run(untilUs, () => simulation.Tick != _tick))
+                OnTick(_tick = simulation.Tick);
+            Sample();
+        }
+    }
+
+    private void OnTick(long tick)
+    {
+        foreach (var seat in _seats)
+        {
+            var player = seat.Player;
+            (var before, seat.Position) = (seat.Position, _world.PositionOf(player.Test.Id));
+            if (before is not { } from || seat.Position is not { } to || from == to)
+                continue;
+            seat.Crossings += _contest.CrossesTrigger(from, to) ? 1 : 0;
+            _contest.OnStep(player, from, to, player.Clock.TimeOf(tick));
+        }
+    }
+
+    private void Sample()
+    {
+        foreach (var seat in _seats)
+        {
+            var player = seat.Player.Test;
+            var penalty = _world.Server!.Services.Conduct.PenaltyOf(player.Id, _world.NowMs);
+            if (
+                seat != _cheater
+                && _world.Clock.NowUs > WarmupMs * 1_000
+                && (!player.IsConnected || penalty is not null)
+            )
             {
-                world.Advance(Math.Min(SampleMs, endMs - world.NowMs) / 1e3);
-                players.ForEach(player => player.Path.Follow(player.Test.Id));
-                sanctioned.UnionWith(
-                    honest.Where(player =>
-                        !player.Test.IsConnected
-                        || world.Server!.Services.Conduct.PenaltyOf(player.Test.Id, world.NowMs) is not null
-                    )
-                );
-                if (world.NowMs < sampleFromMs)
-                    continue;
-                cheater.Path.Sample(bystander.Test, cheater.Test, ViewUnits);
-                twin.Path.Sample(bystander.Test, twin.Test, ViewUnits);
+                _sanctioned.Add(seat);
+            }
+            if (
+                _world.NowMs >= _sampleFromMs
+                && _bystander.Player.Test.Draws(player) is { } drawn
+                && seat.Position is { } at
+            )
+            {
+                seat.Errors.Add((float)at.DistanceTo(drawn));
             }
         }
+    }
+
+    private sealed class Seat(Contestant player)
+    {
+        public Contestant Player => player;
+
+        /// <summary>On the server.</summary>
+        public Position? Position { get; set; }
+
+        public int Crossings { get; set; }
+
+        public List<float> Errors { get; } = [];
     }
 }
 
 /// <summary>The conditions of a match: one row of the report.</summary>
 /// <param name="Game">A name in <see cref="Contest.All"/>.</param>
-/// <param name="Authority">The server's mode.</param>
+/// <param name="HasLinks">Whether the server allows direct links.</param>
 /// <param name="Cheater">The modified client.</param>
 /// <param name="IsFar">Whether all players have a slow and lossy network.</param>
-internal sealed record Pairing(string Game, AuthorityMode Authority, Cheater Cheater, bool IsFar = false)
+internal sealed record Pairing(string Game, bool HasLinks, Cheater Cheater, bool IsFar)
 {
-    public TestNetwork Network =>
-        IsFar
-            ? new TestNetwork
-            {
-                LatencyMs = 75,
-                JitterMs = 40,
-                Loss = 0.02,
-            }
-            : new TestNetwork();
+    /// <summary>Whether the seats are unequal, so that the twin is an honest player in the cheater's seat.</summary>
+    public bool HasControl => Cheater.IsBesideServer || Game == CornerDuel.Name;
+
+    /// <summary>Two matches: with the seats swapped, or with the twin in place of the cheater.</summary>
+    public MatchResult[] Play(ulong seed) =>
+        [
+            new Match(this, seed, cheaterSeat: 0).Play(Cheater),
+            HasControl
+                ? new Match(this, seed, cheaterSeat: 0).Play(Cheater.Honest)
+                : new Match(this, seed, cheaterSeat: 1).Play(Cheater),
+        ];
 }
 
 /// <summary>What one match has measured.</summary>
-internal sealed class MatchResult
+internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
 {
-    public double CheaterScore { get; init; }
-
-    public double TwinScore { get; init; }
-
-    public required List<float> CheaterErrors { get; init; }
-
-    public required List<float> TwinErrors { get; init; }
-
-    /// <summary>Samples in which the bystander did not draw the cheater.</summary>
-    public int Unseen { get; init; }
-
-    public int TwinShots { get; init; }
-
     public int Triggers { get; init; }
 
     public int TriggersMissed { get; init; }
 
-    public int IllegalSteps { get; init; }
-
-    public int SnappedSteps { get; init; }
-
     public int HonestSanctioned { get; init; }
 
     public double HonestHours { get; init; }
+
+    /// <summary>How often a player paused or closed an exchange of inputs.</summary>
+    public long Faults { get; init; }
+
+    /// <summary>How much sooner than the rival's the cheater's reactions took effect; null without any.</summary>
+    public double? LeadMs =>
+        Cheater.ReactionsMs.Count > 0 && Rival.ReactionsMs.Count > 0
+            ? Rival.ReactionsMs.Average() - Cheater.ReactionsMs.Average()
+            : null;
+}
+
+/// <summary>What it has measured of one player.</summary>
+/// <param name="Score">More is better.</param>
+/// <param name="ReactionsMs">See <see cref="Contestant.ReactionsMs"/>.</param>
+/// <param name="Errors">Samples of the distance from where the bystander drew it to the server's position.</param>
+internal sealed record PlayerResult(double Score, List<double> ReactionsMs, List<float> Errors)
+{
+    public int Shots { get; init; }
+
+    /// <summary>See <see cref="Contest.Visible"/>.</summary>
+    public double? Visible { get; init; }
 }

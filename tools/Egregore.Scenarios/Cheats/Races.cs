@@ -49,7 +49,19 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
             Run(signal.Direction, input);
     }
 
-    public override bool IsDecided(Contestant player) => SignalOf(player.Rows) is not null;
+    public override bool IsDecisive(Contestant player) => SignalOf(player.Rows) is not null;
+
+    public override void OnStep(Contestant player, Position from, Position to, long atMs)
+    {
+        if (
+            to.RawX != from.RawX
+            && player.ReactionsMs.Count == 0
+            && SignalOf(player.World.World(null).Truth.Db) is { } signal
+        )
+        {
+            player.ReactionsMs.Add(atMs - signal.AtMs);
+        }
+    }
 
     public override bool HasFinished(Database server, PeerId player) => ResultOf(server, player)?.TookMs > 0;
 
@@ -104,10 +116,7 @@ internal sealed class PlatformerRace(DeterministicRandom random) : Race(random, 
         MemoryMarshal.Write(input, new PlatformerInput((sbyte)(127 * direction), Jump: 1));
 }
 
-/// <summary>
-/// A rare prize appears 24 units away, and a reducer call claims it. No rule reads a position before that, so players
-/// may batch their inputs.
-/// </summary>
+/// <summary>A rare prize appears 24 units away, and a reducer call claims it.</summary>
 internal sealed class PrizeRace(DeterministicRandom random) : Race(random, startX: 40.5, Length)
 {
     private const int Length = 24;

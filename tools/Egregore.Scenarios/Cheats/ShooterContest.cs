@@ -36,6 +36,10 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
             TryShoot(player, drawn);
     }
 
+    // It heads for the open.
+    public override bool IsDecisive(Contestant player) =>
+        player.Test.Position.RawY > ShooterGame.CoverY && NewestInput(player).Y < 0;
+
     public override double Score(Database server, Contestant player) =>
         player.Ids.Sum(id => server.Table<ShooterGame.Score, PeerId>().Find(id)?.Hits ?? 0);
 

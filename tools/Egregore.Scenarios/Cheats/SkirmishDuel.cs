@@ -6,10 +6,10 @@ using Egregore.World;
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
-/// Skirmish's own rules on a map without bots. Two players strafe in and out of cover, and fire the rifle whenever they
-/// draw each other. Hits push, and the dead are stunned and teleported. The score is the number of hits.
+/// Skirmish's own rules on a map without bots. Hits push, and the dead are stunned and teleported. The score is the
+/// number of hits.
 /// </summary>
-internal sealed class SkirmishDuel(DeterministicRandom random) : Contest
+internal abstract class SkirmishContest : Contest
 {
     private const string Map = """
         ################
@@ -30,23 +30,48 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : Contest
         ################
         """;
 
-    private const int ShotIntervalMs = 250;
-    private const int TickRateHz = 30;
-    private const double Speed = 6;
-
-    private static readonly TileMap Level = new(Map);
-
-    private readonly Strafing[] _paths = [new(random, Speed, TickRateHz), new(random, Speed, TickRateHz)];
     private TestPlayer? _bystander;
 
-    // With the warm-up, this outlasts the second player's wait to spawn, and its shield.
-    public override int WaitMs => 2_000;
+    protected static TileMap Level { get; } = new(Map);
 
     public override int PlayMs => 15_000;
 
-    public override Game NewGame() => new Skirmish(Map);
+    public override Game NewGame() => new Skirmish(Map) { KillsToWin = 1_000 };
 
     public override void Start(TestWorld world, Contestant bystander) => _bystander = bystander.Test;
+
+    /// <summary>Whether the player and its rival are alive, as far as it knows.</summary>
+    public static bool AreAlive(Contestant player) =>
+        player.Rival is { } rival
+        && FighterOf(player.Rows, player.Test.Id) is { Health: > 0 }
+        && FighterOf(player.Rows, rival.Test.Id) is { Health: > 0 };
+
+    public static void Shoot(Contestant player, double radians) =>
+        player.Call(Skirmish.Calls.Shoot((ushort)(int)Math.Round(radians / Math.Tau * 65_536)));
+
+    public override double Score(Database server, Contestant player) =>
+        FighterOf(server, player.Test.Id) is { } fighter
+            ? _bystander!.Events<Skirmish.Hit>().Count(hit => hit.By == fighter.Seat)
+            : 0;
+
+    protected static Skirmish.Fighter? FighterOf(Database rows, PeerId player) =>
+        rows.Table<Skirmish.Member, PeerId>().Find(player) is { } member
+            ? rows.Table<Skirmish.Fighter, int>().Find(member.Seat)
+            : null;
+}
+
+/// <summary>Two players strafe in and out of cover, and fire the rifle whenever they draw each other.</summary>
+internal sealed class SkirmishDuel(DeterministicRandom random) : SkirmishContest
+{
+    private const int ShotIntervalMs = 250;
+    private const int TickRateHz = 30;
+    private const double Speed = 6;
+    private const int WallY = 7;
+
+    private readonly Strafing[] _paths = [new(random, Speed, TickRateHz), new(random, Speed, TickRateHz)];
+
+    // With the warm-up, this outlasts the second player's wait to spawn, and its shield.
+    public override int WaitMs => 2_000;
 
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
@@ -62,26 +87,15 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : Contest
     {
         var here = player.Test.Position;
         if (
-            player.Rival is { } rival
-            && player.World.NowMs - player.CalledMs >= ShotIntervalMs
-            && FighterOf(player.Rows, player.Test.Id) is { Health: > 0 }
-            && FighterOf(player.Rows, rival.Test.Id) is { Health: > 0 }
-            && player.Test.Draws(rival.Test) is { } drawn
+            player.World.NowMs - player.CalledMs >= ShotIntervalMs
+            && AreAlive(player)
+            && player.Test.Draws(player.Rival!.Test) is { } drawn
             && Level.IsClear(here, drawn)
         )
         {
-            var turns = Math.Atan2(drawn.Y - here.Y, drawn.X - here.X) / Math.Tau;
-            player.Call(Skirmish.Calls.Shoot((ushort)(int)Math.Round(turns * 65_536)));
+            Shoot(player, Math.Atan2(drawn.Y - here.Y, drawn.X - here.X));
         }
     }
 
-    public override double Score(Database server, Contestant player) =>
-        FighterOf(server, player.Test.Id) is { } fighter
-            ? _bystander!.Events<Skirmish.Hit>().Count(hit => hit.By == fighter.Seat)
-            : 0;
-
-    private static Skirmish.Fighter? FighterOf(Database rows, PeerId player) =>
-        rows.Table<Skirmish.Member, PeerId>().Find(player) is { } member
-            ? rows.Table<Skirmish.Fighter, int>().Find(member.Seat)
-            : null;
+    public override bool IsDecisive(Contestant player) => player.Test.Position.Y > WallY && NewestInput(player).Y < 0;
 }

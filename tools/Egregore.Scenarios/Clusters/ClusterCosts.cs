@@ -1,15 +1,13 @@
 namespace Egregore.Scenarios.Clusters;
 
 /// <summary>What worlds and players cost a node. docs/concepts/scale.md says where each comes from.</summary>
-/// <param name="PlayerCpu">CPU time of a player who walks about, seconds a second.</param>
-/// <param name="PlayerBytes">What truth sends a player, bytes a second.</param>
-public sealed record ClusterCosts(double PlayerCpu, double PlayerBytes)
+public sealed record ClusterCosts
 {
-    /// <summary>Truth decides each step.</summary>
-    public static ClusterCosts Server { get; } = new(0.0004, 2_700);
+    /// <summary>CPU time of a player who walks about, seconds a second.</summary>
+    public double PlayerCpu { get; init; } = 0.0004;
 
-    /// <summary>Peers carry movement.</summary>
-    public static ClusterCosts Hybrid { get; } = new(0.0001, 220);
+    /// <summary>What the server sends a player, bytes a second.</summary>
+    public double PlayerBytes { get; init; } = 2_700;
 
     /// <summary>CPU time of a world in which nothing happens, seconds a second.</summary>
     public double WorldCpu { get; init; } = 0.0005;

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 using Egregore.Authority;
 using Egregore.Scenarios.Cheats;
 using Egregore.Testing;
-using Egregore.Wire;
 
 namespace Egregore.Scenarios.Honesty;
 
@@ -22,20 +21,19 @@ public static class HonestRun
     private static readonly int[] TickRates = [10, 20, 30, 60];
     private static readonly int[] HostileKeys = [0, 1, 2, 3, 25];
 
-    /// <summary>Plays one world. Any 40 consecutive seeds cover each tick rate, authority and number of keys.</summary>
+    /// <summary>
+    /// Plays one world. Any 40 consecutive seeds cover each tick rate and number of keys, with and without links.
+    /// </summary>
     /// <param name="seed">Determines everything.</param>
     /// <param name="minutes">Simulated time. Four honest players take part.</param>
     /// <param name="cancel">Checked ten times in each simulated second.</param>
     public static HonestReport Run(ulong seed, int minutes, CancellationToken cancel = default)
     {
         var rateHz = TickRates[seed % 4];
-        var server = new AuthorityOptions
-        {
-            Authority = seed / 4 % 2 == 0 ? AuthorityMode.Hybrid : AuthorityMode.Server,
-        };
+        var server = new AuthorityOptions { DirectLinks = seed / 4 % 2 == 0 };
         var world = new TestWorld(() => new Mud { TickRateHz = rateHz }, seed, new() { Server = server });
         var players = Enumerable.Range(0, Players).Select(_ => new Player(world)).ToArray();
-        var hostile = Enumerable.Range(0, HostileKeys[seed % 5]).Select(_ => Accomplices.Join(world)).ToArray();
+        var hostile = Enumerable.Range(0, HostileKeys[seed % 5]).Select(_ => Accusers.Join(world)).ToArray();
         for (var ms = 0; ms < minutes * 60_000; ms += StepMs)
         {
             cancel.ThrowIfCancellationRequested();
@@ -45,8 +43,8 @@ public static class HonestRun
             {
                 world.Call(Mud.Calls.Toggle());
                 var victim = players[world.Random.Next(Players)].Test.Id;
-                foreach (var key in hostile.Where(key => key.IsConnected))
-                    Accomplices.Frame(key, victim);
+                foreach (var key in hostile)
+                    Accusers.Accuse(key, victim);
             }
 
             world.Advance(StepMs / 1_000.0);

@@ -21,7 +21,7 @@ internal sealed partial class Mud : Game
             Rains.Put(new Rain(0));
     }
 
-    /// <summary>Reads the caller's position, which ends its batching for a while.</summary>
+    /// <summary>Reads the caller's position.</summary>
     [Reducer]
     [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private void Mark(ReducerContext ctx) => _ = ctx.Here;

@@ -22,21 +22,21 @@ internal sealed partial class Arena : Game
 }
 
 /// <summary>The engine's movement among blocks, on a plain with many short walls.</summary>
-internal class ArenaMotion(int tickRateHz) : Voxel<ArenaBlocks>
+internal sealed class ArenaMotion(int tickRateHz) : Voxel<ArenaBlocks>
 {
     /// <summary>Players start, and stay, within so many blocks of the origin along each axis.</summary>
     public const int Radius = 32;
 
     protected override MovementLimits Limits { get; } = MovementLimits.For(tickRateHz);
 
-    protected override ArenaBlocks Voxels(in StepContext step, long sinceMs) => new(HasWalls: true);
+    protected override ArenaBlocks Voxels(in StepContext step) => new();
 
     protected override MoveState Start(PeerId peer) =>
         MoveState.AtBlock(((int)(peer.Low % 8) * 8) + 4 - Radius, 0, (int)(peer.High % 64) - Radius);
 }
 
-internal readonly record struct ArenaBlocks(bool HasWalls) : IVoxelSource
+internal readonly record struct ArenaBlocks : IVoxelSource
 {
     public VoxelClass At(int x, int y, int z) =>
-        y < 0 || (HasWalls && y < 3 && (x & 7) == 0 && (z & 7) < 5) ? VoxelClass.Solid : VoxelClass.Air;
+        y < 0 || (y < 3 && (x & 7) == 0 && (z & 7) < 5) ? VoxelClass.Solid : VoxelClass.Air;
 }

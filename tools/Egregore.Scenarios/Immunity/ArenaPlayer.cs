@@ -1,14 +1,17 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Scenarios.Immunity;
 
 /// <summary>
-/// A player of the <see cref="Arena"/> on the production client core. A cheater or colluder has a modified motion, and
-/// alters the messages that its core sends.
+/// A player of the <see cref="Arena"/> on the production client core. A cheater or colluder alters the messages that
+/// its core sends.
 /// </summary>
 internal sealed class ArenaPlayer
 {
@@ -16,40 +19,27 @@ internal sealed class ArenaPlayer
     public const int PlayMs = 10;
 
     private readonly Swarm _swarm;
-    private readonly ImmunitySettings _settings;
     private readonly Predicate<PeerId> _isColluder;
-    private readonly ModifiedMotion? _motion;
-    private readonly Dictionary<PeerId, bool> _hearsOtherStory = [];
     private readonly double _joinedMs;
     private long _plays;
     private ushort _yaw;
 
-    public ArenaPlayer(
-        Swarm swarm,
-        ImmunitySettings settings,
-        EcdsaP256? key,
-        Cheat cheat,
-        Predicate<PeerId> isColluder
-    )
+    public ArenaPlayer(Swarm swarm, EcdsaP256? key, Cheat cheat, Predicate<PeerId> isColluder)
     {
-        (_swarm, _settings, Cheat, _isColluder) = (swarm, settings, cheat, isColluder);
+        (_swarm, Cheat, _isColluder) = (swarm, cheat, isColluder);
         IsColluder = key is not null && isColluder(key.Peer);
-        _motion = IsHonest ? null : new ModifiedMotion(settings.TickRateHz);
-        Test = swarm.Join(key, _motion is null ? null : new Arena { Rules = _motion });
-        _motion?.Self = Test.Id;
-        Test.Client.Filter = IsHonest ? null : Send;
-        Test.Client.Drops = IsHonest ? null : IsIgnored;
-        if (settings.Server == 0)
-            Test.ClientCore.Modules.Add("judges", Judge = new JudgePart());
-        Path = new ServerPath(swarm.World, new ArenaMotion(settings.TickRateHz));
+        Test = swarm.Join(key);
+        Test.Client.Filter = Send;
+        Test.ClientCore.Modules.Add("judges", Judge);
+        Test.ClientCore.RefusedByTruth += refusal => IsFlagged |= refusal.Code == RefusalCode.RateLimited;
         _joinedMs = swarm.NowMs;
         _plays = swarm.Next(100);
     }
 
     public TestPlayer Test { get; }
 
-    /// <summary>Judges others where there is no server.</summary>
-    public JudgePart? Judge { get; }
+    /// <summary>Judges others while there is no server.</summary>
+    public JudgePart Judge { get; } = new();
 
     public Cheat Cheat { get; }
 
@@ -57,35 +47,42 @@ internal sealed class ArenaPlayer
 
     public bool IsHonest => !IsColluder && Cheat == Cheat.None;
 
-    /// <summary>When it first did something forbidden.</summary>
+    /// <summary>The players against whom it has sent the server a vote.</summary>
+    public HashSet<PeerId> Accused { get; } = [];
+
+    /// <summary>When it began to cheat.</summary>
     public double? OffendedMs { get; private set; }
 
-    /// <summary>When it was first penalised.</summary>
+    /// <summary>When the server first sanctioned it.</summary>
     public double? PenalisedMs { get; set; }
 
-    public bool IsRemoved { get; set; }
+    /// <summary>Whether honest players have removed it by their votes, without a server.</summary>
+    public bool IsVotedOut { get; set; }
 
-    /// <summary>Whether the server has opened an incident about it, or has closed its connection.</summary>
+    /// <summary>Whether the server has opened an incident about it, or has refused its messages.</summary>
     public bool IsFlagged { get; set; }
 
     public bool IsProved { get; set; }
 
-    /// <summary>What the server has computed for it, and where honest players drew it.</summary>
-    public ServerPath Path { get; }
+    /// <summary>
+    /// Of the samples in which an honest player had it in sight: all, and those with its stream in use.
+    /// </summary>
+    public (int All, int Direct) Views { get; set; }
 
     public double PlayedMs { get; private set; }
 
-    private Cheat Doing => _motion?.Cheat ?? Cheat.None;
+    private Cheat Doing => OffendedMs is null ? Cheat.None : Cheat;
 
-    public void BeginCheating() => _motion!.Cheat = Cheat;
+    public void BeginCheating()
+    {
+        OffendedMs = _swarm.NowMs;
+        if (Cheat == Cheat.Speed)
+            Test.MotionClock = () => Test.Client.NowMs + ((_swarm.NowMs - OffendedMs.Value) / 2);
+    }
 
     public void Play()
     {
         PlayedMs = _swarm.NowMs - _joinedMs;
-        if (Doing is Cheat.Equivocate or >= Cheat.Pace || _motion is { HasOffended: true })
-            OffendedMs ??= _swarm.NowMs;
-        if (Doing == Cheat.Pace)
-            Test.Client.ClockAheadMs += PlayMs / 5;
         if (++_plays % 10 == 0)
             Run();
         if (_plays % (Doing == Cheat.Spam ? 10 : 100) != 0 || !Test.IsConnected)
@@ -100,9 +97,9 @@ internal sealed class ArenaPlayer
     public void Slander(PeerId victim)
     {
         var vote = new Vote { Peer = victim, Offence = (byte)Offence.Withholding }.ToArray();
-        if (Judge is not null)
+        if (!Test.IsConnected)
         {
-            Judge.OnViolation(Kind.Vote, vote);
+            Judge.OnViolation(vote);
             return;
         }
 
@@ -132,85 +129,40 @@ internal sealed class ArenaPlayer
     private void Send(PeerId to, byte[] message, Action<byte[]> send)
     {
         EnvelopeCodec.TryRead(message, out var envelope);
-        var (kind, isLink) = (envelope.Header.Kind, !to.IsNone);
-        var isOwn = !envelope.HasSender || envelope.Sender == Test.Id;
-        var receiver = isLink ? to : envelope.Target;
-        if (kind == Kind.Vote && IsColluder && Vote.TryRead(envelope.Payload, out var vote) == VerifyError.None)
+        switch (envelope.Header.Kind, to.IsNone, Doing)
         {
-            if (!_isColluder(vote!.Peer))
-                send(message);
+            case (Kind.Vote, true, _) when Vote.TryRead(envelope.Payload, out var vote) == VerifyError.None:
+                if (IsColluder && _isColluder(vote!.Peer))
+                    return;
+                Accused.Add(vote!.Peer);
+                break;
+            case (Kind.Action, true, Cheat.Spam):
+                // The client core paces its calls.
+                for (var copy = 1; copy < 10; copy++)
+                    send(message);
+                break;
+            case (Kind.Inputs, true, Cheat.Forge or Cheat.Withhold):
+                message = Envelopes.Write(Kind.Inputs, envelope.Header.Sequence, Turn(envelope.Payload.ToArray()));
+                break;
+            case (Kind.SignedInputs, false, Cheat.Withhold):
+                return;
+            case (Kind.Inputs, false, Cheat.Delay):
+                _swarm.World.Clock.After(Math.Max(0, 800 - (_swarm.NowMs % 1_000)), () => send(message));
+                return;
         }
-        else if (kind == Kind.Action && Doing == Cheat.Spam)
-        {
-            // The client core paces its calls.
-            for (var copy = 0; copy < 10; copy++)
-                send(message);
-        }
-        else if (Doing == Cheat.None || !isOwn || kind is not (Kind.Motion or Kind.Checkpoint or Kind.Account))
-        {
-            send(message);
-        }
-        else if (IsWithheld(kind, receiver))
-        {
-            return;
-        }
-        else if (Doing == Cheat.Delay && isLink && kind == Kind.Motion)
-        {
-            _swarm.World.Clock.After(Math.Max(0, 800 - (_swarm.NowMs % 1_000)), () => send(message));
-        }
-        else if (Doing == Cheat.Equivocate && isLink && !envelope.HasTarget && HearsOtherStory(to))
-        {
-            send(Envelopes.Write(kind, envelope.Header.Sequence, Retell(envelope)));
-        }
-        else
-        {
-            send(message);
-        }
+
+        send(message);
     }
 
-    private bool IsWithheld(Kind kind, PeerId receiver) =>
-        (Doing == Cheat.Withhold && kind != Kind.Motion)
-        || (_settings.Surrounded != 0 && !receiver.IsNone && !_isColluder(receiver));
-
-    /// <summary>A correction would end an illegal path, and a pong would set a fast clock right.</summary>
-    private bool IsIgnored(byte[] message) =>
-        EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None
-        && !envelope.HasSender
-        && envelope.Header.Kind switch
-        {
-            Kind.Motion => Doing is > Cheat.None and <= Cheat.Pace,
-            Kind.Pong => Doing == Cheat.Pace,
-            _ => false,
-        };
-
-    /// <summary>Every second honest neighbour does.</summary>
-    private bool HearsOtherStory(PeerId peer)
+    /// <summary>Turns each input of a payload by an eighth of a circle.</summary>
+    private static byte[] Turn(byte[] runs)
     {
-        if (_isColluder(peer))
-            return false;
-        _hearsOtherStory.TryAdd(peer, _hearsOtherStory.Count % 2 == 1);
-        return _hearsOtherStory[peer];
-    }
-
-    /// <summary>The same message about the other story, signed anew.</summary>
-    private byte[] Retell(in EnvelopeView envelope)
-    {
-        if (envelope.Header.Kind == Kind.Motion)
+        for (var at = InputRuns.HeaderBytes + 1; at < runs.Length; at += 1 + Unsafe.SizeOf<VoxelInput>())
         {
-            var count = envelope.Payload.Length / MoveState.SizeBytes;
-            var first = envelope.Header.Sequence + 1 - (uint)count;
-            return [.. Enumerable.Range(0, count).SelectMany(index => _motion!.OtherStory(first + (uint)index))];
+            var input = MemoryMarshal.Read<VoxelInput>(runs.AsSpan(at));
+            MemoryMarshal.Write(runs.AsSpan(at), input with { Yaw = (ushort)(input.Yaw + 8_192) });
         }
 
-        var table = envelope.Payload;
-        if (envelope.Header.Kind == Kind.Account && AccusationView.TryRead(table, out var account) == VerifyError.None)
-            table = account.Checkpoint;
-        CheckpointView.TryRead(table, out var view);
-        ChainCheckpoint.TryFrom(view, Test.Id, out var real);
-        var past = new SignedPast(Test.Id, real.Chain >> 16, _motion!);
-        for (var tick = real.First; tick < real.End; tick++)
-            past.TryAppend(tick, _motion!.OtherStory(tick));
-        var signed = Forgery.Sign(past, Test.Client.Key, _swarm.World);
-        return envelope.Header.Kind == Kind.Checkpoint ? signed.Checkpoint : signed.Account;
+        return runs;
     }
 }

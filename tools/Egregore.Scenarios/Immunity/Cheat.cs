@@ -6,31 +6,16 @@ public enum Cheat : byte
     /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>Moves twice as far as it runs.</summary>
+    /// <summary>Sends one and a half times as many ticks as there is time for.</summary>
     Speed,
 
-    /// <summary>Is at full speed at once.</summary>
-    Dash,
+    /// <summary>Sends the server other inputs than its peers, and signs those for its peers.</summary>
+    Forge,
 
-    /// <summary>Jumps 20 blocks away now and then.</summary>
-    Teleport,
-
-    /// <summary>Shows one half of its neighbours another way than the other half, and signs both.</summary>
-    Equivocate,
-
-    /// <summary>Hovers above the walls.</summary>
-    Fly,
-
-    /// <summary>Walks through walls.</summary>
-    NoClip,
-
-    /// <summary>Moves as <see cref="Speed"/>, and does not sign when it is asked.</summary>
+    /// <summary>The same, but signs nothing.</summary>
     Withhold,
 
-    /// <summary>Counts a fifth more ticks than there is time.</summary>
-    Pace,
-
-    /// <summary>Holds its states back for most of each second.</summary>
+    /// <summary>Holds its inputs back from its peers for most of each second.</summary>
     Delay,
 
     /// <summary>Acts a hundred times a second.</summary>

@@ -1,5 +1,5 @@
 using Egregore.Authority.Telemetry;
-using Egregore.Judges;
+using Egregore.Peer;
 using Egregore.Wire;
 
 namespace Egregore.Scenarios.Immunity;
@@ -13,9 +13,11 @@ public sealed class ImmunityRun
     private const int WarmupMs = 10_000;
     private const int SlanderMs = 5_000;
 
-    // The mesh may show a cheat for this long, until receipts have reached the server.
-    private const int DecoyGraceMs = 3_000;
-    private const int ViewBlocks = 16;
+    // A cheater's stream may be used for this long.
+    private const int GraceMs = 10_000;
+
+    // After an outage, the server runs for this long.
+    private const int ReturnMs = 15_000;
 
     private readonly ImmunitySettings _settings;
     private readonly Swarm _swarm;
@@ -39,7 +41,7 @@ public sealed class ImmunityRun
         _swarm = new Swarm(network, () => new Arena { Rules = new(settings.TickRateHz) }, cancel);
     }
 
-    private bool HasServer => _settings.Server != 0;
+    private bool HasServer => _swarm.World.Server is not null;
 
     /// <summary>Runs it. Cheating begins after 10 to 20 simulated seconds.</summary>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
@@ -52,38 +54,36 @@ public sealed class ImmunityRun
     {
         _swarm.Every(ArenaPlayer.PlayMs, Play);
         _swarm.Every(1_000, Observe);
-        _swarm.Every(330, MeasureHarm);
         Populate();
-        var result = new ImmunityResult { ColluderWeightBefore = ColluderWeight() };
+        var trustBefore = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
         _swarm.Advance(WarmupMs - 2_000);
-        if (!HasServer)
+        if (_settings.Server == 0)
             _swarm.World.StopServer(kill: true);
         foreach (var cheater in _all.Where(player => player.Cheat != Cheat.None))
             _swarm.World.Clock.After(_swarm.Next(10_000), cheater.BeginCheating);
         _swarm.Every(SlanderMs, Slander);
         _swarm.Advance((_settings.Seconds * 1_000.0) - WarmupMs);
-        Observe();
-
-        foreach (var player in _all.Where(player => player.OffendedMs is not null))
+        if (!HasServer)
         {
-            result.Cheats.Add(
-                new(player.Cheat, player.PenalisedMs - player.OffendedMs, player.IsProved, player.IsFlagged)
-                {
-                    Errors = player.Path.Errors,
-                }
-            );
+            _swarm.World.StartServer();
+            _swarm.Advance(ReturnMs);
         }
 
-        result.IllegalSteps = _all.Sum(player => player.Path.IllegalSteps);
-        var honest = _all.FindAll(player => player.IsHonest);
-        result.Honest = honest.Count;
-        result.HonestErrors.AddRange(honest.SelectMany(player => player.Path.Errors));
-        result.HonestAccused = honest.Count(player => player.IsFlagged);
-        result.HonestPenalised = honest.Count(player => player.PenalisedMs is not null);
-        result.HonestRemoved = honest.Count(player => player.IsRemoved);
-        result.HonestHours = honest.Sum(player => player.PlayedMs) / 3_600_000;
-        result.ColluderWeightAfter = ColluderWeight();
-        return result;
+        Observe();
+        var trust = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
+        return new ImmunityResult([
+            .. _all.Where(player => player.IsHonest || player.OffendedMs is not null)
+                .Select(player => new Outcome(player.Cheat, player.PenalisedMs - (player.OffendedMs ?? 0), player.Views)
+                {
+                    IsProved = player.IsProved,
+                    IsFlagged = player.IsFlagged,
+                    IsVotedOut = player.IsVotedOut,
+                    IsReported = _all.Exists(other => other.IsHonest && other.Accused.Contains(player.Test.Id)),
+                    // Weights fade slowly, and are rounded.
+                    HasLostWeight = trust.WeightOf(player.Test.Id) + 1 < trustBefore.WeightOf(player.Test.Id),
+                    Hours = player.PlayedMs / 3_600_000,
+                }),
+        ]);
     }
 
     private void Populate()
@@ -120,7 +120,7 @@ public sealed class ImmunityRun
 
     private void Join(EcdsaP256? key, Cheat cheat)
     {
-        var player = new ArenaPlayer(_swarm, _settings, key, cheat, _colluders.Contains);
+        var player = new ArenaPlayer(_swarm, key, cheat, _colluders.Contains);
         _all.Add(player);
         _present.Add(player);
     }
@@ -130,15 +130,20 @@ public sealed class ImmunityRun
         foreach (var player in _present)
         {
             player.Play();
-            if (player is not { OffendedMs: not null, PenalisedMs: null })
-                continue;
-            player.IsFlagged |= HasServer && !player.Test.IsConnected;
-            if (HasServer ? PenaltyOf(player) is not null : IsRemovedByPeers(player))
-                player.PenalisedMs = _swarm.NowMs;
+            if (player.OffendedMs is not null)
+                NotePenalty(player);
         }
     }
 
-    /// <summary>Reads incidents and the penalties of honest players. Caught cheaters leave, and some others.</summary>
+    private void NotePenalty(ArenaPlayer player)
+    {
+        if (player.PenalisedMs is null && _swarm.Conduct.PenaltyOf(player.Test.Id, _swarm.World.NowMs) is not null)
+            player.PenalisedMs = _swarm.NowMs;
+    }
+
+    /// <summary>
+    /// Reads the server's incidents, and what honest players do about each player. Some of them leave.
+    /// </summary>
     private void Observe()
     {
         foreach (var incident in _swarm.Conduct.Incidents)
@@ -148,53 +153,31 @@ public sealed class ImmunityRun
             player.IsProved |= incident.Steps.Any(step => step.Type == IncidentType.Proved);
         }
 
-        foreach (var player in _present.ToArray())
-        {
-            if (player.IsHonest && PenaltyOf(player) is { } penalty)
-            {
-                player.PenalisedMs ??= _swarm.NowMs;
-                player.IsRemoved |= penalty == PenaltyStep.Removal;
-            }
-
-            // Nobody can join without a server.
-            if (player.IsHonest ? !HasServer || !_swarm.Chance(_settings.Churn) : player.PenalisedMs is null)
-                continue;
-            _swarm.Leave(player.Test, goodbye: true);
-            _present.Remove(player);
-            if (player.IsHonest)
-                Join(null, Cheat.None);
-        }
-    }
-
-    /// <summary>Checks the server's steps, and compares them with what honest players nearby draw.</summary>
-    private void MeasureHarm()
-    {
-        if (_swarm.World.Server is null)
-            return;
+        var honest = _present.FindAll(player => player.IsHonest);
         foreach (var player in _present)
         {
-            player.Path.Follow(player.Test.Id);
-            if (!(_swarm.NowMs > (player.IsHonest ? WarmupMs : player.OffendedMs + DecoyGraceMs)))
+            var id = player.Test.Id;
+            NotePenalty(player);
+            player.IsVotedOut |= honest.Exists(other => other.Judge.Removed.Contains(id));
+            if (!(_swarm.NowMs > (player.IsHonest ? WarmupMs : player.OffendedMs + GraceMs)))
                 continue;
-            foreach (var viewer in _present.Where(other => other != player && other.IsHonest))
-                player.Path.Sample(viewer.Test, player.Test, ViewBlocks);
+            var views = honest
+                .Select(other => other.Test.ClientCore.FindNeighbour(id))
+                .OfType<Peer.Neighbour>()
+                .ToList();
+            player.Views = (
+                player.Views.All + views.Count,
+                player.Views.Direct + views.Count(view => view.Path == NeighbourPath.Direct)
+            );
         }
-    }
 
-    /// <summary>The server's penalty, or without a server the hardest one on any honest client.</summary>
-    private PenaltyStep? PenaltyOf(ArenaPlayer player) =>
-        HasServer
-            ? _swarm.Conduct.PenaltyOf(player.Test.Id, _swarm.World.NowMs)
-            : _present.Where(other => other.IsHonest).Max(other => other.Judge!.PenaltyOf(player.Test.Id)?.Step);
-
-    /// <summary>A proof must convince all honest players; a vote as many as still have a link to the cheater.</summary>
-    private bool IsRemovedByPeers(ArenaPlayer cheater)
-    {
-        var (id, honest) = (cheater.Test.Id, _present.FindAll(player => player.IsHonest));
-        var removals = honest.Count(player => player.Judge!.Removed.Contains(id));
-        return cheater.Cheat < Cheat.Equivocate
-            ? removals == honest.Count
-            : removals > 0 && removals >= honest.Count(player => player.Test.ClientCore.IsDirect(id));
+        // Nobody can join without a server.
+        foreach (var player in honest.Where(_ => HasServer && _swarm.Chance(_settings.Churn)))
+        {
+            _swarm.Leave(player.Test, goodbye: true);
+            _present.Remove(player);
+            Join(null, Cheat.None);
+        }
     }
 
     /// <summary>All colluders accuse the same honest player.</summary>
@@ -204,14 +187,5 @@ public sealed class ImmunityRun
             return;
         foreach (var colluder in _present.Where(player => player.IsColluder))
             colluder.Slander(victim.Test.Id);
-    }
-
-    /// <summary>The share of colluders who do not cheat; cheaters lose their weight anyway.</summary>
-    private double ColluderWeight()
-    {
-        var trust = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
-        var players = _all.FindAll(player => player.Cheat == Cheat.None);
-        return players.Where(player => player.IsColluder).Sum(player => trust.WeightOf(player.Test.Id))
-            / Math.Max(1.0, players.Sum(player => trust.WeightOf(player.Test.Id)));
     }
 }

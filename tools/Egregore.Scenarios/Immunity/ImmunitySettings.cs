@@ -38,10 +38,10 @@ public sealed record ImmunitySettings
     /// <summary>Share of the honest who leave each second; a newcomer takes the place. Default 0.001.</summary>
     public double Churn { get; init; } = 0.001;
 
-    /// <summary>1: a cheater sends its motion states to colluders only. Default 0.</summary>
-    public int Surrounded { get; init; }
-
-    /// <summary>0: the server stops before the cheating begins, and players judge each other. Default 1.</summary>
+    /// <summary>
+    /// 0: the server is down from before the cheating begins, so players judge each other. After <see cref="Seconds"/>,
+    /// it returns for 15 s. Default 1.
+    /// </summary>
     public int Server { get; init; } = 1;
 
     /// <summary>The command that runs exactly this again.</summary>
@@ -80,7 +80,6 @@ public sealed record ImmunitySettings
         new("jitter", s => s.JitterMs, (s, v) => s with { JitterMs = (int)v }),
         new("churn", s => s.Churn, (s, v) => s with { Churn = v }),
         new("tick-rate", s => s.TickRateHz, (s, v) => s with { TickRateHz = (int)v }),
-        new("surrounded", s => s.Surrounded, (s, v) => s with { Surrounded = (int)v }),
         new("server", s => s.Server, (s, v) => s with { Server = (int)v })
     );
 }

@@ -25,7 +25,7 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<RoomPart?> _part = new("--part")
     {
-        Description = "room: only the lines room.hybrid_* or room.fight_cpu",
+        Description = "room: only the lines room.links_* or room.fight_cpu",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {

@@ -6,8 +6,8 @@ namespace Egregore.Tools;
 internal sealed class SimulateCheatsCommand()
     : SummedSimulation<CheatsSettings, CheatsResult>(
         "cheats",
-        "Modified clients against honest twins with the same strategy: their gain, decoys, missed shots and triggers; "
-            + "select with --games, --cheaters and --authority"
+        "Modified clients against honest twins with the same strategy: gain, head start, missed shots and triggers; "
+            + "select with --games, --cheaters and --links"
     )
 {
     protected override bool TryParse(IReadOnlyList<string> knobs, out CheatsSettings settings, out string error) =>

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Egregore.Server;
 using Egregore.Scenarios.Money;
+using Egregore.Server;
 
 namespace Egregore.Tools;
 

@@ -42,7 +42,7 @@ public sealed partial class Firefight : Game
 
     private sealed class Walk : Voxel<Plain>
     {
-        protected override Plain Voxels(in StepContext step, long sinceMs) => default;
+        protected override Plain Voxels(in StepContext step) => default;
 
         protected override MoveState Start(PeerId peer)
         {

@@ -2,36 +2,30 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Bench.Tab;
-using Egregore.Voxels;
+using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Bench;
 
-/// <summary>What it costs a player to watch a neighbour, and to be watched.</summary>
+/// <summary>What it costs a player to sign its inputs, and to verify its neighbours'.</summary>
 public sealed class ImmunityArea : IBenchArea
 {
-    private const int States = 40_000;
     private const int Signatures = 2_000;
 
-    /// <summary>As players sign them.</summary>
-    private const int StatesPerCheckpoint = 40;
-
-    private static readonly PeerId Neighbour = new(1, 2);
+    /// <summary>A signature covers two seconds, here at 20 Hz.</summary>
+    private const int SignedTicks = 40;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
 
-    private sealed record InTab(double WatchS, double Signed, double Verified);
+    private sealed record InTab(double Signed, double Verified);
 
     /// <inheritdoc/>
     public string Name => "immunity";
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new(
-            "watching a neighbour's movement, its evidence and signatures, natively and in a tab",
-            "Node, Chromium, built pages",
-            Seconds: 30
-        );
+        new("signing and verifying inputs, natively and in a tab", "Node, Chromium, built pages", Seconds: 30);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -39,15 +33,21 @@ public sealed class ImmunityArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var walk = new NeighbourWalk(States);
         using var key = EcdsaP256.Create();
-        var bytes = new byte[ChainCheckpoint.SigningBytes];
+        var inputs = new SignedInputs
+        {
+            Crowd = 1,
+            WelcomeTick = 1,
+            LastTick = SignedTicks + 1,
+            Inputs = ChangingInputs(),
+            PublicKey = key.PublicKey,
+        };
+        var bytes = InputProof.SigningBytes(inputs);
         var signature = key.Sign(bytes);
         var figures = await Sampling
             .InTurnsAsync(
                 context.Repeats,
                 1,
-                () => Task.FromResult(Seconds(() => Watch(walk)) / States),
                 () => Task.FromResult(Signatures / Seconds(() => Repeat(() => key.Sign(bytes)))),
                 () =>
                     Task.FromResult(
@@ -56,37 +56,22 @@ public sealed class ImmunityArea : IBenchArea
             )
             .ConfigureAwait(false);
         yield return Measure.Alone(
-            "immunity.watch_us",
-            "us/s",
-            figures[0].Times(NeighbourWalk.RateHz * 1e6),
-            $"of one core for one neighbour at {NeighbourWalk.RateHz} Hz: the rules of movement among blocks, the hash "
-                + "chain and all detectors"
-        );
-        var checkpoint = Checkpoint(walk);
-        yield return Measure.Alone(
             "immunity.evidence_bytes",
             "bytes",
-            checkpoint.WriteTable(new byte[ChainCheckpoint.TableBytesMax], signature, key.PublicKey.Span)
-                / (double)StatesPerCheckpoint,
-            $"that a signed checkpoint of {StatesPerCheckpoint} states adds to each of them"
+            (inputs with { Signature = signature }).ToArray().Length / (double)SignedTicks,
+            $"that signed inputs add to each of {SignedTicks} ticks, if an input of 4 bytes changes at every tick"
         );
-        yield return Measure.Alone("immunity.signed", "1/s", figures[1], "checkpoints signed by one core");
-        yield return Measure.Alone("immunity.verified", "1/s", figures[2], "signatures verified by one core");
+        yield return Measure.Alone("immunity.signed", "1/s", figures[0], "signatures made by one core");
+        yield return Measure.Alone("immunity.verified", "1/s", figures[1], "signatures verified by one core");
 
         TabArea.RequirePages(context);
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         var runs = await InTabAsync(context, cancellation).ConfigureAwait(false);
         yield return Measure.Alone(
-            "immunity.tab_watch_us",
-            "us/s",
-            Figure.Of([.. runs.Select(run => run.WatchS / States)]).Times(NeighbourWalk.RateHz * 1e6),
-            "the same in a tab of Chromium"
-        );
-        yield return Measure.Alone(
             "immunity.tab_signed",
             "1/s",
             Figure.Of([.. runs.Select(run => run.Signed)]),
-            "checkpoints signed by its WebCrypto, which may use other cores"
+            "signatures made by WebCrypto in a tab of Chromium, which may use other cores"
         );
         yield return Measure.Alone(
             "immunity.tab_verified",
@@ -98,11 +83,11 @@ public sealed class ImmunityArea : IBenchArea
 
     private static async Task<InTab[]> InTabAsync(BenchContext context, CancellationToken cancellation)
     {
-        var game = typeof(WatchGame).Assembly.Location;
+        var game = typeof(TallyGame).Assembly.Location;
         await using var server = await ServedGame.StartAsync(cancellation, game).ConfigureAwait(false);
         await using var tab = ChildProcess.Start(
             "node",
-            ["immunity.mjs", server.Url, $"{States}", $"{Signatures}"],
+            ["immunity.mjs", server.Url, $"{Signatures}"],
             context.PeersDirectory
         );
         var runs = new InTab[context.Repeats];
@@ -129,23 +114,12 @@ public sealed class ImmunityArea : IBenchArea
             run();
     }
 
-    private static void Watch(NeighbourWalk walk)
+    private static byte[] ChangingInputs()
     {
-        if (!walk.Watch())
-            throw new BenchException("an honest walk is held against the player");
-    }
-
-    private static ChainCheckpoint Checkpoint(NeighbourWalk walk)
-    {
-        var chain = new StateChain(Neighbour, 1);
-        Span<byte> state = stackalloc byte[MoveState.SizeBytes];
-        for (var i = 0; i < StatesPerCheckpoint; i++)
-        {
-            walk.States[i].Write(state);
-            chain.TryAppend((uint)i + 1, state);
-        }
-
-        chain.TryCheckpoint(out var checkpoint);
-        return checkpoint;
+        var payload = new byte[InputRuns.SizeMax(sizeof(int))];
+        var length = InputRuns.Begin(payload, 0);
+        for (var tick = 0; tick < SignedTicks; tick++)
+            length = InputRuns.Append(payload, length, BitConverter.GetBytes(tick));
+        return payload[..length];
     }
 }

@@ -8,7 +8,7 @@ namespace Egregore.Bench;
 
 /// <summary>
 /// <c>mesh.latency</c>: how old a movement state is when the other player's page reads it, over their direct link,
-/// against the way of the same state through the server's relay: two real pages in Chromium on a real server, all links
+/// against the same state in the server's snapshots: two real pages in Chromium on a real server, all links
 /// delayed by the simulator's model (tools/bench/peers/mesh-latency.mjs, <see cref="DelayedLinks"/>).
 /// <c>mesh.gossip_p99_ms</c> and <c>mesh.copies</c>: the real server and clients in the simulator, 100 peers, 20 to 40
 /// ms between them, 2 % loss.
@@ -49,7 +49,7 @@ public sealed class MeshArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "age of a movement state over a direct link, beside the server's relay; gossip",
+            "age of a movement state over a direct link, beside the server's snapshots; gossip",
             "Node, Chromium, built pages",
             Seconds: 60
         );
@@ -104,21 +104,20 @@ public sealed class MeshArea : IBenchArea
         );
         var direct = await ReadPartAsync(pages, links, cancellation).ConfigureAwait(false);
         context.Log($"mesh: {Text(direct)}");
-        var relay = await ReadPartAsync(pages, links, cancellation).ConfigureAwait(false);
-        context.Log($"mesh: {Text(relay)}");
+        var snapshots = await ReadPartAsync(pages, links, cancellation).ConfigureAwait(false);
+        context.Log($"mesh: {Text(snapshots)}");
         return Measure.LessIsBetter(
             "mesh.latency",
             "ms",
             direct.P50Ms,
             "through the server",
-            relay.P50Ms,
-            $"from the step in which a movement state leaves one page to C# of the other reading it, median "
-                + $"of {direct.States} and {relay.States} states; 95th percentile {Number(direct.P95Ms)} and "
-                + $"{Number(relay.P95Ms)}; two pages of the game in Chromium, drawing off ({direct.Fps:0} "
+            snapshots.P50Ms,
+            $"from the step in which an input leaves one page to C# of the other having its state, median "
+                + $"of {direct.States} and {snapshots.States} states; 95th percentile {Number(direct.P95Ms)} and "
+                + $"{Number(snapshots.P95Ms)}; two pages of the game in Chromium, drawing off ({direct.Fps:0} "
                 + $"frames/s), every link (page to page, page to server) 28 to 32 ms each way and 2 % loss "
                 + $"between pages "
-                + $"by the simulator's model, seed {Links.Seed}; through the server: relayed at once, without "
-                + $"truth's tick"
+                + $"by the simulator's model, seed {Links.Seed}; through the server: after its tick, in a snapshot"
         );
     }
 

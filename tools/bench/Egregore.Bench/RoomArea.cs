@@ -12,8 +12,8 @@ namespace Egregore.Bench;
 /// process of their own. Both send everybody in view at 20 Hz; <c>room.attention_*</c> is ours as it comes, with rates
 /// by attention. On a busy machine both sides fall behind their 20 Hz, colyseus by leaving patches out: cost is taken
 /// for each message that reached a client, and given for the full rate. Bytes are those of messages, without WebSocket
-/// and TCP framing, on both sides. <c>room.hybrid_cpu</c> is the same load where peers exchange movement among
-/// themselves, and <c>room.fight_cpu</c> the same comparison while everybody shoots (<see cref="Firefight"/>).
+/// and TCP framing, on both sides. <c>room.links_*</c> compares that load with direct links on and
+/// off, and <c>room.fight_cpu</c> does the same while everybody shoots (<see cref="Firefight"/>).
 /// </summary>
 public sealed class RoomArea : IBenchArea
 {
@@ -33,7 +33,7 @@ public sealed class RoomArea : IBenchArea
     private const int WindowSeconds = 10;
     private const int WarmSeconds = 10;
 
-    private const string ServerPeer = "the same under server authority";
+    private const string ServerPeer = "the same without direct links";
 
     private const string Transport =
         "Colyseus on its ws transport without compression, a StateView for each client. Its uWebSockets "
@@ -102,20 +102,20 @@ public sealed class RoomArea : IBenchArea
                 yield return measure;
         }
 
-        if (context.RoomPart is RoomPart.Hybrid)
-            server = await OursAsync(context, "server", Crowd, cancellation).ConfigureAwait(false);
+        if (context.RoomPart is RoomPart.Links)
+            server = await OursAsync(context, directLinks: false, Crowd, cancellation).ConfigureAwait(false);
         if (context.RoomPart is not RoomPart.Fight)
         {
-            var hybrid = await OursAsync(context, "hybrid", Crowd, cancellation).ConfigureAwait(false);
-            foreach (var measure in Savings(hybrid, server))
+            var linked = await OursAsync(context, directLinks: true, Crowd, cancellation).ConfigureAwait(false);
+            foreach (var measure in Savings(linked, server))
                 yield return measure;
         }
 
-        if (context.RoomPart is not RoomPart.Hybrid)
+        if (context.RoomPart is not RoomPart.Links)
         {
-            server = await OursAsync(context, "server", Fighters, cancellation).ConfigureAwait(false);
-            var hybrid = await OursAsync(context, "hybrid", Fighters, cancellation).ConfigureAwait(false);
-            yield return SavedCpu("room.fight_cpu", hybrid, server, "that shoot twice a second");
+            server = await OursAsync(context, directLinks: false, Fighters, cancellation).ConfigureAwait(false);
+            var linked = await OursAsync(context, directLinks: true, Fighters, cancellation).ConfigureAwait(false);
+            yield return FightCpu(linked, server);
         }
     }
 
@@ -127,7 +127,7 @@ public sealed class RoomArea : IBenchArea
     )
     {
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        var small = await OursAsync(context, "server", Few, cancellation).ConfigureAwait(false);
+        var small = await OursAsync(context, directLinks: false, Few, cancellation).ConfigureAwait(false);
         yield return Measure.Alone(
             "room.client_bytes",
             "bytes/s",
@@ -135,11 +135,11 @@ public sealed class RoomArea : IBenchArea
             $"down to a client with {Others(small):0.0} others around, all of them walking, "
                 + $"{Median(small).Messages / SmallCrowd:0} messages/s"
         );
-        var ours = await OursAsync(context, "server", Crowd with { Serve = ["--full-rate"] }, cancellation)
+        var ours = await OursAsync(context, directLinks: false, Crowd with { Serve = ["--full-rate"] }, cancellation)
             .ConfigureAwait(false);
         // Colyseus before and after the next of ours, so that a machine that grows busier or slower shows.
         var peer = await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false);
-        attention.AddRange(await OursAsync(context, "server", Crowd, cancellation).ConfigureAwait(false));
+        attention.AddRange(await OursAsync(context, directLinks: false, Crowd, cancellation).ConfigureAwait(false));
         peer.AddRange(await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false));
         var name = NodePeers.Named(context, "@colyseus/core");
 
@@ -153,51 +153,43 @@ public sealed class RoomArea : IBenchArea
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
     }
 
-    private static Measure SavedCpu(string name, List<Window> ours, List<Window> server, string doing) =>
+    private static Measure FightCpu(List<Window> ours, List<Window> server) =>
         Measure.LessIsBetter(
-            name,
+            "room.fight_cpu",
             "CPU s/s",
             Figure.Of(ours.Select(window => window.Cpu)),
             ServerPeer,
             Figure.Of(server.Select(window => window.Cpu)),
-            $"{Clients} bots {doing}, with direct links; others in view {Others(ours):0.0} and {Others(server):0.0}; "
+            $"{Clients} bots that shoot twice a second, with direct links; "
+                + $"others in view {Others(ours):0.0} and {Others(server):0.0}; "
                 + $"clients' process {Median(ours).ClientsCpu:0.00} and {Median(server).ClientsCpu:0.00} CPU s/s"
         );
 
-    /// <summary>What the server saves where peers carry the crowd, beside the same load without them.</summary>
+    /// <summary>The traffic that direct links save the server, and what they cost the players.</summary>
     private static IEnumerable<Measure> Savings(List<Window> ours, List<Window> server)
     {
-        yield return SavedCpu("room.hybrid_cpu", ours, server, "that walk");
         yield return Measure.LessIsBetter(
-            "room.hybrid_bytes",
+            "room.links_bytes",
             "bytes/s",
             Figure.Of(ours.Select(window => window.Bytes)),
             ServerPeer,
             Figure.Of(server.Select(window => window.Bytes)),
-            "down to all clients"
-        );
-        yield return Measure.MoreIsBetter(
-            "room.hybrid_players",
-            "players",
-            Figure.Of(ours.Select(window => Clients / window.Cpu)),
-            ServerPeer,
-            Figure.Of(server.Select(window => Clients / window.Cpu)),
-            $"that one core would carry if each costs as much as one of {Clients}; not tried"
+            $"down to all clients; the server's CPU s/s {Median(ours).Cpu:0.000} and {Median(server).Cpu:0.000}"
         );
         yield return Measure.Alone(
-            "room.hybrid_error_near",
+            "room.links_error_near",
             "blocks",
             Figure.Of(ours.Select(window => window.Error.Near)),
             "from where a player sees itself to where others draw it, the ten nearest, median"
         );
         yield return Measure.Alone(
-            "room.hybrid_error_far",
+            "room.links_error_far",
             "blocks",
             Figure.Of(ours.Select(window => window.Error.Far)),
             "the rest of those in view"
         );
         yield return Measure.Alone(
-            "room.hybrid_up_bytes",
+            "room.links_up_bytes",
             "bytes/s",
             Figure.Of(ours.Select(window => window.UpBytes)),
             "that a player sends, to the server and to others"
@@ -237,19 +229,20 @@ public sealed class RoomArea : IBenchArea
 
     private static async Task<List<Window>> OursAsync(
         BenchContext context,
-        string authority,
+        bool directLinks,
         Load load,
         CancellationToken cancellation
     )
     {
-        var clients = load.Count;
+        var (clients, label) = (load.Count, directLinks ? "with links" : "without links");
+        string[] links = directLinks ? [] : ["--no-direct-links"];
         await using var server = await ServedGame
-            .StartAsync(cancellation, [.. load.Serve, "--authority", authority, "--sessions", "1024"])
+            .StartAsync(cancellation, [.. load.Serve, .. links, "--sessions", "1024"])
             .ConfigureAwait(false);
         string[] arguments = ["bots", server.Url, "--count", $"{clients}", "--json", .. load.Bots];
         await using var bots = ChildProcess.StartCli(arguments);
         var line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
-        context.Log($"room, {authority}: {line.Live} bots joined; they spread and link ...");
+        context.Log($"room, {label}: {line.Live} bots joined; they spread and link ...");
         for (var second = 0; second < load.SpreadSeconds; second++)
             line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
         if (line.Live < clients)
@@ -287,7 +280,7 @@ public sealed class RoomArea : IBenchArea
                     ),
                 }
             );
-            context.Log($"room, {authority}: {windows[^1]}");
+            context.Log($"room, {label}: {windows[^1]}");
         }
         return windows;
     }

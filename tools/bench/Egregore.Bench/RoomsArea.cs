@@ -74,8 +74,7 @@ public sealed class RoomsArea : IBenchArea
             .StartAsync(
                 cancellation,
                 game,
-                "--authority",
-                "server",
+                "--no-direct-links",
                 "--sessions",
                 $"{2 * Players}",
                 "--per-address",

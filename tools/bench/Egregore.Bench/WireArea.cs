@@ -1,20 +1,17 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Egregore.Bench.Wire;
-using Egregore.Wire;
 
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>wire.*</c>: one motion state, as a peer sends it 20 to 60 times a second: its bytes with its part of the signed
-/// checkpoints, what decoding allocates, and encoding and decoding against Google.FlatBuffers and MemoryPack, each with
-/// the layout and the calls that suit it best.
+/// <c>wire.*</c>: a message with one motion state: its bytes, what decoding allocates, and encoding and decoding
+/// against Google.FlatBuffers and MemoryPack, each with the layout and the calls that suit it best.
 /// </summary>
 public sealed class WireArea : IBenchArea
 {
     private const string Google = "Google.FlatBuffers 25.2.10";
     private const string MemoryPack = "MemoryPack 1.22.0";
-    private const int StatesPerCheckpoint = 40;
     private const int Batch = 2_000;
     private const int Batches = 100;
     private const int WarmUps = 3;
@@ -38,11 +35,10 @@ public sealed class WireArea : IBenchArea
         yield return Measure.LessIsBetter(
             "wire.state_bytes",
             "bytes",
-            StateBytes(),
+            ours.Encode(1),
             Google,
             google.Encode(1),
-            $"one state of 24 bytes; ours with its part of a signed checkpoint every {StatesPerCheckpoint}, the peer "
-                + $"unsigned; MemoryPack, unsigned and without room for later fields, {packed.Encode(1)}"
+            $"one state of 24 bytes; MemoryPack, without room for later fields, {packed.Encode(1)}"
         );
         cancellation.ThrowIfCancellationRequested();
         yield return Measure.Alone(
@@ -82,32 +78,6 @@ public sealed class WireArea : IBenchArea
             $"{Ours}; the peer: the same values as an unmanaged struct, copied into a reused buffer and out of a span; "
                 + "only its length is checked, and the layout can never change"
         );
-    }
-
-    private static double StateBytes()
-    {
-        using var key = EcdsaP256.Create();
-        var chain = new StateChain(key.Peer, chain: 1);
-        var buffer = new byte[512];
-        var table = new byte[ChainCheckpoint.TableBytesMax];
-        var signing = new byte[ChainCheckpoint.SigningBytes];
-        const int states = StatesPerCheckpoint * 10;
-        long bytes = 0;
-        for (uint tick = 1; tick <= states; tick++)
-        {
-            var state = new byte[PlayerState.SizeBytes];
-            StateAt(tick).Write(state);
-            bytes += EnvelopeCodec.Write(buffer, Kind.Motion, tick, state);
-            if (!chain.TryAppend(tick, state))
-                throw new BenchException("The chain refused a state.");
-            if (tick % StatesPerCheckpoint == 0 && chain.TryCheckpoint(out var checkpoint))
-            {
-                checkpoint.WriteSigningBytes(signing);
-                var length = checkpoint.WriteTable(table, key.Sign(signing));
-                bytes += EnvelopeCodec.Write(buffer, Kind.Checkpoint, tick, table.AsSpan(0, length));
-            }
-        }
-        return bytes / (double)states;
     }
 
     private static double Allocated<T>(T codec)

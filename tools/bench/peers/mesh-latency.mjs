@@ -1,10 +1,10 @@
 // Two pages of the real game on one server, in Debian's Chromium, over links that the bench delays: how old a movement
-// state is when the other page reads it. First over the direct link, then between the same two pages without WebRTC, by
-// the server's relay. Drawing is off: where the processor draws, frames would be slower than links. A JSON line for
+// state is when the other page reads it. First over the direct link, then between the same two pages without WebRTC, in
+// the server's snapshots. Drawing is off: where the processor draws, frames would be slower than links. A JSON line for
 // each:
 //   {"link": n, "ip", "port"} asks for a delayed link to a peer's address; the answer on standard input is
 //   {"link": n, "port"};
-//   {"way": "direct" or "relay", "p50Ms", "p95Ms", "states", "sent", "fps", "hudDirectMs", "hudServerMs"} at the
+//   {"way": "direct" or "server", "p50Ms", "p95Ms", "states", "sent", "fps", "hudDirectMs", "hudServerMs"} at the
 //   end of each part.
 //
 //   node mesh-latency.mjs URL_OF_A URL_OF_B SECONDS
@@ -120,7 +120,7 @@ async function measure(direct) {
     const left = new Map(traces[from].sent.map(({ tick, atMs }) => [tick, atMs - ahead[from]]));
     sent += left.size;
     for (const { tick, atMs, path } of traces[1 - from].heard)
-      if (left.has(tick) && path === (direct ? 'Direct' : 'Relay')) ages.push(atMs - ahead[1 - from] - left.get(tick));
+      if (left.has(tick) && path === (direct ? 'Direct' : 'Server')) ages.push(atMs - ahead[1 - from] - left.get(tick));
   }
   ages.sort((a, b) => a - b);
   const rank = (share) => ages[Math.floor(share * (ages.length - 1))];
@@ -131,7 +131,7 @@ async function measure(direct) {
   const number = (value) => (Number.isFinite(value) ? value : null);
   console.log(
     JSON.stringify({
-      way: direct ? 'direct' : 'relay',
+      way: direct ? 'direct' : 'server',
       p50Ms: rank(0.5),
       p95Ms: rank(0.95),
       states: ages.length,

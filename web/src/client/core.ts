@@ -78,8 +78,6 @@ export interface Core {
 export interface LinkMetrics {
   /** The newest motion tick. */
   tick: number;
-  /** Who decides movement. */
-  authority: 'Server' | 'Hybrid';
   /** Players with a direct link, and players that the server relays. */
   direct: number;
   relayed: number;

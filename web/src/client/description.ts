@@ -70,6 +70,8 @@ export interface FixedField {
   name: string;
   type: FixedType;
   offset: number;
+  /** In an input: whether each bit is a button of its own. */
+  isFlags?: boolean;
 }
 
 export type Scalar =

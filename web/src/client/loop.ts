@@ -5,6 +5,8 @@ const STALLED_MS = 120;
 
 export interface Program {
   step(): void;
+  /** A key or a button has changed, and may change back before the next step. */
+  sample(): void;
   /** After a step, when the browser draws a frame. */
   draw(): void;
   /** The last moment of a page; it may come back out of the browser's cache. */
@@ -31,6 +33,8 @@ export function runInPage(program: Program): () => void {
   addEventListener('online', wake);
   document.addEventListener('visibilitychange', () => document.hidden || wake());
   (navigator as { connection?: EventTarget }).connection?.addEventListener('typechange', wake);
+  for (const type of ['keydown', 'keyup', 'pointerdown', 'pointerup'])
+    addEventListener(type, () => runs() && program.sample());
   // Ticks that piled up while the page was frozen are one.
   const stopTicker = clockTicker(
     () => clockNow() - steppedAtMs > (document.hidden ? TICK_MS / 2 : STALLED_MS) && step(),

@@ -23,7 +23,7 @@ export interface Player {
    * How the newest word of the player came: from browser to browser, through the server, from the server itself, or
    * from others who hear the player.
    */
-  way: 'direct' | 'relay' | 'server' | 'others' | null;
+  way: 'direct' | 'server' | null;
   /** Round trip by that way; null while it is unknown, and for the own player. */
   latencyMs: number | null;
   /** Nothing was heard of the player for a second. */

@@ -11,6 +11,7 @@ import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
+import { InputLatch } from './latch';
 import { Leaderboard, type LeaderboardOptions } from './leaderboard';
 import type { Program } from './loop';
 import { Module } from './module';
@@ -147,6 +148,7 @@ export class World {
   readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
+  readonly #latch: InputLatch;
   readonly #stopLoop: () => void;
   readonly #listeners: Listeners = {
     change: new Set(),
@@ -203,6 +205,7 @@ export class World {
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
+    this.#latch = new InputLatch(game.motion);
     this.shared = new SharedMap((key, value) => this.#core.share(key, value));
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
@@ -212,6 +215,7 @@ export class World {
     connection.step(clockNow());
     this.#stopLoop = options.run({
       step: () => this.#step(),
+      sample: () => this.#latch.sample(this.#input()),
       wake: () => connection.wake(this.#rttMs),
       draw: () => {
         this.#cores.onDraw();
@@ -324,7 +328,7 @@ export class World {
 
   /**
    * What the player wants from now on, by the names of the game's input; what is left out is 0. A function is asked
-   * before each step, also in a hidden tab.
+   * before each step, also in a hidden tab, and at each key, button and touch. A press counts however short it is.
    */
   move(wish: Wish): void {
     if (typeof wish === 'function') {
@@ -333,6 +337,7 @@ export class World {
     }
     const input = this.#writeInput(wish);
     this.#input = () => input;
+    this.#latch.sample(input);
   }
 
   /** The player's name, also of one who has left; the beginning of the id where the server has forgotten it. */
@@ -512,7 +517,8 @@ export class World {
     let frame: Frame;
     try {
       this.#connection.step(clockNow());
-      frame = this.#cores.step(clockNow(), this.#input());
+      this.#latch.sample(this.#input());
+      frame = this.#cores.step(clockNow(), this.#latch.next());
       this.#failedSteps = 0;
     } catch (error) {
       logError(error);

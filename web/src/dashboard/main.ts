@@ -106,7 +106,12 @@ function show(report: WorldReport): void {
   text('world-name', world.name || 'World');
   text(
     'world-note',
-    [world.game, world.authority, `up ${formatDuration(stats.uptimeSeconds)}`, `${formatCount(stats.memoryMb)} MB`]
+    [
+      world.game,
+      world.directLinks ? '' : 'no direct links',
+      `up ${formatDuration(stats.uptimeSeconds)}`,
+      `${formatCount(stats.memoryMb)} MB`,
+    ]
       .filter(Boolean)
       .join(' · '),
   );

@@ -79,7 +79,7 @@ export function rate(
  * shape of its entries. An empty object stands for any object.
  */
 const SHAPE: WorldReport = {
-  world: { name: '', game: '', authority: '', seed: '', tickRateHz: 0, tables: [''], reducers: [''] },
+  world: { name: '', game: '', directLinks: false, seed: '', tickRateHz: 0, tables: [''], reducers: [''] },
   stats: {
     timeMs: 0,
     uptimeSeconds: 0,

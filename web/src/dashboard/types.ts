@@ -45,7 +45,7 @@ export interface IncidentStep {
 export interface WorldInfo {
   name: string;
   game: string;
-  authority: string;
+  directLinks: boolean;
   /** Decimal text. */
   seed: string;
   tickRateHz: number;

@@ -100,7 +100,7 @@ export async function sessionTicketFor(key: Uint8Array, signWithKey: typeof sign
 export interface WorldInfo {
   name: string;
   game: string;
-  authority: string;
+  directLinks: boolean;
   /** Decimal text: it does not fit a number. */
   seed: string;
   tickRateHz: number;

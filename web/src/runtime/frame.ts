@@ -58,5 +58,5 @@ export interface TabExports {
 /** When own states left and others' newest were read, in milliseconds since the Unix epoch. */
 export interface StateTrace {
   sent: { tick: number; atMs: number }[];
-  heard: { peer: string; tick: number; atMs: number; path: 'Direct' | 'Relay' | 'Truth' }[];
+  heard: { peer: string; tick: number; atMs: number; path: 'Direct' | 'Server' }[];
 }

@@ -23,9 +23,7 @@ export const RecordType = {
 
 export const NeighbourPath = {
   Direct: 0,
-  Relay: 1,
-  Truth: 2,
-  RelayedPosition: 3,
+  Server: 1,
 } as const;
 
 export const CLOCK_HEAD_BYTES = 20;

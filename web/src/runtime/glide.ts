@@ -5,7 +5,7 @@ const CATCH_UP_SPEED = 6;
 const CATCH_UP_MAX = 0.2;
 /** A longer gap is a teleport, in units. */
 const GAP_MAX = 16;
-/** A page stutters while .NET warms up, so its player is corrected, and the server may overrule the mesh. */
+/** A page stutters while .NET warms up, so its player is corrected, and its links may pause. */
 const UNSTEADY_MS = 8_000;
 
 /**

@@ -8,9 +8,7 @@ import { NeighbourPath, RecordType } from './frame_generated';
 
 const WAYS = {
   [NeighbourPath.Direct]: 'direct',
-  [NeighbourPath.Relay]: 'relay',
-  [NeighbourPath.Truth]: 'server',
-  [NeighbourPath.RelayedPosition]: 'others',
+  [NeighbourPath.Server]: 'server',
 } as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], Player['way']>;
 
 /** Reads the records that a step of .NET returns. */

@@ -7,6 +7,8 @@ const BURST_MS = 400;
 const SILENCE_MS = 6_500;
 /** The estimate is never further ahead than this. A larger error is corrected at once. */
 const ERROR_MS_MAX = 250;
+/** An input leaves this much sooner than the way to the server takes, for a frame and for jitter. */
+const MARGIN_MS = 30;
 
 /** Estimates the server's time and the round trip from pings, as `ServerSession` and `ServerClock` do in C#. */
 export class ServerClock {
@@ -24,6 +26,11 @@ export class ServerClock {
 
   get isSilent(): boolean {
     return (this.#silenceMs ?? 0) >= SILENCE_MS;
+  }
+
+  /** How far ahead of the server's clock inputs are sampled. One that is late all the same counts a tick later. */
+  get leadMs(): number {
+    return Math.min(this.leastRttMs / 2, ERROR_MS_MAX) + MARGIN_MS;
   }
 
   onHello(nowMs: number): void {
@@ -46,7 +53,12 @@ export class ServerClock {
     this.#sentMs = nowMs;
     this.#silenceMs ??= 0;
     const rttMs = Math.min(Math.ceil(this.rttMs ?? 0), 0xffff);
-    return Ping.write({ id: ++this.#pings, sent: BigInt(Math.floor(nowMs)), rttMs });
+    return Ping.write({
+      id: ++this.#pings,
+      sent: BigInt(Math.floor(nowMs)),
+      rttMs,
+      viewMs: Math.min(rttMs + MARGIN_MS, 0xffff),
+    });
   }
 
   onPong(payload: Uint8Array, nowMs: number): void {

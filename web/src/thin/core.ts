@@ -1,7 +1,7 @@
 import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
 import { fromUtf8, toUtf8 } from '../edge/bytes';
-import { AuthorityMode, Kind, LinkPolicy, RefusalCode } from '../wire/egregore_generated';
+import { Kind, LinkPolicy, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { Bucket } from './bucket';
 import { RowCache } from './cache';
@@ -11,7 +11,7 @@ import { Crowd, pointOf } from './crowd';
 import { Inputs } from './inputs';
 
 // As `ProtocolLimits` in C#.
-const PROTOCOL = 2;
+const PROTOCOL = 3;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
@@ -63,7 +63,7 @@ export class ThinCore implements Core {
     this.cache = new RowCache(identity.game, host);
     this.calls = new Calls(identity.game, host);
     this.crowd = new Crowd(identity);
-    this.inputs = new Inputs(identity.game.tickRateHz);
+    this.inputs = new Inputs(identity.game);
   }
 
   opened(ticket: string): void {
@@ -120,7 +120,7 @@ export class ThinCore implements Core {
   step(nowMs: number, input: Uint8Array): Frame {
     const { clock, crowd } = this;
     const [timeMs, oneWayMs] = clock.advance(nowMs);
-    if (crowd.own) this.inputs.advance(nowMs + clock.offsetMs, input);
+    if (crowd.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
     this.calls.rejectTooLarge();
     this.#flush();
     return {
@@ -134,8 +134,7 @@ export class ThinCore implements Core {
   }
 
   call(reducer: string, args: Uint8Array): number {
-    // The call refers to what the player sees, and the server has computed that already.
-    const request = this.calls.add(reducer, args, (this.crowd.own?.tick ?? 0) >>> 0);
+    const request = this.calls.add(reducer, args, (this.inputs.tick + 1) >>> 0);
     this.#flush();
     return request;
   }
@@ -177,8 +176,7 @@ export class ThinCore implements Core {
   }
 
   figures(): LinkMetrics {
-    const authority = this.welcome?.authority === AuthorityMode.Server ? 'Server' : 'Hybrid';
-    return { tick: this.inputs.tick, authority, direct: 0, relayed: 0, directMs: null, viaServerMs: null, rtc: {} };
+    return { tick: this.inputs.tick, direct: 0, relayed: 0, directMs: null, viaServerMs: null, rtc: {} };
   }
 
   #onWelcome(bytes: Uint8Array): void {
@@ -223,10 +221,7 @@ export class ThinCore implements Core {
     this.#ping(nowMs);
     this.#follow(position);
     this.#subscribe(nowMs);
-    // After an outage, calls wait for the inputs up to the welcome, also in a game without motion.
-    const { game, isSpectator } = this.#identity;
-    const runs =
-      !isSpectator && (!game.still || inputs.sentTick <= inputs.tickAt(Number(welcome.time))) && inputs.take();
+    const runs = !this.#identity.isSpectator && !this.#identity.game.still && inputs.take();
     if (runs) this.#send(Kind.Inputs, runs, inputs.tick >>> 0);
     for (const call of this.calls.due()) this.#send(Kind.Action, wire.ActionRequest.write(call));
     if (camera && !(this.#sentCamera && distance(camera, this.#sentCamera) < 1) && this.#cameraRate.take(1, nowMs))

@@ -1,23 +1,23 @@
 import type { Identity } from '../client/core';
-import { distance, UNLINKED, type Point, type Sighting } from '../client/players';
+import { UNLINKED, type Point, type Sighting } from '../client/players';
 import { Smoother } from '../client/smooth';
 import { viewOf } from '../edge/bytes';
+import { AvatarMarks } from '../wire/egregore_generated';
 import { MotionSnapshot, Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
 
 /** Players are drawn two ticks in the past, and this much for jitter, so that the next position has arrived. */
 const JITTER_MS = 20;
 /** By default, the server sends no more often than this, whatever the motion's rate. */
 const SERVER_TICK_MS = 50;
-/** A longer move between two positions is not interpolated, in units. */
-const TELEPORT = 4;
 /** After a welcome, the server lists the players in sight within this time. */
 const LISTED_MS = 1_000;
 
 /** A player's newest state from the server. */
 export interface Body extends Point {
   tick: number;
-  /** Missing until the first snapshot. */
+  /** Missing until the first snapshot. It ends with its `AvatarMarks`. */
   state?: Uint8Array;
+  teleports?: number;
   shown?: Point;
 }
 
@@ -39,7 +39,7 @@ export class Crowd {
     this.#identity = identity;
     this.#tickMs = 1000 / tickRateHz;
     this.#delayMs = 2 * Math.max(this.#tickMs, SERVER_TICK_MS) + JITTER_MS;
-    this.#stateBytes = motion.stateBytes + motion.inputBytes;
+    this.#stateBytes = motion.stateBytes + motion.inputBytes + 1;
   }
 
   /** Handles belong to one connection. The players stay for a moment, so that they do not flicker at a border. */
@@ -50,8 +50,7 @@ export class Crowd {
 
   onOwnState(payload: Uint8Array): void {
     const own = OwnState.read(payload);
-    const before = this.own;
-    this.#move(this.#ownTrack, 0, (this.own = { ...before, ...own, tick: Number(own.tick) }), before);
+    this.#move(this.#ownTrack, 0, (this.own = { ...this.own, ...own, tick: Number(own.tick) }));
   }
 
   onNeighbours(payload: Uint8Array): void {
@@ -80,7 +79,7 @@ export class Crowd {
       for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7) head |= ((byte = states[at++]!) & 0x7f) << shift;
       const other = this.others.get((handle += head >> 1));
       const body: Body = other ?? { x: 0, y: 0, z: 0, tick: 0 };
-      const [before, state] = [pointOf(body), (body.state ??= new Uint8Array(this.#stateBytes))];
+      const state = (body.state ??= new Uint8Array(this.#stateBytes));
       if (head & 1) {
         // Coordinates are modulo 256 units.
         [cellX * 16 + 8, body[axes[1]], cellZ * 16 + 8].forEach((near, i) => {
@@ -94,7 +93,7 @@ export class Crowd {
         for (let i = 0; i < 8 * mask.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) state[i] = states[at++]!;
       }
       body.tick = nearTick + ((tick - nearTick) | 0);
-      if (other) this.#move(this.#tracks, other.peer, body, before);
+      if (other) this.#move(this.#tracks, other.peer, body);
     }
   }
 
@@ -102,8 +101,7 @@ export class Crowd {
   show(timeMs: number, oneWayMs: number, camera: Point | undefined): Sighting[] {
     const { own } = this;
     if (!own) return [];
-    // The server computes a tick of this player when its input has arrived.
-    this.#ownTrack.draw(timeMs - 2 * oneWayMs - this.#delayMs);
+    this.#ownTrack.draw(timeMs - oneWayMs - this.#delayMs);
     this.#tracks.draw(timeMs - oneWayMs - this.#delayMs);
     const { self, name } = this.#identity;
     const all: Sighting[] = [{ ...UNLINKED, ...own.shown!, ...camera, id: self, name, state: viewOf(own.state!) }];
@@ -114,8 +112,10 @@ export class Crowd {
     return all;
   }
 
-  #move(tracks: Smoother, key: unknown, body: Body, before: Point = body): void {
-    const atMs = distance(before, body) > TELEPORT ? 0 : body.tick * this.#tickMs;
+  #move(tracks: Smoother, key: unknown, body: Body): void {
+    const teleports = body.state!.at(-1)! & AvatarMarks.Teleports;
+    const atMs = teleports === (body.teleports ?? teleports) ? body.tick * this.#tickMs : 0;
+    body.teleports = teleports;
     tracks.change(key, body.shown, (body.shown = pointOf(body)), atMs, this.#delayMs);
   }
 }

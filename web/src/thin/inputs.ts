@@ -1,5 +1,8 @@
-/** After a long frame, older ticks get no input: it would reach the server too late. */
-const CATCH_UP_SECONDS = 0.35;
+import type { GameDescription } from '../client/description';
+import { InputLatch } from '../client/latch';
+
+/** After a long frame, older ticks get no input: the server has run them without one. */
+const CATCH_UP_SECONDS = 0.3;
 /** A zone handoff, or .NET when it takes over, needs the inputs that the server has not computed. */
 const KEPT_SECONDS = 1;
 
@@ -11,9 +14,11 @@ export class Inputs {
   /** The server needs the inputs after this tick. */
   sentTick = 0;
   readonly #rateHz: number;
+  readonly #latch: InputLatch;
 
-  constructor(rateHz: number) {
-    this.#rateHz = rateHz;
+  constructor({ tickRateHz, motion }: GameDescription) {
+    this.#rateHz = tickRateHz;
+    this.#latch = new InputLatch(motion);
   }
 
   tickAt(serverMs: number): number {
@@ -25,8 +30,11 @@ export class Inputs {
     const [due, kept] = [this.tickAt(serverMs), KEPT_SECONDS * this.#rateHz];
     // The page has slept, or its estimate of the server's clock was wrong.
     if (Math.abs(due - this.tick) > kept) [this.tick, this.sentTick, this.recent] = [due - 1, due - 1, []];
+    this.#latch.sample(input);
     while (this.tick < due)
-      this.recent.push(due - ++this.tick > CATCH_UP_SECONDS * this.#rateHz ? new Uint8Array(input.length) : input);
+      this.recent.push(
+        due - ++this.tick > CATCH_UP_SECONDS * this.#rateHz ? new Uint8Array(input.length) : this.#latch.next(),
+      );
     this.recent.splice(0, this.recent.length - kept);
   }
 

@@ -22,8 +22,8 @@ export enum Kind {
   Reserved14 = 14,
   Reserved15 = 15,
   Reserved16 = 16,
-  Accusation = 17,
-  MissingPlayers = 18,
+  Reserved17 = 17,
+  Reserved18 = 18,
   Reserved19 = 19,
   PeerJoin = 20,
   PeerLeave = 21,
@@ -32,14 +32,14 @@ export enum Kind {
   Gossip = 24,
   Heartbeat = 25,
   Motion = 26,
-  Checkpoint = 27,
+  Reserved27 = 27,
   GossipHave = 28,
   GossipWant = 29,
-  Digest = 32,
+  Reserved32 = 32,
   Batch = 40,
   Vote = 41,
-  AccountRequest = 42,
-  Account = 43,
+  Reserved42 = 42,
+  Reserved43 = 43,
   IceServers = 44,
   Reserved45 = 45,
   Reserved46 = 46,
@@ -56,20 +56,18 @@ export enum Kind {
   WorkReceipt = 57,
   WorkStanding = 58,
   Inputs = 59,
-  InputMode = 60,
-  ServerFeed = 61,
+  Reserved60 = 60,
+  Reserved61 = 61,
   Chat = 62,
   Introductions = 63,
   Event = 65,
-  Receipts = 68,
+  Reserved68 = 68,
   Camera = 69,
   OwnState = 70,
-  Upgrade = 71
-}
-
-export enum AuthorityMode {
-  Server = 0,
-  Hybrid = 1
+  Upgrade = 71,
+  InputTiming = 72,
+  LinkedPlayers = 73,
+  SignedInputs = 74
 }
 
 export enum LinkPolicy {
@@ -118,6 +116,14 @@ export enum LinkType {
   Direct = 0,
   Relay = 1,
   Silent = 2
+}
+
+export enum AvatarMarks {
+  None = 0,
+  Teleports = 15,
+  ServerOnly = 16,
+  Suspected = 32,
+  Edits = 192
 }
 
 export enum HelperTier {
@@ -587,11 +593,6 @@ game(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-authority():AuthorityMode {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : AuthorityMode.Server;
-}
-
 seed():bigint {
   const offset = this.bb!.__offset(this.bb_pos, 14);
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
@@ -736,10 +737,6 @@ static addWorld(builder:flatbuffers.Builder, worldOffset:flatbuffers.Offset) {
 
 static addGame(builder:flatbuffers.Builder, gameOffset:flatbuffers.Offset) {
   builder.addFieldOffset(3, gameOffset, 0);
-}
-
-static addAuthority(builder:flatbuffers.Builder, authority:AuthorityMode) {
-  builder.addFieldInt8(4, authority, AuthorityMode.Server);
 }
 
 static addSeed(builder:flatbuffers.Builder, seed:bigint) {
@@ -1155,8 +1152,13 @@ rttMs():number {
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
+viewMs():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
 static startPing(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(4);
 }
 
 static addId(builder:flatbuffers.Builder, id:number) {
@@ -1171,16 +1173,21 @@ static addRttMs(builder:flatbuffers.Builder, rttMs:number) {
   builder.addFieldInt16(2, rttMs, 0);
 }
 
+static addViewMs(builder:flatbuffers.Builder, viewMs:number) {
+  builder.addFieldInt16(3, viewMs, 0);
+}
+
 static endPing(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createPing(builder:flatbuffers.Builder, id:number, sent:bigint, rttMs:number):flatbuffers.Offset {
+static createPing(builder:flatbuffers.Builder, id:number, sent:bigint, rttMs:number, viewMs:number):flatbuffers.Offset {
   Ping.startPing(builder);
   Ping.addId(builder, id);
   Ping.addSent(builder, sent);
   Ping.addRttMs(builder, rttMs);
+  Ping.addViewMs(builder, viewMs);
   return Ping.endPing(builder);
 }
 }
@@ -1218,11 +1225,6 @@ received():bigint {
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
-waitedMs():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
 rttMs():number {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
@@ -1244,10 +1246,6 @@ static addReceived(builder:flatbuffers.Builder, received:bigint) {
   builder.addFieldInt64(2, received, BigInt('0'));
 }
 
-static addWaitedMs(builder:flatbuffers.Builder, waitedMs:number) {
-  builder.addFieldInt16(3, waitedMs, 0);
-}
-
 static addRttMs(builder:flatbuffers.Builder, rttMs:number) {
   builder.addFieldInt16(4, rttMs, 0);
 }
@@ -1257,12 +1255,11 @@ static endPong(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createPong(builder:flatbuffers.Builder, id:number, sent:bigint, received:bigint, waitedMs:number, rttMs:number):flatbuffers.Offset {
+static createPong(builder:flatbuffers.Builder, id:number, sent:bigint, received:bigint, rttMs:number):flatbuffers.Offset {
   Pong.startPong(builder);
   Pong.addId(builder, id);
   Pong.addSent(builder, sent);
   Pong.addReceived(builder, received);
-  Pong.addWaitedMs(builder, waitedMs);
   Pong.addRttMs(builder, rttMs);
   return Pong.endPong(builder);
 }
@@ -1737,7 +1734,7 @@ tick():number {
 
 seen(index: number, obj?:SeenPlayer):SeenPlayer|null {
   const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? (obj || new SeenPlayer()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
+  return offset ? (obj || new SeenPlayer()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 4, this.bb!) : null;
 }
 
 seenLength():number {
@@ -1782,7 +1779,7 @@ static addSeen(builder:flatbuffers.Builder, seenOffset:flatbuffers.Offset) {
 }
 
 static startSeenVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(16, numElems, 4);
+  builder.startVector(4, numElems, 2);
 }
 
 static endActionRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -1811,33 +1808,22 @@ export class SeenPlayer {
   return this;
 }
 
-x():number {
-  return this.bb!.readInt32(this.bb_pos);
-}
-
-y():number {
-  return this.bb!.readInt32(this.bb_pos + 4);
-}
-
-z():number {
-  return this.bb!.readInt32(this.bb_pos + 8);
-}
-
 handle():number {
-  return this.bb!.readUint16(this.bb_pos + 12);
+  return this.bb!.readUint16(this.bb_pos);
+}
+
+agoMs():number {
+  return this.bb!.readInt16(this.bb_pos + 2);
 }
 
 static sizeOf():number {
-  return 16;
+  return 4;
 }
 
-static createSeenPlayer(builder:flatbuffers.Builder, x: number, y: number, z: number, handle: number):flatbuffers.Offset {
-  builder.prep(4, 16);
-  builder.pad(2);
+static createSeenPlayer(builder:flatbuffers.Builder, handle: number, ago_ms: number):flatbuffers.Offset {
+  builder.prep(2, 4);
+  builder.writeInt16(ago_ms);
   builder.writeInt16(handle);
-  builder.writeInt32(z);
-  builder.writeInt32(y);
-  builder.writeInt32(x);
   return builder.offset();
 }
 
@@ -2523,22 +2509,22 @@ static createMotionSnapshot(builder:flatbuffers.Builder, tick:number, cellX:numb
 }
 }
 
-export class MissingPlayers {
+export class LinkedPlayers {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):MissingPlayers {
+  __init(i:number, bb:flatbuffers.ByteBuffer):LinkedPlayers {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsMissingPlayers(bb:flatbuffers.ByteBuffer, obj?:MissingPlayers):MissingPlayers {
-  return (obj || new MissingPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsLinkedPlayers(bb:flatbuffers.ByteBuffer, obj?:LinkedPlayers):LinkedPlayers {
+  return (obj || new LinkedPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsMissingPlayers(bb:flatbuffers.ByteBuffer, obj?:MissingPlayers):MissingPlayers {
+static getSizePrefixedRootAsLinkedPlayers(bb:flatbuffers.ByteBuffer, obj?:LinkedPlayers):LinkedPlayers {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new MissingPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new LinkedPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 handles(index: number):number|null {
@@ -2556,7 +2542,7 @@ handlesArray():Uint16Array|null {
   return offset ? new Uint16Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startMissingPlayers(builder:flatbuffers.Builder) {
+static startLinkedPlayers(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
@@ -2581,15 +2567,15 @@ static startHandlesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(2, numElems, 2);
 }
 
-static endMissingPlayers(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endLinkedPlayers(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createMissingPlayers(builder:flatbuffers.Builder, handlesOffset:flatbuffers.Offset):flatbuffers.Offset {
-  MissingPlayers.startMissingPlayers(builder);
-  MissingPlayers.addHandles(builder, handlesOffset);
-  return MissingPlayers.endMissingPlayers(builder);
+static createLinkedPlayers(builder:flatbuffers.Builder, handlesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  LinkedPlayers.startLinkedPlayers(builder);
+  LinkedPlayers.addHandles(builder, handlesOffset);
+  return LinkedPlayers.endLinkedPlayers(builder);
 }
 }
 
@@ -2656,49 +2642,6 @@ static createVote(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, of
   Vote.addOffence(builder, offence);
   Vote.addReason(builder, reasonOffset);
   return Vote.endVote(builder);
-}
-}
-
-export class AccountRequest {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):AccountRequest {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsAccountRequest(bb:flatbuffers.ByteBuffer, obj?:AccountRequest):AccountRequest {
-  return (obj || new AccountRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsAccountRequest(bb:flatbuffers.ByteBuffer, obj?:AccountRequest):AccountRequest {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new AccountRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-tick():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-static startAccountRequest(builder:flatbuffers.Builder) {
-  builder.startObject(1);
-}
-
-static addTick(builder:flatbuffers.Builder, tick:number) {
-  builder.addFieldInt32(0, tick, 0);
-}
-
-static endAccountRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createAccountRequest(builder:flatbuffers.Builder, tick:number):flatbuffers.Offset {
-  AccountRequest.startAccountRequest(builder);
-  AccountRequest.addTick(builder, tick);
-  return AccountRequest.endAccountRequest(builder);
 }
 }
 
@@ -3114,239 +3057,6 @@ static createTakeover(builder:flatbuffers.Builder, welcomeOffset:flatbuffers.Off
   Takeover.addAreaCells(builder, areaCells);
   return Takeover.endTakeover(builder);
 }
-}
-
-export class InputMode {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):InputMode {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsInputMode(bb:flatbuffers.ByteBuffer, obj?:InputMode):InputMode {
-  return (obj || new InputMode()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsInputMode(bb:flatbuffers.ByteBuffer, obj?:InputMode):InputMode {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new InputMode()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-mayBatch():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-errorMax():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-static startInputMode(builder:flatbuffers.Builder) {
-  builder.startObject(2);
-}
-
-static addMayBatch(builder:flatbuffers.Builder, mayBatch:boolean) {
-  builder.addFieldInt8(0, +mayBatch, +false);
-}
-
-static addErrorMax(builder:flatbuffers.Builder, errorMax:number) {
-  builder.addFieldInt32(1, errorMax, 0);
-}
-
-static endInputMode(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createInputMode(builder:flatbuffers.Builder, mayBatch:boolean, errorMax:number):flatbuffers.Offset {
-  InputMode.startInputMode(builder);
-  InputMode.addMayBatch(builder, mayBatch);
-  InputMode.addErrorMax(builder, errorMax);
-  return InputMode.endInputMode(builder);
-}
-}
-
-export class ServerFeed {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):ServerFeed {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsServerFeed(bb:flatbuffers.ByteBuffer, obj?:ServerFeed):ServerFeed {
-  return (obj || new ServerFeed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsServerFeed(bb:flatbuffers.ByteBuffer, obj?:ServerFeed):ServerFeed {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new ServerFeed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-handle():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-ms():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-static startServerFeed(builder:flatbuffers.Builder) {
-  builder.startObject(2);
-}
-
-static addHandle(builder:flatbuffers.Builder, handle:number) {
-  builder.addFieldInt16(0, handle, 0);
-}
-
-static addMs(builder:flatbuffers.Builder, ms:number) {
-  builder.addFieldInt16(1, ms, 0);
-}
-
-static endServerFeed(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createServerFeed(builder:flatbuffers.Builder, handle:number, ms:number):flatbuffers.Offset {
-  ServerFeed.startServerFeed(builder);
-  ServerFeed.addHandle(builder, handle);
-  ServerFeed.addMs(builder, ms);
-  return ServerFeed.endServerFeed(builder);
-}
-}
-
-export class Receipts {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Receipts {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsReceipts(bb:flatbuffers.ByteBuffer, obj?:Receipts):Receipts {
-  return (obj || new Receipts()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsReceipts(bb:flatbuffers.ByteBuffer, obj?:Receipts):Receipts {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Receipts()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-tick():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-items(index: number, obj?:MotionReceipt):MotionReceipt|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? (obj || new MotionReceipt()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 14, this.bb!) : null;
-}
-
-itemsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-salt():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-static startReceipts(builder:flatbuffers.Builder) {
-  builder.startObject(3);
-}
-
-static addTick(builder:flatbuffers.Builder, tick:number) {
-  builder.addFieldInt32(0, tick, 0);
-}
-
-static addItems(builder:flatbuffers.Builder, itemsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, itemsOffset, 0);
-}
-
-static startItemsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(14, numElems, 2);
-}
-
-static addSalt(builder:flatbuffers.Builder, salt:number) {
-  builder.addFieldInt32(2, salt, 0);
-}
-
-static endReceipts(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createReceipts(builder:flatbuffers.Builder, tick:number, itemsOffset:flatbuffers.Offset, salt:number):flatbuffers.Offset {
-  Receipts.startReceipts(builder);
-  Receipts.addTick(builder, tick);
-  Receipts.addItems(builder, itemsOffset);
-  Receipts.addSalt(builder, salt);
-  return Receipts.endReceipts(builder);
-}
-}
-
-export class MotionReceipt {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):MotionReceipt {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-handle():number {
-  return this.bb!.readUint16(this.bb_pos);
-}
-
-ageTicks():number {
-  return this.bb!.readInt16(this.bb_pos + 2);
-}
-
-x():number {
-  return this.bb!.readUint16(this.bb_pos + 4);
-}
-
-y():number {
-  return this.bb!.readUint16(this.bb_pos + 6);
-}
-
-z():number {
-  return this.bb!.readUint16(this.bb_pos + 8);
-}
-
-lateMs():number {
-  return this.bb!.readInt16(this.bb_pos + 10);
-}
-
-hash():number {
-  return this.bb!.readUint16(this.bb_pos + 12);
-}
-
-static sizeOf():number {
-  return 14;
-}
-
-static createMotionReceipt(builder:flatbuffers.Builder, handle: number, age_ticks: number, x: number, y: number, z: number, late_ms: number, hash: number):flatbuffers.Offset {
-  builder.prep(2, 14);
-  builder.writeInt16(hash);
-  builder.writeInt16(late_ms);
-  builder.writeInt16(z);
-  builder.writeInt16(y);
-  builder.writeInt16(x);
-  builder.writeInt16(age_ticks);
-  builder.writeInt16(handle);
-  return builder.offset();
-}
-
 }
 
 export class PeerJoin {
@@ -4151,101 +3861,105 @@ static createReplicaVersion(builder:flatbuffers.Builder, replica_high: bigint, r
 
 }
 
-export class Checkpoint {
+export class SignedInputs {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Checkpoint {
+  __init(i:number, bb:flatbuffers.ByteBuffer):SignedInputs {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsCheckpoint(bb:flatbuffers.ByteBuffer, obj?:Checkpoint):Checkpoint {
-  return (obj || new Checkpoint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsSignedInputs(bb:flatbuffers.ByteBuffer, obj?:SignedInputs):SignedInputs {
+  return (obj || new SignedInputs()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsCheckpoint(bb:flatbuffers.ByteBuffer, obj?:Checkpoint):Checkpoint {
+static getSizePrefixedRootAsSignedInputs(bb:flatbuffers.ByteBuffer, obj?:SignedInputs):SignedInputs {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Checkpoint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new SignedInputs()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-first():number {
+crowd():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
-count():number {
+welcomeTick():bigint {
   const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
 }
 
-head(index: number):number|null {
+lastTick():bigint {
   const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+inputs(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-headLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
+inputsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-headArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
+inputsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
 publicKey(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
+  const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
 publicKeyLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
+  const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
 publicKeyArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
+  const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
 signature(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
+  const offset = this.bb!.__offset(this.bb_pos, 14);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
 signatureLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
+  const offset = this.bb!.__offset(this.bb_pos, 14);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
 signatureArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
+  const offset = this.bb!.__offset(this.bb_pos, 14);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-chain():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
-static startCheckpoint(builder:flatbuffers.Builder) {
+static startSignedInputs(builder:flatbuffers.Builder) {
   builder.startObject(6);
 }
 
-static addFirst(builder:flatbuffers.Builder, first:number) {
-  builder.addFieldInt32(0, first, 0);
+static addCrowd(builder:flatbuffers.Builder, crowd:number) {
+  builder.addFieldInt32(0, crowd, 0);
 }
 
-static addCount(builder:flatbuffers.Builder, count:number) {
-  builder.addFieldInt16(1, count, 0);
+static addWelcomeTick(builder:flatbuffers.Builder, welcomeTick:bigint) {
+  builder.addFieldInt64(1, welcomeTick, BigInt('0'));
 }
 
-static addHead(builder:flatbuffers.Builder, headOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, headOffset, 0);
+static addLastTick(builder:flatbuffers.Builder, lastTick:bigint) {
+  builder.addFieldInt64(2, lastTick, BigInt('0'));
 }
 
-static createHeadVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static addInputs(builder:flatbuffers.Builder, inputsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, inputsOffset, 0);
+}
+
+static createInputsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -4253,12 +3967,12 @@ static createHeadVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):f
   return builder.endVector();
 }
 
-static startHeadVector(builder:flatbuffers.Builder, numElems:number) {
+static startInputsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
 static addPublicKey(builder:flatbuffers.Builder, publicKeyOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, publicKeyOffset, 0);
+  builder.addFieldOffset(4, publicKeyOffset, 0);
 }
 
 static createPublicKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
@@ -4274,7 +3988,7 @@ static startPublicKeyVector(builder:flatbuffers.Builder, numElems:number) {
 }
 
 static addSignature(builder:flatbuffers.Builder, signatureOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(4, signatureOffset, 0);
+  builder.addFieldOffset(5, signatureOffset, 0);
 }
 
 static createSignatureVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
@@ -4289,185 +4003,20 @@ static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addChain(builder:flatbuffers.Builder, chain:bigint) {
-  builder.addFieldInt64(5, chain, BigInt('0'));
-}
-
-static endCheckpoint(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endSignedInputs(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createCheckpoint(builder:flatbuffers.Builder, first:number, count:number, headOffset:flatbuffers.Offset, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset, chain:bigint):flatbuffers.Offset {
-  Checkpoint.startCheckpoint(builder);
-  Checkpoint.addFirst(builder, first);
-  Checkpoint.addCount(builder, count);
-  Checkpoint.addHead(builder, headOffset);
-  Checkpoint.addPublicKey(builder, publicKeyOffset);
-  Checkpoint.addSignature(builder, signatureOffset);
-  Checkpoint.addChain(builder, chain);
-  return Checkpoint.endCheckpoint(builder);
-}
-}
-
-export class Accusation {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Accusation {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsAccusation(bb:flatbuffers.ByteBuffer, obj?:Accusation):Accusation {
-  return (obj || new Accusation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsAccusation(bb:flatbuffers.ByteBuffer, obj?:Accusation):Accusation {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Accusation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-checkpoint(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-checkpointLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-checkpointArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-link(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-linkLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-linkArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-states(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-statesLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-statesArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-otherCheckpoint(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-otherCheckpointLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-otherCheckpointArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-static startAccusation(builder:flatbuffers.Builder) {
-  builder.startObject(4);
-}
-
-static addCheckpoint(builder:flatbuffers.Builder, checkpointOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, checkpointOffset, 0);
-}
-
-static createCheckpointVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCheckpointVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addLink(builder:flatbuffers.Builder, linkOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, linkOffset, 0);
-}
-
-static createLinkVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startLinkVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addStates(builder:flatbuffers.Builder, statesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, statesOffset, 0);
-}
-
-static createStatesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStatesVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addOtherCheckpoint(builder:flatbuffers.Builder, otherCheckpointOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, otherCheckpointOffset, 0);
-}
-
-static createOtherCheckpointVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startOtherCheckpointVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static endAccusation(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createAccusation(builder:flatbuffers.Builder, checkpointOffset:flatbuffers.Offset, linkOffset:flatbuffers.Offset, statesOffset:flatbuffers.Offset, otherCheckpointOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Accusation.startAccusation(builder);
-  Accusation.addCheckpoint(builder, checkpointOffset);
-  Accusation.addLink(builder, linkOffset);
-  Accusation.addStates(builder, statesOffset);
-  Accusation.addOtherCheckpoint(builder, otherCheckpointOffset);
-  return Accusation.endAccusation(builder);
+static createSignedInputs(builder:flatbuffers.Builder, crowd:number, welcomeTick:bigint, lastTick:bigint, inputsOffset:flatbuffers.Offset, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
+  SignedInputs.startSignedInputs(builder);
+  SignedInputs.addCrowd(builder, crowd);
+  SignedInputs.addWelcomeTick(builder, welcomeTick);
+  SignedInputs.addLastTick(builder, lastTick);
+  SignedInputs.addInputs(builder, inputsOffset);
+  SignedInputs.addPublicKey(builder, publicKeyOffset);
+  SignedInputs.addSignature(builder, signatureOffset);
+  return SignedInputs.endSignedInputs(builder);
 }
 }
 

@@ -83,7 +83,7 @@ export const Welcome = message({
   peer: null,
   world: null,
   game: null,
-  authority: 'ubyte',
+  authority: null,
   seed: null,
   tickRateHz: null,
   time: 'ulong',
@@ -106,7 +106,7 @@ export const Welcome = message({
 
 export const Refusal = message({ code: 'ubyte', text: 'string', sequence: null, target: 'peer', subscription: 'uint' });
 export const Handoff = message({ path: 'string', ticket: 'string', node: 'string', isAhead: 'bool' });
-export const Ping = message({ id: 'uint', sent: 'ulong', rttMs: 'ushort' });
+export const Ping = message({ id: 'uint', sent: 'ulong', rttMs: 'ushort', viewMs: 'ushort' });
 export const Pong = message({ id: 'uint', sent: 'ulong', received: 'ulong' });
 export const PeerLeave = message({ peer: 'peer', reason: 'string' });
 export const Vote = message({ peer: 'peer', offence: 'ubyte', reason: 'string' });

@@ -37,7 +37,7 @@ export class Hud {
 
   /** `away`: why the server is out of reach; empty while it is not. */
   update(world: World, framesPerSecond: number, away: string): void {
-    const { direct, relayed, directMs, viaServerMs, serverMs, authority } = world.figures();
+    const { direct, relayed, directMs, viaServerMs, serverMs } = world.figures();
     const { x, y, z } = world.me;
     this.set('fps', `${Math.round(framesPerSecond)}`);
     this.set('peers', direct + relayed === 0 ? 'nobody near' : `${direct} direct · ${relayed} relayed`);
@@ -47,7 +47,6 @@ export class Hud {
     this.set('server', away ? 'unreachable' : formatMs(serverMs));
     this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · by the server ${via}`);
     this.set('position', `${x.toFixed(1)}  ${y.toFixed(1)}  ${z.toFixed(1)}`);
-    this.set('authority', authority.toLowerCase());
     this.banner.hidden = !away;
     if (away) setText(this.banner, bannerText(away, world.waiting));
   }

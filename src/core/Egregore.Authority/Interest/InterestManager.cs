@@ -70,13 +70,13 @@ public sealed class InterestManager
     public int Count { get; private set; }
 
     /// <summary>
-    /// Bodies that the last <see cref="LookAround(ushort)"/> added to the viewer's relevant set, nearest first. Valid
+    /// Bodies that the last <see cref="LookAround"/> added to the viewer's relevant set, nearest first. Valid
     /// until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Entered => _entered.AsSpan(0, _enteredCount);
 
     /// <summary>
-    /// Bodies that the last <see cref="LookAround(ushort)"/> removed from the viewer's relevant set. A handle in both
+    /// Bodies that the last <see cref="LookAround"/> removed from the viewer's relevant set. A handle in both
     /// lists now belongs to another body. Valid until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Left => _left.AsSpan(0, _leftCount);
@@ -94,15 +94,12 @@ public sealed class InterestManager
         _freeHead = (_freeHead + 1) % _options.Capacity;
         Count++;
         var viewer = _viewers[handle] ??= new InterestViewer();
-        (viewer.Active, viewer.IsSentAlways) = (true, false);
+        viewer.Active = true;
         viewer.Count = 0;
         viewer.Tokens = viewer.Reserve = 0;
         _bodies[handle] ??= new MotionHistory(_options.LookBytes);
         return true;
     }
-
-    /// <summary>Exempts a new body from <see cref="InterestOptions.OnRequest"/>.</summary>
-    internal void SendAlways(ushort handle) => ViewerOf(handle).IsSentAlways = true;
 
     /// <summary>Makes a body's latest state due for its viewers at any distance, within their budgets.</summary>
     internal void SendAtOnce(ushort handle) => _bodies[handle]!.Urgent = _bodies[handle]!.Latest;
@@ -165,37 +162,18 @@ public sealed class InterestManager
     }
 
     /// <summary>
-    /// Sets which of the bodies in sight are sent to <paramref name="viewer"/>, replacing the previous selection.
-    /// Bodies that come into sight later are sent unless <see cref="InterestOptions.OnRequest"/> says otherwise.
+    /// Replaces the bodies of a viewer's relevant set that it is sent in audits only. The handles may have any value.
     /// </summary>
-    public void SetWanted(ushort viewer, ReadOnlySpan<ushort> others)
+    public void SetLinked(ushort viewer, ReadOnlySpan<ushort> others)
     {
         var attention = ViewerOf(viewer);
         for (var i = 0; i < attention.Count; i++)
-            attention.List[i].IsWanted = attention.List[i].IsPushed || others.Contains(attention.List[i].Handle);
+            attention.List[i].IsLinked = others.Contains(attention.List[i].Handle);
     }
 
-    /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
-    public bool Attends(ushort viewer, ushort handle) => IndexOf(ViewerOf(viewer), handle) >= 0;
-
-    /// <summary>As <see cref="Attends"/>, but false if the viewer knows an earlier body under that handle.</summary>
+    /// <summary>Whether a body is in a viewer's relevant set, and not an earlier one with its handle.</summary>
     internal bool Knows(ushort viewer, ushort handle) =>
         IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Life == _life[handle];
-
-    /// <summary>
-    /// Whether a body was among the <see cref="InterestOptions.Focus"/> nearest at the last look around.
-    /// </summary>
-    public bool IsInFocus(ushort viewer, ushort handle) =>
-        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index
-        && ViewerOf(viewer).List[index].Weight == InterestViewer.Due;
-
-    /// <summary>Puts a body into the viewer's next snapshot, even if it has not moved.</summary>
-    public void Resend(ushort viewer, ushort handle)
-    {
-        var attention = ViewerOf(viewer);
-        if (IndexOf(attention, handle) is >= 0 and var index)
-            (attention.List[index].SentVersion, attention.List[index].Credit) = (0, InterestViewer.Due);
-    }
 
     /// <summary>
     /// Takes bytes that the host sent to the viewer besides frames from its budget; the debt is at most a second's
@@ -225,21 +203,10 @@ public sealed class InterestManager
     /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="AttendedCount"/>.</summary>
     public ushort Attended(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
 
-    /// <summary>
-    /// When it is this viewer's turn at <paramref name="tick"/> (viewers take turns, a newcomer at once): sees who is
-    /// near and how near.
-    /// </summary>
+    /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
     /// <returns>
     /// True when somebody came into sight or left it: <see cref="Entered"/> and <see cref="Left"/> say who.
     /// </returns>
-    public bool LookAround(ushort viewer, long tick)
-    {
-        _enteredCount = 0;
-        _leftCount = 0;
-        return (ViewerOf(viewer).Count == 0 || (tick + viewer) % _options.LookAroundTicks == 0) && LookAround(viewer);
-    }
-
-    /// <summary>The same at once, for a host that knows whose turn it is.</summary>
     public bool LookAround(ushort viewer)
     {
         var attention = ViewerOf(viewer);
@@ -279,8 +246,9 @@ public sealed class InterestManager
     /// <param name="overheadBytes">What a frame costs on the wire besides its states; charged when there are
     /// any.</param>
     /// <param name="destination">Receives whole records; what does not fit waits for the next tick.</param>
+    /// <param name="isAudit">Whether it includes the bodies of <see cref="SetLinked"/>.</param>
     /// <returns>Bytes written; 0: nothing is due, send nothing.</returns>
-    public int Compose(ushort viewer, int overheadBytes, Span<byte> destination)
+    public int Compose(ushort viewer, int overheadBytes, Span<byte> destination, bool isAudit = false)
     {
         var attention = ViewerOf(viewer);
         var allowed = AllowedBytesPerSecond(attention.Count);
@@ -289,7 +257,7 @@ public sealed class InterestManager
         attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _options.TickRateHz / 8);
         var tokens = Math.Max(attention.Tokens, attention.Reserve);
         var room = (int)Math.Min((tokens / _options.TickRateHz) - overheadBytes, destination.Length);
-        var due = CountDue(attention);
+        var due = CountDue(attention, isAudit);
         var sizeMax = MotionRecordCodec.SizeMax(_options.LookBytes);
         if (due == 0 || room < sizeMax)
             return 0;
@@ -369,17 +337,19 @@ public sealed class InterestManager
 
     private bool IsPlaced(ushort handle) => _bodies[handle] is { Latest: not 0 };
 
-    private int CountDue(InterestViewer attention)
+    private int CountDue(InterestViewer attention, bool isAudit)
     {
         var due = 0;
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
             var body = _bodies[other.Handle]!;
-            var isPaced = other.IsPushed && other.SentVersion >= body.Urgent;
+            var isUrgent = other.SentVersion < body.Urgent;
+            var isPaced = !isUrgent && !other.IsLinked;
             other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
             var version = body.Latest;
-            if (version == 0 || version == other.SentVersion || !other.IsWanted || other.Life != _life[other.Handle])
+            var waits = other.IsLinked && !isAudit && !isUrgent;
+            if (version == 0 || version == other.SentVersion || waits || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)
                 _due[due++] = ((long)other.Credit << 16) | (uint)i;
@@ -430,15 +400,12 @@ public sealed class InterestManager
         }
 
         _entered[_enteredCount++] = handle;
-        var isPushed = !_options.OnRequest || _viewers[handle]!.IsSentAlways;
         return new InterestViewer.Attended
         {
             Handle = handle,
             Life = _life[handle],
             Weight = weight,
             Credit = InterestViewer.Due,
-            IsWanted = isPushed,
-            IsPushed = isPushed,
         };
     }
 

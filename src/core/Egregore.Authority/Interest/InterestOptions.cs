@@ -43,21 +43,11 @@ public sealed record InterestOptions : IValidatableObject
     [Range(1, 1_024)]
     public int AttendedMax { get; init; } = 128;
 
-    /// <summary>The ticks between two updates of a viewer's relevant set. The server sets it.</summary>
-    [Browsable(false), Range(1, 200)]
-    public int LookAroundTicks { get; init; } = 20;
-
-    /// <summary>
-    /// Whether a viewer receives only the players that it asks for, and those at the full rate. The server sets it.
-    /// </summary>
-    [Browsable(false)]
-    public bool OnRequest { get; init; }
-
     /// <summary>The bytes of a packed state after its handle and position. The server sets it.</summary>
-    [Browsable(false), Range(0, LookBytesMax)]
+    [Browsable(false), Range(0, LookBytesMax + 1)]
     public int LookBytes { get; init; } = 6;
 
-    /// <summary>The largest <see cref="LookBytes"/>.</summary>
+    /// <summary>The largest <see cref="LookBytes"/> of a game. The server adds one byte of its own.</summary>
     public const int LookBytesMax = 64;
 
     /// <summary>

@@ -21,18 +21,14 @@ internal sealed class InterestViewer
 
     public bool Active;
 
-    /// <summary>Whether its body is sent to viewers who have not asked for it.</summary>
-    public bool IsSentAlways;
-
     /// <summary>One body that the viewer attends to, nearest first.</summary>
     public struct Attended
     {
         public ushort Handle;
         public ushort Life;
-        public bool IsWanted;
 
-        /// <summary>Whether it is sent at its weight's rate, without a request.</summary>
-        public bool IsPushed;
+        /// <summary>Whether the viewer draws it from its direct inputs, and is sent it in audits only.</summary>
+        public bool IsLinked;
         public int Weight;
         public int Credit;
         public uint SentVersion;

@@ -23,7 +23,8 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
     {
         var needsMesh =
             definition.Motion is not Still || game.NeedsMesh || game.ActiveModules.Any(module => module.NeedsMesh);
-        return !needsMesh || options.Authority == AuthorityMode.Server ? LinkPolicy.None
+        // The mesh cannot hide positions.
+        return !needsMesh || !options.DirectLinks || game.ActiveVisibility is not null ? LinkPolicy.None
             : game.HidesAddresses ? LinkPolicy.Hidden
             : LinkPolicy.Direct;
     }

@@ -5,7 +5,7 @@ namespace Egregore.Authority.Links;
 
 /// <summary>
 /// Measures how much of the traffic between players the server relays, over all its worlds, and warns if it is most of
-/// it. Relaying costs more than <see cref="AuthorityMode.Server"/> does, and nothing else shows the operator why.
+/// it. Relaying costs traffic, and nothing else shows the operator why.
 /// </summary>
 /// <remarks>
 /// Clients report their links twice a minute. Each report has the same weight, whatever bytes it claims. Thread-safe.

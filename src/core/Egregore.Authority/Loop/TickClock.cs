@@ -1,3 +1,5 @@
+using Egregore.World;
+
 namespace Egregore.Authority.Loop;
 
 /// <summary>
@@ -6,9 +8,9 @@ namespace Egregore.Authority.Loop;
 /// </summary>
 /// <remarks>
 /// All clocks begin at a multiple of 10 ms, so that rooms on one thread tick in a few groups. With 50 rooms on it, the
-/// thread wakes up 170 times a second instead of 650.
+/// thread wakes up 170 times a second instead of 650. The clock of a world with a motion follows its ticks instead.
 /// </remarks>
-internal sealed class TickClock(int rateHz, TimeProvider time)
+internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotion = false)
 {
     private readonly long _period = time.TimestampFrequency / rateHz;
     private long _due = time.GetTimestamp() / (time.TimestampFrequency / 100) * (time.TimestampFrequency / 100);
@@ -48,7 +50,15 @@ internal sealed class TickClock(int rateHz, TimeProvider time)
         Skipped += Math.Max(0, late - Rest);
         Rest = 0;
         Tick += 1 + late;
-        _due += (1 + late) * _period;
+        _due = followsMotion ? NextMotionTick() : _due + ((1 + late) * _period);
         return Tick;
+    }
+
+    private long NextMotionTick()
+    {
+        var (clock, now) = (new MotionClock(rateHz), time.GetUtcNow());
+        var left =
+            DateTimeOffset.FromUnixTimeMilliseconds(clock.TimeOf(clock.TickAt(now.ToUnixTimeMilliseconds()) + 1)) - now;
+        return time.GetTimestamp() + (left.Ticks * time.TimestampFrequency / TimeSpan.TicksPerSecond);
     }
 }

@@ -53,7 +53,7 @@ internal sealed class TruthHost : IDisposable
         _work = work;
         _time = time;
         _snapshotDueBytes = _options.SnapshotEveryBytes;
-        _clock = new TickClock(_options.TickRateHz, time);
+        _clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
         _own = schedulers.Owned;
         _seat = schedulers.World.Add(Turn, () => IsFinishing ? Timeout.Infinite : _clock.WaitMs);
         _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);

@@ -6,6 +6,9 @@ internal sealed record TruthHostOptions
     /// <summary>Ticks a second (scheduled reducers, deltas), 1 to 1,000. Default 20.</summary>
     public int TickRateHz { get; init; } = 20;
 
+    /// <summary>Whether each tick begins when one of the motion's is due. The two rates are then the same.</summary>
+    public bool FollowsMotion { get; init; }
+
     /// <summary>Journal bytes after which a snapshot is made and older records are dropped. Default 64 MiB.</summary>
     public long SnapshotEveryBytes { get; init; } = 64L * 1024 * 1024;
 }

@@ -5,110 +5,89 @@ using Egregore.World;
 namespace Egregore.Authority.Movement;
 
 /// <summary>
-/// Bounds the positions at which a caller says it drew other players. Clients extrapolate, so a player who has just
-/// turned is drawn where it never was. The server repeats that extrapolation from each state that can have been the
-/// caller's newest, and clamps the claim to the bounding box of the results.
+/// Rewinds other players to the moments at which the sender of a call drew them (Bernier, GDC 2001). The call chooses
+/// only those moments. The positions are the server's own, and at most the motion's <c>RewindMs</c> older than the
+/// positions that the call finds, however late it is.
 /// </summary>
-internal sealed class LagCompensation(IMotion rules, Database world)
+internal sealed class LagCompensation(IMotion motion, SessionTable sessions, Simulation simulation) : IRewind
 {
-    // Beyond both players' delays: the wait for a snapshot, and the client's smoothing of its last error.
-    private const int MarginMs = 150;
-
-    // A frame shows the moment of its call, less a tick, a snapshot interval and the frame's own age.
-    private const int DrawnBehindMs = 80;
-
-    // For rounding, in 1/256 unit.
-    private const int Slack = 16;
-
-    private readonly MotionClock _clock = new(rules.TickRateHz);
+    private readonly MotionClock _clock = new(motion.TickRateHz);
     private readonly SeenPlayer[] _seen = new SeenPlayer[ProtocolLimits.SeenPlayersMax];
-    private byte[] _state = new byte[rules.StateSizeBytes];
-    private byte[] _next = new byte[rules.StateSizeBytes];
     private Session? _caller;
+    private long _callTick;
     private int _count;
 
-    /// <summary>Takes the claims of the call that runs next; without a caller, forgets them.</summary>
-    public void Begin(Session? caller, ReadOnlySpan<byte> request)
+    /// <summary>Null in a game without lag compensation.</summary>
+    public PositionHistory? NewHistory() =>
+        motion.RewindMs == 0 ? null : new PositionHistory(motion, (int)_clock.TickAt(motion.RewindMs) + 2);
+
+    /// <summary>Takes the claims of the call that runs next.</summary>
+    public void Begin(Session caller, ReadOnlySpan<byte> request)
     {
-        (_caller, _count) = (caller, 0);
-        if (
-            rules.RewindMs == 0
-            || caller is null
-            || ActionRequestView.TryRead(request, out var call) != VerifyError.None
-        )
-        {
+        if (motion.RewindMs == 0 || ActionRequestView.TryRead(request, out var call) != VerifyError.None)
             return;
-        }
-        for (; _count < Math.Min(call.Seen.Count, _seen.Length); _count++)
+        (_caller, _callTick) = (caller, MotionClock.Expand(call.Tick, simulation.Tick));
+        for (_count = 0; _count < Math.Min(call.Seen.Count, _seen.Length); _count++)
             _seen[_count] = call.Seen[_count];
     }
 
-    /// <summary>Where the running call says that its sender drew a player; null if it does not say.</summary>
-    public Position? Claimed(Session sender, ushort handle)
+    public void End() => _caller = null;
+
+    public Position? SeenBy(PeerId sender, PeerId target)
     {
-        foreach (var seen in _seen.AsSpan(0, sender == _caller ? _count : 0))
+        if (_caller?.Peer != sender || sessions.FindBody(target) is not { History: { } history, Handle: not 0 } other)
+            return null;
+        var ticksPerMs = motion.TickRateHz / 1_000.0;
+        foreach (var seen in _seen.AsSpan(0, _count))
         {
-            if (seen.Handle == handle)
-                return Position.FromRaw(seen.X, seen.Y, seen.Z);
+            // An earlier call of this tick may have teleported it.
+            if (seen.Handle != other.Handle || other.Avatar!.Changes.HasFlag(AvatarChanges.Teleported))
+                continue;
+            var oldest = simulation.Tick - (motion.RewindMs * ticksPerMs);
+            return history.At(Math.Max(_callTick - (seen.AgoMs * ticksPerMs), oldest));
         }
 
         return null;
     }
 
-    public Position Clamp(Position claimed, PlayerMotion viewer, Session target)
+    public int? ViewDelayMsOf(PeerId player) =>
+        _caller?.Peer == player && _count > 0 && _seen[0].Handle == 0
+            ? (int)
+                Math.Clamp(
+                    _clock.TimeOf(simulation.Tick + 1) - _clock.TimeOf(_callTick) + _seen[0].AgoMs,
+                    0,
+                    motion.RewindMs
+                )
+            : sessions.Find(player)?.ViewDelayMs;
+}
+
+/// <summary>An avatar's positions in the newest ticks, back to its last teleport.</summary>
+internal sealed class PositionHistory(IMotion motion, int ticks)
+{
+    private readonly Position[] _positions = new Position[ticks];
+    private long _oldestTick;
+    private long _newestTick;
+    private byte _teleports;
+
+    /// <summary>Call it after each tick. A second call for the same tick replaces the first.</summary>
+    public void Record(long tick, Avatar avatar)
     {
-        var motion = target.Motion!;
-        var routeMs = viewer.Delay.Ms + motion.Delay.Ms;
-        var leadMs = Math.Min(2 * viewer.Delay.Ms, ProtocolLimits.LeadMsMax);
-        // The viewer draws between its last two ticks, and its clock may be ahead of the target's.
-        var drawn = viewer.Tick + 1;
-        // The earliest moment that it can have drawn. However late the call is, the target's recent past bounds it.
-        var earliest = Math.Max(
-            drawn - 2 - _clock.TickAt(DrawnBehindMs + Math.Max(0, routeMs - leadMs)),
-            motion.Tick - 1 - _clock.TickAt(rules.RewindMs)
-        );
-        // The oldest state from which it can have extrapolated. A target whose inputs were late gave it older ones.
-        var oldest = Math.Max(
-            drawn - 2 - _clock.TickAt(Math.Min(rules.RewindMs, routeMs) + MarginMs) - motion.RecentLateTicks,
-            motion.Tick - 1 - _clock.TickAt(rules.RewindMs + MarginMs)
-        );
-        oldest = Math.Max(oldest, Math.Max(motion.OldestTick, motion.TeleportTick));
-        var (min, max) = (rules.Position(motion.State), rules.Position(motion.State));
-        for (var first = Math.Min(oldest, motion.Tick); first <= motion.Tick; first++)
-        {
-            motion.StateAt(first).CopyTo(_state);
-            Include(first, rules.Position(_state));
-            for (var tick = first + 1; tick <= Math.Min(Math.Max(drawn, earliest), first + rules.TickRateHz); tick++)
-            {
-                var step = new StepContext(world, target.Peer, _clock.TimeOf(tick));
-                rules.Step(_state, _state.AsSpan(^rules.InputSizeBytes..), step, _next);
-                (_state, _next) = (_next, _state);
-                Include(tick, rules.Position(_state));
-            }
-        }
+        var isBreak = tick > _newestTick + 1 || avatar.Teleports != _teleports;
+        _oldestTick = isBreak ? tick : Math.Max(_oldestTick, tick - ticks + 1);
+        (_newestTick, _teleports) = (tick, avatar.Teleports);
+        _positions[tick % ticks] = motion.Position(avatar.State);
+    }
 
-        return Position.FromRaw(
-            Within(claimed.RawX, min.RawX, max.RawX),
-            Within(claimed.RawY, min.RawY, max.RawY),
-            rules.IsFlat ? 0 : Within(claimed.RawZ, min.RawZ, max.RawZ)
-        );
+    /// <summary>The position at a tick with a fraction, clamped to those recorded; null before the first.</summary>
+    public Position? At(double tick)
+    {
+        if (_newestTick == 0)
+            return null;
+        tick = Math.Clamp(tick, _oldestTick, _newestTick);
+        var (from, to) = (_positions[(long)tick % ticks], _positions[(long)Math.Ceiling(tick) % ticks]);
+        var fraction = tick - (long)tick;
+        return Position.At(Mix(from.X, to.X), Mix(from.Y, to.Y), Mix(from.Z, to.Z));
 
-        void Include(long tick, Position at)
-        {
-            if (tick < earliest)
-                return;
-            min = Position.FromRaw(
-                Math.Min(min.RawX, at.RawX),
-                Math.Min(min.RawY, at.RawY),
-                Math.Min(min.RawZ, at.RawZ)
-            );
-            max = Position.FromRaw(
-                Math.Max(max.RawX, at.RawX),
-                Math.Max(max.RawY, at.RawY),
-                Math.Max(max.RawZ, at.RawZ)
-            );
-        }
-
-        static int Within(int value, long low, long high) => (int)Math.Clamp(value, low - Slack, high + Slack);
+        double Mix(double start, double end) => start + ((end - start) * fraction);
     }
 }

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Movement;
 
-// NPCs are bodies that nobody links to: under hybrid authority, too, viewers draw them from the server's snapshots.
+// NPCs are avatars whose inputs come from the server. Viewers draw them from its snapshots.
 internal sealed partial class MotionHost
 {
     private readonly int _npcsMax;
@@ -29,14 +29,13 @@ internal sealed partial class MotionHost
             Address = "",
             IsOpen = true,
             Handle = handle,
-            LastState = [.. _state],
         };
         session.Npc = new NpcBody(_world, session);
         _npcs++;
         _byHandle[handle] = session;
-        _crowd.SendAlways(handle);
         _world.Sessions.AddNpc(session);
-        Simulation.Start(session, session.LastState, catchUpFromMs: null, outageEndMs: 0, nowMs);
+        SetState(session, _state);
+        Ticks.Add(session, session.Npc);
         Place(session);
         UrgeViewersOf(session);
         return session.Npc;
@@ -45,7 +44,7 @@ internal sealed partial class MotionHost
     public void RemoveNpc(Session session)
     {
         UrgeViewersOf(session);
-        Leave(session);
+        Remove(session);
         session.IsOpen = false;
         _world.Sessions.RemoveNpc(session);
         _npcs--;
@@ -69,13 +68,9 @@ internal sealed partial class MotionHost
         }
 
         nearest.Sort();
-        var nowMs = _world.NowMs;
         foreach (var found in nearest.TrimEnd(long.MaxValue))
         {
             var other = _byHandle[(ushort)found]!;
-            // Between two batches, the server's position of a player is up to a second old.
-            if (other.Npc is null)
-                Simulation.Stream(other, nowMs + ServerFeeds.MissingMs, nowMs);
             seen.Add((other.Peer, _rules.Position(other.LastState), other.Npc is not null));
         }
     }
@@ -84,7 +79,7 @@ internal sealed partial class MotionHost
     private bool IsReleased(ReadOnlySpan<byte> state)
     {
         Span<byte> released = stackalloc byte[_rules.InputSizeBytes];
-        _rules.Release(state, released);
+        _simulation.Release(state, released);
         return state.EndsWith(released);
     }
 
@@ -93,6 +88,6 @@ internal sealed partial class MotionHost
     {
         foreach (var viewer in _world.Sessions.All)
             viewer.IsUrgedToLook |= Sees(viewer, npc);
-        IsAsked = true;
+        StayBusy();
     }
 }

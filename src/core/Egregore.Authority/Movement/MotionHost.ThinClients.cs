@@ -7,27 +7,27 @@ namespace Egregore.Authority.Movement;
 internal sealed partial class MotionHost
 {
     /// <summary>A thin client has loaded the game's rules: it predicts from now on, and joins the mesh.</summary>
-    public void Upgrade(Session session, long nowMs)
+    public void Upgrade(Session session)
     {
         if (!session.IsThin)
             return;
-        session.OffMeshUntilMs = nowMs + ServerFeeds.LinkMs;
+        session.IsThin = false;
         // Its prediction starts from a state that is a round trip old.
-        session.Motion?.NeedsCorrection = true;
+        session.Inputs?.NeedsCorrection = true;
         Reintroduce(session);
     }
 
     /// <summary>Tells the viewers of a player whether they can link to it.</summary>
     private void Reintroduce(Session session)
     {
-        if (Feeds is null || session.Handle == 0)
+        if (!HasMesh || session.Handle == 0)
             return;
         foreach (var viewer in _byHandle)
         {
             if (
                 viewer is { Connection: not null }
                 && _crowd.Knows(viewer.Handle, session.Handle)
-                && Introduce(viewer, session) is { } neighbour
+                && Introduce(session) is { } neighbour
             )
             {
                 _world.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
@@ -62,8 +62,8 @@ internal sealed partial class MotionHost
         var position = _rules.Position(session.LastState);
         var own = new OwnState
         {
-            Tick = session.Motion?.Tick ?? 0,
-            State = session.LastState,
+            Tick = TickOf(session),
+            State = (byte[])[.. session.LastState, (byte)session.Marks],
             X = position.RawX,
             Y = position.RawY,
             Z = position.RawZ,

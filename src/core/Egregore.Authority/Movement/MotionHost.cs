@@ -9,26 +9,30 @@ using Egregore.World.Interest;
 namespace Egregore.Authority.Movement;
 
 /// <summary>
-/// Movement in one world. It connects the <see cref="PlayerSimulation"/> with interest management: each session is
-/// told which players are near, and gets snapshots of those that the mesh does not show it.
+/// Movement in one world. It connects the <see cref="TickRunner"/> with interest management: each session is told which
+/// players are near, and gets snapshots of them.
 /// </summary>
-/// <remarks>Belongs to the world's loop.</remarks>
-internal sealed partial class MotionHost : PlayerSimulation.IOutput
+/// <remarks>
+/// A viewer that draws a player from its direct inputs gets that player only in audits: snapshots at random intervals,
+/// against which it checks the inputs. Belongs to the world's loop.
+/// </remarks>
+internal sealed partial class MotionHost
 {
-    // Under hybrid authority: the interval between updates of a relevant set, after a move and without one.
-    private const int LookAroundMs = 1_900,
-        LookAroundMsMax = 6_000;
+    // The interval between updates of a relevant set.
+    private const int LookAroundMs = 1_000;
 
     // A viewer hears at once that a player has come or gone, but not more often than this.
     private const int UrgentLookAroundMs = 200;
 
-    // Corrections that go on for longer than this are not caused by a bad moment of the network.
-    private const int MispredictsMs = 6_000;
+    // In a game with lag compensation, every moment of a forged input costs shots.
+    private const int FightAuditMsMax = 300;
 
-    private const int ReceiptIntervalMs = 250;
-    private const int VisibilityRateHz = 10;
+    // A change has reached every viewer after this long.
+    private const int BusyMs = 1_100;
 
-    // The most that a player keeps of its movement between two zones: a batch, and the reconnect.
+    private const int VisibilityMs = 100;
+
+    // The most that a player keeps of its movement between two zones.
     private const int HandoffMsMax = 3_000;
 
     // An outage lasts until clients have had this long to notice its end.
@@ -39,7 +43,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     private readonly IMotion _rules;
     private readonly VisibilityRule? _visibility;
     private readonly StepThrottle _visibilityThrottle = new();
-    private readonly MotionClock _clock;
+    private readonly Simulation _simulation;
     private readonly IStateCompression _states;
     private readonly AuthorityOptions _options;
     private readonly InterestManager _crowd;
@@ -48,9 +52,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     private readonly byte[] _look;
     private readonly byte[] _records = new byte[4096];
     private readonly byte[] _frame = new byte[4096 + MotionSnapshotCodec.OverheadBytes];
-    private long _frameNumber;
-    private long _frameTick;
-    private long _receiptsMs;
+    private long _busyUntilMs;
 
     // A teleport's destination must not be sent before the visibility rule has seen it.
     private bool _mustCheckVisibility;
@@ -59,12 +61,10 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     {
         (_world, _rules, _options, Id) = (world, rules, options, id);
         _startedMs = world.NowMs;
-        _clock = new MotionClock(rules.TickRateHz);
+        _simulation = world.Truth.Simulation;
         _states = UncompressedStates.Of(rules);
         _visibility = game.ActiveVisibility;
-        // At most one frame for each tick of the motion.
-        FramePeriod = (options.TickRateHz + rules.TickRateHz - 1) / rules.TickRateHz;
-        var rate = Math.Max(1, options.TickRateHz / FramePeriod);
+        var rate = world.SendRateHz;
         _npcsMax = game.ActiveModules.OfType<Modules.INpcRules>().FirstOrDefault()?.NpcsMax ?? 0;
         _crowd = new InterestManager(
             options.Crowd with
@@ -74,9 +74,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
                 // A shot counts only if its target was drawn from a recent state.
                 NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
                 FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
-                LookAroundTicks = _visibility is null ? rate : Math.Max(1, rate / VisibilityRateHz),
-                OnRequest = options.Authority != AuthorityMode.Server,
-                LookBytes = _states.LookBytes,
+                LookBytes = _states.LookBytes + 1,
             }
         )
         {
@@ -84,29 +82,17 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _npcsMax + 1];
         _state = new byte[rules.StateSizeBytes];
-        _look = new byte[_states.LookBytes];
-        Simulation = new PlayerSimulation(rules, game.ActiveAreas, options, world.Sessions, world.Truth, this);
-        if (options.Authority == AuthorityMode.Hybrid)
-            Feeds = new ServerFeeds(rules, options.Movement, _crowd, Simulation, _byHandle);
+        _look = new byte[_states.LookBytes + 1];
+        Ticks = new TickRunner(world, rules, OnChanged);
     }
 
     /// <summary>Tells its handles from those of other zones and of earlier starts.</summary>
     public uint Id { get; }
 
-    public PlayerSimulation Simulation { get; }
+    public TickRunner Ticks { get; }
 
-    /// <summary>Null under server authority, where every viewer gets all snapshots.</summary>
-    public ServerFeeds? Feeds { get; }
-
-    /// <summary>Whether somebody is sent motion snapshots.</summary>
-    public bool IsAsked
-    {
-        get => field || Feeds?.HasNewFeed == true;
-        private set;
-    }
-
-    /// <summary>Ticks from one motion snapshot to the next.</summary>
-    public int FramePeriod { get; }
+    /// <summary>Whether the next tick has something to compute or to send.</summary>
+    public bool IsBusy => _world.NowMs < _busyUntilMs || HidesPlayers || Ticks.IsBusy;
 
     /// <summary>
     /// Whether the game hides players from each other, so that public reports must not show positions.
@@ -117,25 +103,19 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
 
     public int Bodies => _crowd.Count;
 
+    private bool HasMesh => _world.Links.Policy != LinkPolicy.None;
+
     /// <summary>Makes a connected session visible.</summary>
     /// <param name="session">The player's.</param>
     /// <param name="before">As which the player was seen until it crossed a border; its body is taken over.</param>
     public void Join(Session session, Session? before = null)
     {
-        var handle = before?.Handle ?? 0;
-        if (session.Handle != 0)
-        {
-            // It has lingered. Its client is about to be corrected, and neighbours would take that for a jump.
-            handle = session.Handle;
-            Feeds?.OverruleForAll(session, ServerFeeds.MovedFeedMs, _world.NowMs);
-        }
-        else if (handle == 0 && !_crowd.TryJoin(out handle))
-        {
+        // A player who has lingered keeps its handle.
+        var handle = session.Handle != 0 ? session.Handle : before?.Handle ?? 0;
+        if (handle == 0 && !_crowd.TryJoin(out handle))
             return;
-        }
 
         before?.Handle = 0;
-        Feeds?.OnJoined(session);
         _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
@@ -150,39 +130,43 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         Reintroduce(session);
     }
 
-    /// <summary>Makes a player stream for a few seconds, because another zone needs its position.</summary>
-    public void Look(PeerId peer, long nowMs)
-    {
-        if (_world.Sessions.Find(peer) is { Connection: not null } session)
-            Simulation.Stream(session, nowMs + ServerFeeds.MissingMs, nowMs);
-    }
-
     /// <summary>Shows a player of another zone, who has no connection here.</summary>
     public void Show(Session ghost, ReadOnlySpan<byte> state)
     {
-        ghost.LastState = state.ToArray();
+        SetState(ghost, state);
+        ghost.Reputation = AvatarMarks.ServerOnly;
         if (ghost.Handle == 0)
             Join(ghost);
         else
             Place(ghost);
     }
 
-    /// <summary>The session has lost its connection. Its player stays in the world for a while.</summary>
-    public void Linger(Session session, long nowMs)
+    /// <summary>The session has lost its connection.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="lingers">Whether its player stays in the world for a while.</param>
+    public void Detach(Session session, bool lingers)
     {
-        if (_options.Movement.LingerSeconds == 0)
+        Store(session);
+        if (!lingers || _options.Movement.LingerSeconds == 0)
             Leave(session);
-        else
-            Feeds?.OverruleForAll(session, _options.Movement.LingerSeconds * 1_000, nowMs);
     }
 
-    /// <summary>Takes the player out of the world. Its last state is kept for a resume.</summary>
+    /// <summary>Takes the player out of the world. Its avatar is kept for a resume.</summary>
     public void Leave(Session session)
     {
         if (session.Handle == 0)
             return;
         Hide(session);
-        _world.Truth.States.Remove(session.Peer);
+        session.Avatar?.IsPresent = false;
+    }
+
+    /// <summary>The session has ended. Its avatar stays only if another session or a ghost has taken it over.</summary>
+    public void Remove(Session session)
+    {
+        Leave(session);
+        Ticks.Remove(session);
+        if (session.Avatar is { IsPresent: false } avatar && _simulation.Avatars.Get(session.Peer) == avatar)
+            _simulation.Avatars.Remove(session.Peer);
     }
 
     /// <summary>Takes the session out of everybody's sight, while reducers still have its player's state.</summary>
@@ -217,8 +201,8 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     public long Prepare(PeerId player, Session? old)
     {
         using var scope = _world.Truth.Db.Meter.Begin();
-        var storedMs = old?.Motion is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
-        _world.Truth.States.Set(player, old?.Motion is { } motion ? motion.State : _state);
+        var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
+        _world.Truth.States.Set(player, old?.Avatar?.State ?? _state);
         return storedMs;
     }
 
@@ -239,28 +223,56 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             return;
         }
 
-        session.Viewer?.OnReconnect();
-        if (session.Motion is { } motion)
-        {
-            Simulation.Resume(motion, nowMs);
-            return;
-        }
-
-        // A session that continues without a simulation comes from another zone, or from before a restart.
-        long? waitsSinceMs =
-            opening.CameMs is not null ? nowMs - HandoffMsMax
-            : opening.SameSession ? Math.Max(downSinceMs, nowMs - (_options.Movement.OutageSeconds * 1_000L))
+        // A session that continues without an avatar comes from another zone, or from before a restart.
+        long? owedSinceMs =
+            session.Avatar is not null ? null
+            : opening.CameMs is not null ? Math.Max(storedMs, nowMs - HandoffMsMax)
+            : opening.SameSession
+                ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - (_options.Movement.OutageSeconds * 1_000L))
             : null;
-        session.LastState = _world.Truth.States.Find(session.Peer).ToArray();
+        SetState(session, _simulation.Avatars.Find(session.Peer));
         // OnJoin may have moved the player.
-        session.MovedSinceKept = !session.LastState.AsSpan().SequenceEqual(_state);
-        Simulation.Start(
-            session,
+        session.MovedSinceKept |= session.Avatar!.Changes != AvatarChanges.None;
+        Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : 0, nowMs);
+    }
+
+    /// <summary>The tick after which a session's <see cref="Session.LastState"/> holds.</summary>
+    public long TickOf(Session session) =>
+        session.Inputs is { CatchUp: not null } inputs ? inputs.NewestTick : _simulation.Tick;
+
+    /// <summary>Stores a player's state, if it has changed since it was stored.</summary>
+    public void Store(Session session)
+    {
+        if (session.Inputs is null || (!session.MovedSinceKept && session.Avatar!.Changes == AvatarChanges.None))
+            return;
+        session.MovedSinceKept = session.NeedsStoring = false;
+        _rules.Keep(
+            _world.Truth,
+            session.Peer,
             session.LastState,
-            waitsSinceMs is { } ms ? Math.Max(ms, storedMs) : null,
-            opening.CameMs is null ? _startedMs + ReconnectMs : 0,
-            nowMs
+            new MotionClock(_rules.TickRateHz).TimeOf(TickOf(session))
         );
+    }
+
+    /// <summary>Replaces the players that a viewer draws from their direct inputs, from a validated message.</summary>
+    public void SetLinked(Session viewer, ReadOnlySpan<byte> payload)
+    {
+        LinkedPlayersView.TryRead(payload, out var linked);
+        Span<ushort> handles = stackalloc ushort[linked.Handles.Count];
+        for (var i = 0; i < handles.Length; i++)
+            handles[i] = linked.Handles[i];
+        if (viewer.Handle != 0)
+            _crowd.SetLinked(viewer.Handle, handles);
+        StayBusy();
+    }
+
+    /// <summary>Tells a player's viewers what the immune system has found.</summary>
+    public void SetReputation(Session session, AvatarMarks reputation)
+    {
+        if (session.Reputation == reputation)
+            return;
+        session.Reputation = reputation;
+        OnChanged(session, AvatarChanges.None);
     }
 
     /// <summary>Moves a spectator's point of view, from a validated message.</summary>
@@ -274,25 +286,20 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         static int Bounded(int raw) => Math.Clamp(raw, int.MinValue / 2, int.MaxValue / 2);
     }
 
-    /// <summary>Computes the steps that are due, and checks receipts. Call it once per tick.</summary>
+    /// <summary>
+    /// Stores teleports, and removes the players who have lingered long enough. Call it once per tick.
+    /// </summary>
     public void Update(long nowMs)
     {
-        Simulation.Update(nowMs);
-        // In a game with lag compensation, every moment of a decoy costs shots.
-        if (_rules.RewindMs == 0 && nowMs - _receiptsMs < ReceiptIntervalMs)
-            return;
-        _receiptsMs = nowMs;
         foreach (var session in _world.Sessions.All)
         {
-            Feeds?.CheckReceipts(session, nowMs);
-            if (
+            var hasLingered =
                 session is { Connection: null, Handle: not 0 }
-                && nowMs - session.DetachedMs >= _options.Movement.LingerSeconds * 1_000
-            )
-            {
-                Simulation.Store(session);
+                && nowMs - session.DetachedMs >= _options.Movement.LingerSeconds * 1_000;
+            if (hasLingered || session.NeedsStoring)
+                Store(session);
+            if (hasLingered)
                 Leave(session);
-            }
         }
     }
 
@@ -304,111 +311,54 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             .FromRaw(x, y, z)
             .IsWithinRaw(_options.Crowd.SightBlocks * 256, Position.FromRaw(otherX, otherY, otherZ));
 
-    void PlayerSimulation.IOutput.OnState(Session session, bool isByReducer, long nowMs)
-    {
-        var hasNpcStopped =
-            session.Npc is not null && IsReleased(session.Motion!.State) && !IsReleased(session.LastState);
-        session.Motion!.State.CopyTo(session.LastState);
-        (session.MovedMs, session.MovedSinceKept, session.LooksSoon) = (nowMs, true, true);
-        session.Motion.ShownMs = 0;
-        session.IsOwedState = true;
-        Place(session);
-        // Distant viewers would extrapolate its walk until their next update, and then pull it back.
-        if (hasNpcStopped)
-            _crowd.SendAtOnce(session.Handle);
-        if (!isByReducer)
-            return;
-        Feeds?.OnMoved(session, nowMs);
-        _mustCheckVisibility = HidesPlayers;
-    }
-
-    void PlayerSimulation.IOutput.OnDecoy(Session viewer, Session target, long nowMs)
-    {
-        if (viewer.Handle != 0 && _crowd.Attends(viewer.Handle, target.Handle))
-            Feeds?.Complain(viewer, target, nowMs);
-    }
-
-    void PlayerSimulation.IOutput.OnStaysWrong(Session session, long nowMs)
-    {
-        Feeds?.OverruleForAll(session, ServerFeeds.FeedMsMin, nowMs);
-        if (nowMs - session.Motion!.WrongSinceMs > MispredictsMs)
-            _world.OnMispredicts(session, nowMs);
-    }
-
-    void PlayerSimulation.IOutput.OnInputFromFuture(Session session, long nowMs) =>
-        _world.Moderation!.OnInputFromFuture(session, nowMs);
-
-    void PlayerSimulation.IOutput.OnKicked(PeerId player, string reason) => _world.Moderation!.Kick(player, reason);
-
-    bool PlayerSimulation.IOutput.HasCompany(Session session) =>
-        session.Handle != 0 && _crowd.AttendedCount(session.Handle) > 0;
-
-    void PlayerSimulation.IOutput.RunCall(Session session, ReadOnlySpan<byte> request, long nowMs) =>
-        _world.RunCall(session, request, nowMs);
-
-    void PlayerSimulation.IOutput.RefuseCall(Session session, ReadOnlySpan<byte> request) =>
-        _world.RefuseCall(session, request);
-
-    void PlayerSimulation.IOutput.OnStepFailed(Exception exception, long nowMs) =>
-        _world.OnRuleFailed("the motion's step", exception, nowMs);
-
     /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)
     {
-        _frameNumber++;
-        // Clients play frames back at the motion's rate, and ignore one whose tick has not risen.
-        _frameTick = Math.Max(_frameTick + 1, _clock.TickAt(nowMs));
-        IsAsked = Feeds is null;
-        Feeds?.HasNewFeed = false;
-        foreach (var session in _byHandle)
+        foreach (var session in _world.Sessions.All)
         {
-            // A visibility rule has judged the computed position only.
-            if (session is not { Motion: not null, Npc: null } || HidesPlayers)
-                continue;
-            if (Simulation.Extrapolate(session, nowMs) is { IsEmpty: false } state)
-                Place(session.Handle, state);
-        }
-
-        foreach (var session in _byHandle)
-        {
-            if (session is not null && session.Connection is { } connection)
-                Broadcast(session, connection, _frameTick, nowMs);
+            if (session is { Connection: { } connection, Handle: not 0 })
+                Broadcast(session, connection, nowMs);
         }
 
         _mustCheckVisibility = false;
     }
 
-    private void Broadcast(Session session, Connection connection, long tick, long nowMs)
+    private void Broadcast(Session session, Connection connection, long nowMs)
     {
         var isNew = session.LookedAroundMs == 0;
-        var hasLookedAround = LookAround(session, nowMs);
-        if (hasLookedAround)
+        if (LookAround(session, nowMs))
             SendNeighbours(session);
-        IsAsked |= session.IsUrgedToLook;
-        if (isNew && Feeds is not null)
+        isNew &= session.LookedAroundMs != 0;
+        if (isNew && HasMesh)
             IntroduceToNeighbours(session);
         else if (isNew)
             UrgeNeighbours(session);
         if (session is { IsThin: true, IsOwedState: true })
             SendOwnState(session);
-        IsAsked |= session.IsThin && _rules is not Still;
+        // All players have the same state, so the lists of neighbours say everything.
+        if (!Ticks.HasTicks)
+            return;
+
         var viewer = session.Handle;
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
-        if (Feeds?.Update(session, hasLookedAround, nowMs) == false && _npcs == 0)
-            return;
-        IsAsked = true;
-
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
         if (_rules.RewindMs == 0 && !(isNew && session.IsThin))
             _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
-        var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records);
+        var isAudit = nowMs >= session.AuditAtMs;
+        if (isAudit)
+        {
+            session.AuditAtMs =
+                nowMs + _world.Random.Next(_rules.RewindMs > 0 ? FightAuditMsMax : ProtocolLimits.AuditMsMax);
+        }
+        var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records, isAudit);
         if (written == 0)
             return;
+        StayBusy();
         _crowd.TryPosition(viewer, out var x, out _, out var z);
         var length = MotionSnapshotCodec.Write(
             _frame,
-            (uint)tick,
+            (uint)_simulation.Tick,
             MotionRecord.CellOf(x),
             MotionRecord.CellOf(z),
             _records.AsSpan(0, written)
@@ -423,28 +373,18 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         );
     }
 
-    /// <summary>
-    /// Updates the session's relevant set. Under hybrid authority that happens less often.
-    /// </summary>
+    /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
     private bool LookAround(Session session, long nowMs)
     {
-        var sinceMs = nowMs - session.LookedAroundMs;
-        var isUrgent = session.LookedAroundMs == 0 || (session.IsUrgedToLook && sinceMs >= UrgentLookAroundMs);
-        isUrgent |= session.IsThin && SeesTooFar(session.Handle);
-        // Players do not see a spectator, so they cannot urge it to look when they come or go.
-        if ((Feeds is null || session.IsSpectator) && !isUrgent && !_mustCheckVisibility)
-            return _crowd.LookAround(session.Handle, _frameNumber);
-        if (
-            Feeds is not null
-            && !isUrgent
-            && _crowd.AttendedCount(session.Handle) > 0
-            && sinceMs < (session.LooksSoon || _npcs > 0 ? LookAroundMs : LookAroundMsMax)
-        )
-        {
+        var intervalMs =
+            _mustCheckVisibility || _crowd.AttendedCount(session.Handle) == 0 ? 0
+            : HidesPlayers ? VisibilityMs
+            : session.IsUrgedToLook ? UrgentLookAroundMs
+            : LookAroundMs;
+        var isDue = nowMs - session.LookedAroundMs >= intervalMs || (session.IsThin && SeesTooFar(session.Handle));
+        if (!isDue || session.Inputs?.CatchUp is not null)
             return false;
-        }
-
-        (session.LookedAroundMs, session.LooksSoon, session.IsUrgedToLook) = (nowMs, false, false);
+        (session.LookedAroundMs, session.IsUrgedToLook) = (nowMs, false);
         return _crowd.LookAround(session.Handle);
     }
 
@@ -453,7 +393,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     {
         for (var i = 0; i < _crowd.AttendedCount(session.Handle); i++)
             _byHandle[_crowd.Attended(session.Handle, i)]?.IsUrgedToLook = true;
-        IsAsked = true;
+        StayBusy();
     }
 
     /// <summary>
@@ -471,7 +411,6 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
                 continue;
             }
             SendNeighbours(other);
-            other.Viewer?.HasChanged = true;
         }
     }
 
@@ -480,7 +419,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         var peers = ImmutableArray.CreateBuilder<Neighbour>(_crowd.Entered.Length);
         foreach (var handle in _crowd.Entered)
         {
-            if (_byHandle[handle] is { } other && Introduce(session, other) is { } neighbour)
+            if (_byHandle[handle] is { } other && Introduce(other) is { } neighbour)
                 peers.Add(neighbour);
         }
 
@@ -488,15 +427,13 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             Kind.Neighbours,
             new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()
         );
-        ServerFeeds.OnEntered(session, _crowd.Entered, _world.NowMs);
     }
 
     /// <summary>What a viewer is told of a player; null if the player has no position.</summary>
-    private Neighbour? Introduce(Session viewer, Session other)
+    private Neighbour? Introduce(Session other)
     {
         if (!TryPosition(other, out var x, out var y, out var z))
             return null;
-        Feeds?.OnIntroduced(viewer, other, _world.NowMs);
         return new Neighbour
         {
             Peer = other.Peer,
@@ -538,21 +475,49 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         }
     }
 
-    private void Place(Session session)
+    /// <param name="session">Whose avatar it is.</param>
+    /// <param name="changes">None if only the viewers' picture of it may be wrong.</param>
+    private void OnChanged(Session session, AvatarChanges changes)
     {
-        if (session.Handle == 0)
-            return;
-        if (!session.IsSpectator)
-            _world.Truth.States.Set(session.Peer, session.LastState);
-        Place(session.Handle, session.LastState, session.Camera);
+        var isEdited = changes.HasFlag(AvatarChanges.Edited);
+        if (changes != AvatarChanges.None)
+            (session.MovedMs, session.MovedSinceKept, session.IsOwedState) = (_world.NowMs, true, true);
+        session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
+        session.Edits += isEdited ? (byte)1 : (byte)0;
+        session.Npc?.WasChanged |= isEdited;
+        _mustCheckVisibility |= isEdited && HidesPlayers;
+        Place(session);
+
+        // Distant viewers would extrapolate an NPC's walk until their next update, and then pull it back.
+        var hasNpcStopped = false;
+        if (session.Npc is { } npc)
+            (hasNpcStopped, npc.IsWalking) = IsReleased(session.LastState) ? (npc.IsWalking, false) : (false, true);
+        // In a fight, a player must not be able to hide a step out of cover between two audits.
+        var isTurn = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Npc is null;
+        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasNpcStopped || isTurn))
+            _crowd.SendAtOnce(session.Handle);
     }
 
-    private void Place(ushort handle, ReadOnlySpan<byte> state, Position? camera = null)
+    private void StayBusy() => _busyUntilMs = _world.NowMs + BusyMs;
+
+    private void SetState(Session session, ReadOnlySpan<byte> state)
     {
-        var position = camera ?? _rules.Position(state);
-        _states.Pack(state, _look);
+        _simulation.Avatars.Set(session.Peer, state);
+        session.Avatar = _simulation.Avatars.Get(session.Peer)!;
+        session.LastState = session.Avatar.State;
+    }
+
+    private void Place(Session session)
+    {
+        // The state of a player who is owed ticks is older than what its neighbours have drawn.
+        if (session.Handle == 0 || session.Inputs?.CatchUp is not null)
+            return;
+        var position = session.Camera ?? _rules.Position(session.LastState);
+        _states.Pack(session.LastState, _look.AsSpan(..^1));
+        _look[^1] = (byte)session.Marks;
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
-        _crowd.Place(handle, position.RawX, position.RawY, position.RawZ, _look);
+        _crowd.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
+        StayBusy();
     }
 }

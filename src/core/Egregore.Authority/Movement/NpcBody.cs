@@ -1,6 +1,7 @@
 using Egregore.Authority.Sessions;
 using Egregore.Modules;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Movement;
 
@@ -9,7 +10,7 @@ namespace Egregore.Authority.Movement;
 /// does not keep a room awake.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody
+internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody, IInputSource
 {
     public ReadOnlySpan<byte> State => session.LastState;
 
@@ -17,7 +18,15 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody
 
     public bool WasChanged { get; set; }
 
-    public void Advance(INpcDriver driver, long nowMs) => world.Crowd!.Simulation.Drive(session, driver, nowMs);
+    public bool IsWalking { get; set; }
+
+    public INpcDriver? Driver { get; set; }
+
+    public bool TryRead(long tick, ReadOnlySpan<byte> state, Span<byte> input)
+    {
+        Driver?.Steer(state, input, new MotionClock(world.Definition.Motion!.TickRateHz).TimeOf(tick));
+        return Driver is not null;
+    }
 
     public void Look(int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen) =>
         world.Crowd!.Look(session, units, countMax, seen);

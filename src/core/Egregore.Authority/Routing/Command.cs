@@ -20,9 +20,6 @@ internal enum CommandType : byte
 
     /// <summary>An action beyond the session's rate: its sender waits for an answer all the same.</summary>
     Excess,
-
-    /// <summary>The session's player is out for breaking the rules.</summary>
-    Removal,
 }
 
 /// <summary>A hello whose ticket was good.</summary>
@@ -55,9 +52,6 @@ internal readonly record struct Command(
 
     public static Command Closed(Connection connection) =>
         new(CommandType.Closed, connection, null, null, Kind.None, [], 0);
-
-    public static Command Removal(Connection connection, Session session) =>
-        new(CommandType.Removal, connection, session, null, Kind.None, [], 0);
 
     public static Command Message(Connection connection, Session session, Kind kind, ReadOnlySpan<byte> payload)
     {

@@ -27,6 +27,24 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         }
     }
 
+    /// <summary>When the oldest message arrived that waits and is not postponed; null if there is none.</summary>
+    public long? OldestMs
+    {
+        get
+        {
+            lock (_lock)
+            {
+                foreach (var command in _queue)
+                {
+                    if (command.ReceivedMs != 0)
+                        return command.ReceivedMs;
+                }
+
+                return null;
+            }
+        }
+    }
+
     /// <summary>Whether commands wait for a later iteration. For the loop only.</summary>
     public bool HasPostponed => _postponed.Count > 0;
 

@@ -36,9 +36,6 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Whether a batch is being read.</summary>
     public bool IsInBatch;
 
-    /// <summary>Whether that batch has held inputs.</summary>
-    public bool BatchHasInputs;
-
     /// <summary>The remote address; for limits only, never shown.</summary>
     public string Address { get; } = address;
 

@@ -15,7 +15,7 @@ internal enum Budget : byte
     /// <summary>Reducer calls and modules' messages.</summary>
     Calls,
 
-    /// <summary>Votes, accusations, receipts and lists of missing players.</summary>
+    /// <summary>Votes, evidence and requests for introductions.</summary>
     Reports,
 
     Chat,
@@ -88,12 +88,12 @@ internal static class MessageKinds
         new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing, IsForSpectators = true },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
         new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest, IsForSpectators = true },
-        new(Kind.Checkpoint, "checkpoint") { Signatures = 1, OnConnection = MessageRouter.OnCheckpoint },
-        new(Kind.Accusation, "accusation")
+        new(Kind.SignedInputs, "proof")
         {
             Budget = Budget.Reports,
             Signatures = 1,
-            OnConnection = MessageRouter.OnAccusation,
+            OnConnection = MessageRouter.OnEvidence,
+            OnLoop = (world, _, payload, nowMs) => world.Moderation?.ReceiveEvidence(payload, nowMs),
         },
         new(Kind.Action, "action")
         {
@@ -148,7 +148,7 @@ internal static class MessageKinds
         new(Kind.Upgrade, "upgrade")
         {
             IsValid = (_, payload) => payload.IsEmpty,
-            OnLoop = (world, session, _, nowMs) => world.Crowd?.Upgrade(session, nowMs),
+            OnLoop = (world, session, _, _) => world.Crowd?.Upgrade(session),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -160,22 +160,12 @@ internal static class MessageKinds
             Budget = Budget.Reports,
             OnLoop = (world, session, payload, nowMs) => world.Moderation?.ReceiveVote(session, payload, nowMs),
         },
-        new(Kind.MissingPlayers, "list of missing players")
+        new(Kind.LinkedPlayers, "list of linked players")
         {
             IsValid = (_, payload) =>
-                MissingPlayersView.TryRead(payload, out var missing) == VerifyError.None
-                && missing.Handles.Count <= ProtocolLimits.MissingPlayersMax,
-            Budget = Budget.Reports,
-            OnLoop = (world, session, payload, nowMs) => world.Crowd?.Feeds?.ReceiveMissing(session, payload, nowMs),
-            Urgency = Urgency.NextTick,
-        },
-        new(Kind.Receipts, "list of receipts")
-        {
-            IsValid = (_, payload) =>
-                ReceiptsView.TryRead(payload, out var receipts) == VerifyError.None
-                && receipts.Items.Count <= ProtocolLimits.ReceiptsMax,
-            Budget = Budget.Reports,
-            OnLoop = (world, session, payload, nowMs) => world.Crowd?.Feeds?.ReceiveReceipts(session, payload, nowMs),
+                LinkedPlayersView.TryRead(payload, out var linked) == VerifyError.None
+                && linked.Handles.Count <= ProtocolLimits.LinkedPlayersMax,
+            OnLoop = (world, session, payload, _) => world.Crowd?.SetLinked(session, payload),
             Urgency = Urgency.NextTick,
         }
     );

@@ -1,7 +1,6 @@
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -12,8 +11,6 @@ internal sealed partial class MessageRouter
 {
     /// <summary>The most links in one report.</summary>
     public const int ReportedLinksMax = 32;
-
-    private const int CompareIntervalMs = 250;
 
     public static bool OnBatch(
         MessageRouter router,
@@ -29,7 +26,7 @@ internal sealed partial class MessageRouter
         connection.IsInBatch = true;
         while (batch.TryNext(out var envelope))
             router.Route(connection, envelope);
-        connection.IsInBatch = connection.BatchHasInputs = false;
+        connection.IsInBatch = false;
         return batch.Error == VerifyError.None;
     }
 
@@ -44,15 +41,10 @@ internal sealed partial class MessageRouter
     {
         if (router._game.Motion is not IMotion motion || InputRuns.CountTicks(payload, motion.InputSizeBytes) == 0)
             return false;
-        connection.BatchHasInputs = connection.IsInBatch;
         router.Queue(connection, session, header, payload, wakes: false, CommandType.Inputs);
         return true;
     }
 
-    /// <summary>
-    /// A ping that came with inputs is answered with the next tick's messages, which saves a send. The answer
-    /// says how long it waited.
-    /// </summary>
     public static bool OnPing(
         MessageRouter router,
         Connection connection,
@@ -63,17 +55,16 @@ internal sealed partial class MessageRouter
     {
         if (PingView.TryRead(payload, out var ping) != VerifyError.None)
             return false;
-        var nowMs = router.NowMs;
-        session.RttMs = ping.RttMs;
-        // At most one waits.
-        session.AnswerPing(nowMs);
-        session.Ping = new WaitingPing(ping.Id, ping.Sent, nowMs);
-        if (!connection.BatchHasInputs)
+        (session.RttMs, session.ViewDelayMs) = (ping.RttMs, ping.ViewMs);
+        var pong = new Pong
         {
-            session.AnswerPing(nowMs);
-            session.Flush();
-        }
-
+            Id = ping.Id,
+            Sent = ping.Sent,
+            Received = (ulong)router.NowMs,
+        };
+        Span<byte> bytes = stackalloc byte[pong.SizeMax];
+        session.Send(Kind.Pong, bytes[..pong.Write(bytes)]);
+        session.Flush();
         return true;
     }
 
@@ -125,11 +116,8 @@ internal sealed partial class MessageRouter
         return true;
     }
 
-    /// <summary>
-    /// Another player's checkpoint. The sender forwards it unverified, on a third player's word, so neither an invalid
-    /// one nor one too many counts against the sender.
-    /// </summary>
-    public static bool OnCheckpoint(
+    /// <summary>Verifies the signature of another player's inputs here, off the world's loop.</summary>
+    public static bool OnEvidence(
         MessageRouter router,
         Connection connection,
         Session session,
@@ -137,48 +125,13 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        var nowMs = connection.LastReceivedMs;
-        if (nowMs - session.ShowedMs < CompareIntervalMs)
-        {
-            ServerMeter.Refused(RefusalCode.RateLimited);
-            return true;
-        }
-
-        session.ShowedMs = nowMs;
-        var isShort = payload.Length <= ChainCheckpoint.TableBytesMax;
-        if (!isShort || Equivocation.VerifyOne(payload, router.SignsFor) is not { } signed)
-            ServerMeter.Refused(RefusalCode.Malformed);
-        else if (router._sessions.Find(signed.Peer) is { } player)
-            router._services.Conduct.Compare(player, signed, payload.ToArray(), nowMs);
-        return true;
-    }
-
-    /// <summary>Verifies the proof here, off the world's loop. Only a removal is queued.</summary>
-    public static bool OnAccusation(
-        MessageRouter router,
-        Connection connection,
-        Session session,
-        in Header header,
-        ReadOnlySpan<byte> payload
-    )
-    {
-        if (router._game.Motion is not { } rules)
+        if (InputProof.Read(payload) is not { } signed)
             return false;
-        // An accuser cannot know that a device has left or was revoked, so that is no offence.
-        var counts = false;
-        var proof = MovementProof.Verify(payload, rules, (device, player) =>
-        {
-            counts = router.SignsFor(device, player);
-            return counts || router._services.Accounts is not null;
-        });
-        if (proof is null || !counts)
-            return proof is not null;
-        ServerMeter.Proofs.Add(1);
-        var (conduct, nowMs) = (router._services.Conduct, connection.LastReceivedMs);
-        var accused = router._sessions.Find(proof.Checkpoint.Peer);
-        var penalty = conduct.Prove(proof, payload, accused?.Name, nowMs);
-        if (penalty?.Step == PenaltyStep.Removal && accused is { Connection: { } theirs })
-            router._commands.TryAdd(Command.Removal(theirs, accused));
+        // The sender cannot know that a device has left or was revoked, so that is no offence.
+        if (InputProof.SignerOf(signed, router.SignsFor) is null)
+            ServerMeter.Refused(RefusalCode.Unauthenticated);
+        else
+            router.Queue(connection, session, header, payload, wakes: false, CommandType.Message);
         return true;
     }
 

@@ -14,7 +14,6 @@ internal sealed partial class Conduct
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;
-    private const int ShownMax = 16;
 
     private readonly Lock _lock = new();
     private static readonly TrustOptions Trust = new();
@@ -42,7 +41,7 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>The signed states of an incident, as the neighbour sent them; null: there are none.</summary>
+    /// <summary>The signed inputs of an incident, as the neighbour sent them; null: there are none.</summary>
     public byte[]? EvidenceOf(int incident)
     {
         lock (_lock)
@@ -53,38 +52,24 @@ internal sealed partial class Conduct
     /// Records an offence proved by the player's own signature, which the host has verified. Each proof counts once,
     /// regardless of which peer submits it.
     /// </summary>
-    /// <param name="proof">What was signed.</param>
-    /// <param name="accusation">The same, as the neighbour sent it.</param>
-    /// <param name="name">The player's; null: it is not in this world.</param>
+    /// <param name="player">The signer.</param>
+    /// <param name="offence">What it proves.</param>
+    /// <param name="signedMs">The time of its last tick.</param>
+    /// <param name="evidence">The <see cref="SignedInputs"/>.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns>What the player has to bear; null: nothing new.</returns>
-    public Penalty? Prove(MovementProof proof, ReadOnlySpan<byte> accusation, string? name, long nowMs)
-    {
-        lock (_lock)
-            return Prove(proof.Checkpoint, Offence.Movement, proof.Reason, accusation.ToArray(), name, nowMs);
-    }
-
-    /// <summary>
-    /// A neighbour shows what a player signed for it, because others were told something else. The host has checked the
-    /// signature. Two such checkpoints that overlap convict the player.
-    /// </summary>
-    public void Compare(Session player, ChainCheckpoint signed, byte[] bytes, long nowMs)
+    public void Prove(Session player, Offence offence, long signedMs, byte[] evidence, long nowMs)
     {
         lock (_lock)
         {
-            var shown = player.Contradicted ??= [];
-            if (shown.Find(other => Equivocation.Find(signed, other.Signed) is not null).Bytes is { } otherBytes)
-            {
-                var evidence = new Accusation { Checkpoint = bytes, OtherCheckpoint = otherBytes }.ToArray();
-                Prove(signed, Offence.Equivocation, TextOf(Offence.Equivocation), evidence, player.Name, nowMs);
-                shown.Clear();
-            }
-            else if (!shown.Exists(other => other.Signed == signed))
-            {
-                if (shown.Count == ShownMax)
-                    shown.RemoveAt(0);
-                shown.Add((signed, bytes));
-            }
+            // Stored records have a time in the upper 48 bits.
+            if (!TryNote(player.Peer, (ulong)signedMs << 16, 0, nowMs))
+                return;
+            _version++;
+            Tell(player.Peer, isUrgent: true);
+            var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
+            incident.Evidence = evidence;
+            incident.Add(IncidentType.Proved, $"a proof, signed by the player: {TextOf(offence)}", nowMs);
+            Convict(incident, offence, TextOf(offence), nowMs);
         }
     }
 
@@ -124,13 +109,13 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>The server has begun to show an accused or sanctioned player's true position to everybody.</summary>
+    /// <summary>The server has told the neighbours of an accused or sanctioned player to distrust its inputs.</summary>
     public void Corrected(PeerId player, long nowMs)
     {
         lock (_lock)
         {
             if (Latest(player, nowMs) is { } incident && !incident.Has(IncidentType.Corrected))
-                incident.Add(IncidentType.Corrected, "the server shows everybody its true position", nowMs);
+                incident.Add(IncidentType.Corrected, "its neighbours fall back to the server's copy of it", nowMs);
         }
     }
 
@@ -198,28 +183,6 @@ internal sealed partial class Conduct
         }
     }
 
-    private Penalty? Prove(
-        in ChainCheckpoint signed,
-        Offence offence,
-        string reason,
-        byte[] evidence,
-        string? name,
-        long nowMs
-    )
-    {
-        if (!TryNote(signed.Peer, signed.Chain, signed.End, nowMs))
-            return null;
-        _version++;
-        // Anybody can make keys and prove what they did: that need not fill the other nodes.
-        if (name is not null)
-            Tell(signed.Peer, isUrgent: true);
-        var basis = name is null ? IncidentBasis.Indication : IncidentBasis.Conviction;
-        var incident = IncidentOf(signed.Peer, name ?? "", basis, nowMs);
-        incident.Evidence = evidence;
-        incident.Add(IncidentType.Proved, $"a proof, signed by the player: {reason}", nowMs);
-        return Convict(incident, offence, reason, nowMs);
-    }
-
     private bool TryNote(PeerId player, ulong chain, uint end, long nowMs)
     {
         if (_proved.TryGetValue(player, out var last) && (chain, end).CompareTo((last.Chain, last.End)) <= 0)
@@ -280,9 +243,9 @@ internal sealed partial class Conduct
             Offence.Movement => "movement that the rules forbid",
             Offence.Pace => "more movement than time",
             Offence.Flood => "too many actions",
-            Offence.Equivocation => "two accounts of one moment",
-            Offence.Withholding => "movement that it does not sign",
-            Offence.Delay => "movement that it holds back",
+            Offence.Equivocation => "other inputs for its peers than for the server",
+            Offence.Withholding => "inputs that it does not sign",
+            Offence.Delay => "inputs that it holds back",
             Offence.Clairvoyance => "acting on what it cannot see",
             Offence.Reported => "what others report",
             _ => "aim beyond human ability",
@@ -291,8 +254,8 @@ internal sealed partial class Conduct
     private static string TextOf(PenaltyStep step) =>
         step switch
         {
-            PenaltyStep.SoftCorrection => "others do not show it",
-            PenaltyStep.TruthCorrection => "others see its true position",
+            PenaltyStep.SoftCorrection => "no direct inputs",
+            PenaltyStep.TruthCorrection => "no direct inputs, and a second warning",
             PenaltyStep.NoVote => "no vote",
             _ => "removed",
         };

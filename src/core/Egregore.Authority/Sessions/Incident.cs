@@ -9,7 +9,7 @@ internal enum IncidentBasis : byte
     /// <summary>Other players' votes and reports only.</summary>
     Votes,
 
-    /// <summary>The server's suspicion, an appeal, or a proof against a key that is not in the world.</summary>
+    /// <summary>The server's suspicion, or an appeal.</summary>
     Indication,
 
     /// <summary>A player in the world was convicted.</summary>
@@ -31,7 +31,7 @@ internal sealed class Incident(int id, PeerId peer, string name)
 
     public string Name => name;
 
-    /// <summary>An <see cref="Accusation"/> that proves it.</summary>
+    /// <summary>The <see cref="SignedInputs"/> that prove it.</summary>
     public byte[]? Evidence { get; set; }
 
     public IncidentBasis Basis { get; set; }

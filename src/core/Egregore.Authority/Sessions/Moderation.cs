@@ -1,6 +1,6 @@
 using Egregore.Authority.Movement;
+using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Immunity.Detectors;
 using Egregore.Judges;
 using Egregore.Wire;
 using Egregore.World;
@@ -8,21 +8,18 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// One world's part of the immune system. Votes and reports make the server show a player's true position to others.
-/// Only the server's own evidence leads to a sanction: a signed proof, a clock that keeps running ahead, or a detector
-/// that the game's reducers feed.
+/// One world's part of the immune system. Votes and reports only warn a player's neighbours. Only the server's own
+/// evidence leads to a sanction: signed inputs that it can refute, a clock that keeps running ahead, or a detector that
+/// the game's reducers feed.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class Moderation(
-    AuthorityOptions options,
-    Truth truth,
-    SessionTable sessions,
-    Conduct conduct,
-    MotionHost movement
-)
+internal sealed class Moderation(Truth truth, SessionTable sessions, Conduct conduct, MotionHost movement)
 {
     private const int IntervalMs = 2_000;
-    private const int FeedMs = 10_000;
+    private const int SuspectedMs = 10_000;
+
+    // Hardly anybody sees, decides and moves a hand in less time.
+    private const int ReactionMsMin = 150;
     private const int CreditMs = 60_000;
     private const int HasteQuietMs = 300;
     private const int HasteForgivenMs = 10_000;
@@ -67,9 +64,34 @@ internal sealed class Moderation(
             return;
         }
 
-        movement.Feeds?.Complain(voter, accused, nowMs);
-        if (step == CourtStep.Seconded)
-            ShowTruePosition(accused, nowMs);
+        if (step != CourtStep.Seconded)
+            return;
+        accused.SuspectedUntilMs = nowMs + SuspectedMs;
+        conduct.Corrected(accused.Peer, nowMs);
+        Enforce(accused, nowMs);
+    }
+
+    /// <summary>A neighbour shows what a player has signed for it. The signature has been verified.</summary>
+    public void ReceiveEvidence(ReadOnlySpan<byte> payload, long arrivedMs)
+    {
+        var (signed, motion) = (InputProof.Read(payload)!, truth.Definition.Motion!);
+        if (
+            sessions.Find(PeerId.FromPublicKey(signed.PublicKey.Span)) is not { Inputs: { } inputs } accused
+            // Another connection of the same player may have had other inputs for these ticks.
+            || (signed.Crowd, signed.WelcomeTick) != (movement.Id, inputs.WelcomeTick)
+            || !inputs.Contradicts(new InputReader(signed.Inputs.Span, motion.InputSizeBytes, signed.LastTick))
+        )
+        {
+            return;
+        }
+
+        ServerMeter.Proofs.Add(1);
+        var signedMs = Math.Min(
+            new MotionClock(motion.TickRateHz).TimeOf(signed.LastTick),
+            arrivedMs + ProtocolLimits.LeadMsMax
+        );
+        conduct.Prove(accused, Offence.Equivocation, signedMs, payload.ToArray(), arrivedMs);
+        Enforce(accused, arrivedMs);
     }
 
     /// <summary>Enforces sanctions, which may come from other worlds, and credits players who have none.</summary>
@@ -98,7 +120,16 @@ internal sealed class Moderation(
     public bool Enforce(Session session, long nowMs)
     {
         if (conduct.FindPenalty(session.Peer, nowMs) is not { } penalty)
+        {
+            movement.SetReputation(
+                session,
+                nowMs < session.SuspectedUntilMs ? AvatarMarks.Suspected : AvatarMarks.None
+            );
             return false;
+        }
+
+        conduct.Corrected(session.Peer, nowMs);
+        movement.SetReputation(session, AvatarMarks.ServerOnly);
         if (session.SanctionedUntilMs != penalty.UntilMs)
         {
             session.SanctionedUntilMs = penalty.UntilMs;
@@ -107,8 +138,6 @@ internal sealed class Moderation(
 
         if (conduct.TextFor(session.Peer, nowMs) is { } text)
             Kick(session.Peer, text);
-        else
-            ShowTruePosition(session, nowMs);
         return true;
     }
 
@@ -132,23 +161,12 @@ internal sealed class Moderation(
     /// <summary>A reducer has noted how quickly a player hit, or whether it could know what it acted on.</summary>
     public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
-        var watch = session.ActionWatch ??= new Watch(
-            truth.Definition.Motion!.TickRateHz,
-            options.CallsPerSecond,
-            nowMs
-        );
-        if (hitAfterMs is { } visibleMs && watch.Hit(visibleMs, nowMs) is { } suspected)
-            conduct.Suspect(session, suspected, nowMs);
-        if (watch.Act(couldKnow, nowMs) is not { } offence)
+        if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))
+            conduct.Suspect(session, Offence.Aim, nowMs);
+        if (couldKnow is not { } isKnown || !session.Suspicions.Knowledge.Add(!isKnown, nowMs))
             return;
-        conduct.Convict(session, offence, nowMs);
+        conduct.Convict(session, Offence.Clairvoyance, nowMs);
         // This runs within a reducer call, so the next tick enforces it.
         _checkedMs = 0;
-    }
-
-    private void ShowTruePosition(Session session, long nowMs)
-    {
-        conduct.Corrected(session.Peer, nowMs);
-        movement.Feeds?.OverruleForAll(session, FeedMs, nowMs);
     }
 }

@@ -1,8 +1,9 @@
 using Egregore.Authority.Identity;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
-using Egregore.Immunity.Detectors;
+using Egregore.Immunity;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Sessions;
 
@@ -14,7 +15,6 @@ namespace Egregore.Authority.Sessions;
 internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 {
     private volatile Connection? _connection;
-    private WaitingPing? _ping;
     private uint _sequence;
 
     /// <summary>Random, never 0; known to its peer and to truth only.</summary>
@@ -42,17 +42,10 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Round trip to the server as the peer measured it, milliseconds; 0: not yet. For display only.</summary>
     public int RttMs { get; set; }
 
-    /// <summary>A ping that is answered with truth's next words.</summary>
-    public WaitingPing Ping
-    {
-        set => Volatile.Write(ref _ping, value);
-    }
-
-    /// <summary>What it signed for neighbours who contradict each other. Under the lock of Conduct.</summary>
-    public List<(ChainCheckpoint Signed, byte[] Bytes)>? Contradicted { get; set; }
-
-    /// <summary>When it last showed truth such a checkpoint of somebody else.</summary>
-    public long ShowedMs { get; set; }
+    /// <summary>
+    /// See <see cref="Ping.ViewMs"/>. The client chooses it, so <c>RewindMs</c> has to bound its use.
+    /// </summary>
+    public int ViewDelayMs { get; set; }
 
     // ---- the world's loop ----
 
@@ -95,17 +88,36 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>The newest motion state; empty in a game without motion.</summary>
     public byte[] LastState { get; set; } = [];
 
-    /// <summary>Null for a player of another zone, and in a game without motion.</summary>
-    public PlayerMotion? Motion { get; set; }
+    /// <summary>Null for a spectator.</summary>
+    public Avatar? Avatar { get; set; }
+
+    /// <summary>Those of its newest connection. Null for a spectator, an NPC and a player of another zone.</summary>
+    public PlayerInputs? Inputs { get; set; }
+
+    /// <summary>Null in a game without lag compensation, and for a player of another zone.</summary>
+    public PositionHistory? History { get; set; }
+
+    /// <summary>Whether other players should exchange inputs with it.</summary>
+    public AvatarMarks Reputation { get; set; }
+
+    /// <summary>Counts the changes of its state by reducers, which no viewer can predict.</summary>
+    public byte Edits { get; set; }
+
+    /// <summary>What its viewers are told with each state.</summary>
+    public AvatarMarks Marks =>
+        Reputation | (AvatarMarks)(byte)(Edits << 6) | ((AvatarMarks)(Avatar?.Teleports ?? 0) & AvatarMarks.Teleports);
+
+    /// <summary>Until this time, its neighbours' vote against it stands.</summary>
+    public long SuspectedUntilMs { get; set; }
+
+    /// <summary>When its snapshot next includes the players that it is linked to.</summary>
+    public long AuditAtMs { get; set; }
 
     /// <summary>Null for a player with a client.</summary>
     public NpcBody? Npc { get; set; }
 
     /// <summary>Whether its client has no game rules, so that it neither predicts nor is in the mesh.</summary>
-    public bool IsThin => OffMeshUntilMs == long.MaxValue;
-
-    /// <summary>Until this time, snapshots show it all players, and show it to them.</summary>
-    public long OffMeshUntilMs { get; set; }
+    public bool IsThin { get; set; }
 
     /// <summary>Whether <see cref="LastState"/> has changed since a thin client was sent it.</summary>
     public bool IsOwedState { get; set; }
@@ -113,16 +125,16 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Where a spectator looks; null for a player.</summary>
     public Position? Camera { get; set; }
 
-    /// <summary>Null until it needs something from <see cref="ServerFeeds"/>.</summary>
-    public ViewerState? Viewer { get; set; }
-
     /// <summary>When <see cref="LastState"/> last changed.</summary>
     public long MovedMs { get; set; }
 
     public bool MovedSinceKept { get; set; }
 
-    /// <summary>The detectors that the game's reducers feed; null: none has.</summary>
-    public Watch? ActionWatch { get; set; }
+    /// <summary>Whether a teleport has to be stored, so that a crash does not undo it.</summary>
+    public bool NeedsStoring { get; set; }
+
+    /// <summary>The detectors that the game's reducers feed.</summary>
+    public (Suspicion Aim, Suspicion Knowledge) Suspicions;
 
     /// <summary>How often it has recently sent inputs from the future, and when it last did.</summary>
     public (double Count, long CountedMs, long LastMs) Haste { get; set; }
@@ -142,9 +154,6 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When it last heard who is near; 0: not yet.</summary>
     public long LookedAroundMs { get; set; }
 
-    /// <summary>It has moved since then.</summary>
-    public bool LooksSoon { get; set; }
-
     /// <summary>A player in its sight has joined or left since then.</summary>
     public bool IsUrgedToLook { get; set; }
 
@@ -154,27 +163,5 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public bool Send(Kind kind, ReadOnlySpan<byte> payload) =>
         _connection is { } connection && connection.Send(kind, Interlocked.Increment(ref _sequence), payload);
 
-    /// <summary>Answers the ping that waits, if there is one. Any thread.</summary>
-    public void AnswerPing(long nowMs)
-    {
-        if (_ping is null || Interlocked.Exchange(ref _ping, null) is not { } ping)
-            return;
-        var pong = new Pong
-        {
-            Id = ping.Id,
-            Sent = ping.Sent,
-            Received = (ulong)ping.ReceivedMs,
-            WaitedMs = (ushort)Math.Clamp(nowMs - ping.ReceivedMs, 0, ushort.MaxValue),
-        };
-        Span<byte> bytes = stackalloc byte[pong.SizeMax];
-        Send(Kind.Pong, bytes[..pong.Write(bytes)]);
-    }
-
     public void Flush() => _connection?.Flush();
 }
-
-/// <summary>A ping without an answer.</summary>
-/// <param name="Id">Its number.</param>
-/// <param name="Sent">The sender's clock.</param>
-/// <param name="ReceivedMs">When it came.</param>
-internal sealed record WaitingPing(uint Id, ulong Sent, long ReceivedMs);

@@ -25,7 +25,7 @@ public sealed record WorldReport(
 /// <summary>About a world.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Game">The game's name and version, <c>NAME/VERSION</c>.</param>
-/// <param name="Authority"><c>server</c>, <c>hybrid</c> or <c>mesh</c>.</param>
+/// <param name="DirectLinks">Whether the option of that name is on.</param>
 /// <param name="Seed">The terrain's seed, as decimal text: it does not fit a JSON number.</param>
 /// <param name="TickRateHz">Ticks a second.</param>
 /// <param name="Tables">Tables of the game.</param>
@@ -33,7 +33,7 @@ public sealed record WorldReport(
 public sealed record WorldInfo(
     string Name,
     string Game,
-    string Authority,
+    bool DirectLinks,
     string Seed,
     int TickRateHz,
     IReadOnlyList<string> Tables,

@@ -52,7 +52,7 @@ internal sealed class WorldStatistics
         _world = new WorldInfo(
             options.World,
             MessageRouter.GameId(game),
-            NameOf(options.Authority),
+            options.DirectLinks,
             options.Seed.ToString(),
             options.TickRateHz,
             [.. game.Tables.Select(table => table.Name)],
@@ -127,8 +127,8 @@ internal sealed class WorldStatistics
             (_total.BytesIn - _totalBefore.BytesIn) / seconds,
             (_total.BytesOut - _totalBefore.BytesOut) / seconds,
             (Actions - _actionsBefore) / seconds,
-            crowd?.Simulation.Steps ?? 0,
-            crowd?.Simulation.Corrections ?? 0,
+            truth.Simulation.Steps,
+            crowd?.Ticks.Corrections ?? 0,
             commands,
             truth.Transaction,
             truth.DurableTransaction,
@@ -173,8 +173,6 @@ internal sealed class WorldStatistics
         if (isLookedAt)
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
     }
-
-    public static string NameOf(AuthorityMode authority) => authority == AuthorityMode.Server ? "server" : "hybrid";
 
     /// <summary>
     /// Sums what connections counted; a connection that went takes its figures with it, so differences are summed.

@@ -19,7 +19,6 @@ internal sealed class ZoneGhosts(int stateBytes)
 
     private readonly ConcurrentDictionary<PeerId, Ghost> _ghosts = new();
     private readonly ConcurrentQueue<(ZoneId Zone, byte[] Envelope)> _relays = new();
-    private readonly HashSet<(ZoneId Zone, PeerId Peer)> _wanted = [];
 
     /// <summary>Wakes the loop, which sends what waits.</summary>
     public required Action Woken { get; init; }
@@ -66,21 +65,6 @@ internal sealed class ZoneGhosts(int stateBytes)
         while (_relays.TryDequeue(out var relay))
             taken.Add(relay);
         return taken.ToLookup(relay => relay.Zone, relay => relay.Envelope);
-    }
-
-    /// <summary>Somebody here sees a ghost by truth only: its zone has to know where it is.</summary>
-    public void Want(PeerId peer)
-    {
-        if (_ghosts.TryGetValue(peer, out var ghost))
-            _wanted.Add((ghost.Zone, peer));
-    }
-
-    /// <summary>The ghosts that local viewers want to see, by their zone.</summary>
-    public ILookup<ZoneId, PeerId> TakeWanted()
-    {
-        var wanted = _wanted.ToLookup(one => one.Zone, one => one.Peer);
-        _wanted.Clear();
-        return wanted;
     }
 
     /// <summary>Whether somebody waits for what was said.</summary>
@@ -136,7 +120,7 @@ internal sealed class ZoneGhosts(int stateBytes)
     private void Forget(PeerId peer, MotionHost crowd)
     {
         if (_ghosts.TryRemove(peer, out var ghost))
-            crowd.Leave(ghost.Body);
+            crowd.Remove(ghost.Body);
     }
 
     /// <summary>Forgets ghosts that no zone has reported for some time.</summary>

@@ -11,7 +11,6 @@ internal sealed partial class ZoneHost
     private void TellNeighbours(long nowMs)
     {
         var relays = Ghosts.TakeRelays();
-        var wanted = Ghosts.TakeWanted();
         foreach (var (next, neighbour) in _neighbours)
         {
             if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
@@ -21,7 +20,6 @@ internal sealed partial class ZoneHost
             }
 
             neighbour.Relays.AddRange(relays[next]);
-            neighbour.Wanted.UnionWith(wanted[next]);
             Tell(next, neighbour, nowMs);
         }
     }
@@ -47,8 +45,6 @@ internal sealed partial class ZoneHost
             Ghosts.Forget(from, Read(peer), _crowd);
         foreach (var relay in message.Relays)
             Relay(relay.Envelope.Span);
-        foreach (var peer in message.Wanted)
-            _crowd.Look(Read(peer), nowMs);
     }
 
     private void Relay(ReadOnlySpan<byte> bytes)
@@ -120,7 +116,7 @@ internal sealed partial class ZoneHost
             }
         }
 
-        if (news is null && crowd is null && neighbour.Relays.Count + neighbour.Wanted.Count == 0)
+        if (news is null && crowd is null && neighbour.Relays.Count == 0)
             return;
         var message = new ZoneMessage
         {
@@ -128,10 +124,8 @@ internal sealed partial class ZoneHost
             Crowd = crowd,
             Gone = [.. (news?.Players ?? []).Where(IsGone).Select(player => player.Peer)],
             Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
-            Wanted = [.. neighbour.Wanted.Select(Write)],
         };
         neighbour.Relays.Clear();
-        neighbour.Wanted.Clear();
         neighbour.IsTelling = true;
         _mail.Post(
             next,
@@ -216,7 +210,5 @@ internal sealed partial class ZoneHost
         public long CrowdMs { get; set; }
 
         public List<byte[]> Relays { get; } = [];
-
-        public HashSet<PeerId> Wanted { get; } = [];
     }
 }

@@ -97,7 +97,6 @@ internal sealed partial class ZoneHost
         _moved = moved;
         _log = log;
         Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = wake };
-        crowd.Feeds?.GhostWanted = Ghosts.Want;
         _mail = new ZoneMessenger(truth, services.Zones, wake);
         _land = new ZoneRegions(truth, _mail, sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
@@ -307,8 +306,6 @@ internal sealed partial class ZoneHost
         if (position == session.Announced.Position)
             return;
         session.Announced = (nowMs, position);
-        // The handoff should not wait for a batch.
-        _crowd.Look(session.Peer, nowMs);
         Announce(session, next);
     }
 
@@ -350,7 +347,7 @@ internal sealed partial class ZoneHost
         {
             // The next zone continues from the time of the stored state.
             session.MovedSinceKept = true;
-            _crowd.Simulation.Store(session);
+            _crowd.Store(session);
         }
 
         var transaction = _truth.Depart(peer, next, nowMs);

@@ -8,7 +8,6 @@ internal sealed class LinkProbes(ClientCore client)
 {
     private const int FirstProbes = 10;
     private const int FirstProbesMs = 2_000;
-    private const int SilentMs = 10_000;
 
     private readonly LinkStats[] _linkStats = new LinkStats[32];
     private uint _probe;
@@ -67,7 +66,6 @@ internal sealed class LinkProbes(ClientCore client)
         {
             var rttMs = (int)Math.Clamp(nowMs - neighbour.ProbeSentMs, 0, int.MaxValue);
             neighbour.Direct.Add(rttMs);
-            neighbour.Watch?.Tolerance.Heartbeat(rttMs);
             if (pong.RttMs > 0 && client.Server.RttMs >= 0)
                 neighbour.ViaTruthRttMs = client.Server.RttMs + pong.RttMs;
         }
@@ -79,11 +77,8 @@ internal sealed class LinkProbes(ClientCore client)
         client.Host.SendLink(peer, LinkChannel.Motion, client.Scratch.AsSpan(0, length));
     }
 
-    private static bool IsSilent(in LinkStats link, Neighbour? neighbour, long nowMs) =>
-        nowMs - Math.Max(link.OpenedMs, neighbour?.HeardItselfMs ?? 0) > SilentMs;
-
     /// <summary>
-    /// Tells truth which links are open, how they do, and who sends no movement by them: this client core is a witness.
+    /// Tells truth which links are open, how they do, and whose inputs had faults: this client core is a witness.
     /// </summary>
     public void ReportLinks(long nowMs)
     {
@@ -103,7 +98,7 @@ internal sealed class LinkProbes(ClientCore client)
                 (uint)Math.Clamp((bytes - (neighbour?.ReportedBytes ?? 0)) / seconds, 0, uint.MaxValue),
                 (ushort)Math.Clamp(link.RttMs, 0, ushort.MaxValue),
                 link.Kind == LinkKind.Relay ? LinkType.Relay
-                    : IsSilent(link, neighbour, nowMs) ? LinkType.Silent
+                    : client.Exchanges.Find(link.Peer) is { Points: > 0 } ? LinkType.Silent
                     : LinkType.Direct
             );
             if (neighbour is not null)

@@ -90,27 +90,15 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
         client.Chat.Deliver(message);
     }
 
-    public void DeliverMotion(PeerId from, uint sequence, ReadOnlySpan<byte> states) =>
-        client.Judge.ReceiveMotionStates(from, sequence, states, client.NowMs);
-
     public void DeliverDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
         switch (kind)
         {
-            case Kind.Checkpoint:
-                client.Accounts.ReceiveCheckpoint(from, payload);
-                break;
-            case Kind.AccountRequest when client.IsDirect(from):
-                client.Accounts.ReceiveAccountRequest(from, payload);
-                break;
-            case Kind.Account when client.IsDirect(from):
-                client.Accounts.ReceiveAccount(from, payload, client.NowMs);
+            case Kind.Inputs or Kind.Motion or Kind.SignedInputs when client.IsDirect(from):
+                client.Exchanges.Receive(from, kind, sequence, payload);
                 break;
             case Kind.ContentShare:
                 client.Modules.ReceiveFromPeer(from, payload, isDirect: true);
-                break;
-            case Kind.Digest:
-                client.Digests.ReceiveDigest(from, payload, client.NowMs);
                 break;
             case Kind.Ping when client.IsDirect(from):
                 client.Probes.ReceivePing(from, payload, client.NowMs);

@@ -17,7 +17,7 @@ internal sealed class ServerRelay(ClientCore client)
     {
         foreach (var peer in _relaysToOpen)
         {
-            if (client.Server.IsLive && !client.Mesh.IsLinked(peer) && !client.Nearby.IsHeard(peer, nowMs))
+            if (client.Server.IsLive && !client.Mesh.IsLinked(peer))
                 client.Mesh.LinkOpened(peer, LinkKind.Relay, nowMs);
         }
 
@@ -42,7 +42,7 @@ internal sealed class ServerRelay(ClientCore client)
         if (EnvelopeCodec.TryRead(envelope, out var view) != VerifyError.None)
             return;
         var header = view.Header;
-        // The server relays no accounts or requests for them, and would count each one against this player.
+        // The server relays no inputs, and would count each one against this player.
         if (header.Kind > Kind.Batch)
             return;
         var length = EnvelopeCodec.Write(
@@ -92,7 +92,7 @@ internal sealed class ServerRelay(ClientCore client)
 
         // Most of what comes ends here, and the mesh takes it as it is: its sender is the other end of the link, its
         // target this peer.
-        if (view.Header.Kind is Kind.Motion or Kind.Heartbeat)
+        if (view.Header.Kind == Kind.Heartbeat)
         {
             client.Mesh.Receive(from, raw, nowMs);
             return;

@@ -94,7 +94,6 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
                 _meets = default;
             if (client.Mesh.LinkOpened(peer, LinkKind.Direct, nowMs))
             {
-                client.Nearby.Find(peer)?.LinkOpened();
                 // Who has company needs no relay to fall back to: others pass on what is missed.
                 if (client.Mesh.HasCompany)
                     client.Mesh.LinkClosed(peer, LinkKind.Relay, nowMs);

@@ -119,10 +119,10 @@ public sealed class ClientModules
             host.Guard(0, [], static (module, _, _) => module.Tick());
     }
 
-    internal void OnViolation(Kind kind, ReadOnlySpan<byte> message)
+    internal void OnViolation(ReadOnlySpan<byte> vote)
     {
         foreach (var host in _hosts)
-            host.Guard(kind, message, static (module, kind, message) => module.OnViolation(kind, message));
+            host.Guard(0, vote, static (module, _, vote) => module.OnViolation(vote));
     }
 
     internal void ReceiveFromServer(in ModuleMessageView message)

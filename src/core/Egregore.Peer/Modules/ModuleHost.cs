@@ -51,8 +51,6 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
 
     public TrustSnapshot? Trust => client.Modules.Trust;
 
-    public IMotionRules Rules => client.Rules;
-
     public WorldDefinition Definition => client.World;
 
     public bool HasServer => client.Server.IsLive;
@@ -88,7 +86,7 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
 
     public int WeightOf(PeerId player) =>
         client.Nearby.IsRemoved(player)
-        || (client.Nearby.Find(player) is { } seen && client.NowMs - seen.RejectedAtMs < ForgivenMs)
+        || (client.Nearby.Find(player) is { } seen && client.NowMs - seen.CheatedAtMs < ForgivenMs)
             ? 0
             : 1;
 
@@ -130,12 +128,6 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
             client.Modules.Crypto.Verify(publicKey, signature, bytes, Guarded(then));
         else
             then(false);
-    }
-
-    public void Accuse(ReadOnlySpan<byte> accusation)
-    {
-        if (client.Server.IsLive)
-            client.Server.Send(Kind.Accusation, accusation);
     }
 
     public void Remove(PeerId player) => client.Nearby.Shun(player, client.NowMs);

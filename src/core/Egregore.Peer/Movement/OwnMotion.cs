@@ -4,24 +4,17 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>
-/// Client-side prediction of the player's own movement. It runs the game's step at the server's ticks, and reconciles
+/// Client-side prediction of the player's own movement. It runs the game's step ahead of the server, and reconciles
 /// a correction by replaying the later inputs from the server's state.
 /// </summary>
 /// <remarks>Use it on the thread of its <see cref="ClientCore"/>.</remarks>
 public sealed class OwnMotion
 {
-    // After a long frame, older ticks get no input: it would reach the server too late.
-    private const int CatchUpMsMax = 350;
+    // After a long frame, older ticks get no input: the server has run them without one.
+    private const int CatchUpMsMax = 300;
 
     // After the program has slept, older ticks are not predicted at all.
     private const int PredictedMsMax = 2_000;
-
-    // The clock follows a new estimate of the server's time more slowly than the server lets a delay fall.
-    private const double SlewRate = 0.0025;
-    private const double SlewMsMax = 100;
-
-    // The welcome's estimate is rough, so the first pings replace it at once.
-    private const int SettleMs = 2_000;
 
     // Players in sight are many units away, so the server's idea of a spectator's camera may be rough.
     private const int CameraIntervalMs = 250;
@@ -30,13 +23,16 @@ public sealed class OwnMotion
     private readonly ClientCore _client;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
+    private readonly InputLatch _latch;
     private readonly int _inputTicks;
     private readonly byte[] _inputs;
     private readonly byte[] _shown;
     private byte[] _before;
     private byte[] _now;
-    private long _settledTick;
-    private double _offsetMs;
+
+    // Null until the first correction of a connection.
+    private AvatarMarks? _teleports;
+    private long _owedUntilTick;
     private double _advancedMs;
     private ShownPosition _error;
     private Position? _camera;
@@ -46,6 +42,7 @@ public sealed class OwnMotion
     {
         (_client, _motion) = (client, client.Rules);
         _clock = new MotionClock(_motion.TickRateHz);
+        _latch = new InputLatch(_motion);
         _inputTicks = ProtocolLimits.OutageSecondsMax * _motion.TickRateHz;
         _inputs = new byte[_inputTicks * _motion.InputSizeBytes];
         _shown = new byte[_motion.StateSizeBytes];
@@ -68,21 +65,28 @@ public sealed class OwnMotion
     /// <summary>The oldest tick that <see cref="InputAt"/> has.</summary>
     internal long OldestInputTick => Tick - _inputTicks + 1;
 
-    /// <summary>Predicts the ticks that are due, each with the same input, and sends them.</summary>
+    internal Lead Lead { get; } = new();
+
+    /// <summary>The newest tick in which the player held something down or moved.</summary>
+    internal long ActiveTick { get; private set; }
+
+    /// <summary>Records what the player holds down between two frames, so that a short press is not lost.</summary>
+    /// <param name="input">Has <see cref="World.IMotionRules.InputSizeBytes"/> bytes.</param>
+    public void Sample(ReadOnlySpan<byte> input) => _latch.Sample(input[.._motion.InputSizeBytes]);
+
+    /// <summary>Predicts the ticks that are due, and sends their inputs.</summary>
     /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
-    /// <param name="input">What the player holds down, <see cref="IMotion.InputSizeBytes"/> bytes.</param>
+    /// <param name="input">What the player holds down, as for <see cref="Sample"/>.</param>
     public void Advance(double nowMs, ReadOnlySpan<byte> input)
     {
+        var passedMs = _advancedMs == 0 ? 0 : Math.Max(0, nowMs - _advancedMs);
+        _advancedMs = nowMs;
+        Lead.AddFrame(passedMs);
         if (!HasBegun)
             return;
-        var passedMs = Math.Max(0, nowMs - _advancedMs);
-        _advancedMs = nowMs;
-        _error *= Interpolation.ErrorLeftAfter(passedMs);
-        var driftMs = _client.TruthOffsetMs - _offsetMs;
-        var isStep = Tick < _settledTick || Math.Abs(driftMs) > SlewMsMax;
-        _offsetMs += isStep ? driftMs : Math.Clamp(driftMs, -SlewRate * passedMs, SlewRate * passedMs);
-
-        var due = _clock.TickAt((long)(nowMs + _offsetMs));
+        _error *= ShownPosition.ErrorLeftAfter(passedMs);
+        Lead.Advance(passedMs, _client.TruthOffsetMs, nowMs);
+        var due = _clock.TickAt((long)(nowMs + Lead.OffsetMs));
         if (_client.IsSpectator)
         {
             Tick = due;
@@ -90,27 +94,36 @@ public sealed class OwnMotion
             return;
         }
 
-        // The estimate of the server's clock was far ahead, and the server has dropped those inputs.
-        if (Tick > due + _clock.TickAt(PredictedMsMax))
-            Skip(due);
-        else if (Tick < due - _clock.TickAt(PredictedMsMax))
-            Skip(due - _clock.TickAt(PredictedMsMax));
+        // The program has slept, or one of the two clocks has jumped.
+        if (Math.Abs(due - Tick) > _clock.TickAt(PredictedMsMax))
+        {
+            Skip(due > Tick ? due - _clock.TickAt(PredictedMsMax) : due);
+            _client.Server.DoubtClock();
+        }
+
+        Sample(input);
+        Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
         while (Tick < due)
         {
-            var isRecent = due - Tick <= _clock.TickAt(CatchUpMsMax);
             var next = InputAt(++Tick);
-            _motion.Release(_now, next);
-            var isReleased = !isRecent || input[..next.Length].SequenceEqual(next);
-            if (!isReleased)
-                input[..next.Length].CopyTo(next);
+            _client.Simulation.Release(_now, released);
+            if (due - Tick < _clock.TickAt(CatchUpMsMax))
+                _latch.Next(next);
+            else
+                released.CopyTo(next);
             Step(Tick);
-            _client.Inputs.OnTick(isIdle: isReleased && _now.AsSpan().SequenceEqual(_before));
-            if (isRecent)
-                _client.Motion.Send(Tick, _now, (long)nowMs);
+            var isIdle = next.SequenceEqual(released) && _now.AsSpan().SequenceEqual(_before);
+            ActiveTick = isIdle ? ActiveTick : Tick;
+            // The ticks before a welcome are overdue through no fault of the frame rate.
+            var overdueMs = Tick <= _owedUntilTick ? 0 : nowMs + Lead.OffsetMs - Lead.FrameMs - _clock.TimeOf(Tick);
+            _client.Inputs.OnTick(isIdle && Tick > _owedUntilTick, _client.NowMs - (long)Math.Max(0, overdueMs));
         }
 
         _client.Cache.States.Set(_client.Self, _now);
-        _client.Inputs.Send((long)nowMs);
+        _client.Inputs.Flush();
+        // No look into the future: peers get an input no sooner than the server would on a good connection.
+        var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
+        _client.Exchanges.Send(Math.Min(Tick, _clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs))));
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
@@ -134,19 +147,35 @@ public sealed class OwnMotion
         return _shown;
     }
 
-    /// <summary>A new connection has not heard of the camera.</summary>
-    internal void OnWelcome() => _told = default;
+    /// <summary>Continues from the state of a welcome. Returns whether the prediction has changed.</summary>
+    internal bool OnWelcome(Welcome welcome)
+    {
+        _told = default;
+        var hasChanged = Reconcile(welcome.StateTick, welcome.State.Span, marks: null);
+        // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
+        _owedUntilTick = _clock.TickAt((long)(_client.NowMs + Lead.OffsetMs));
+        _client.Inputs.Restart(welcome.StateTick);
+        _client.Inputs.Flush();
+        return hasChanged;
+    }
 
     internal Span<byte> InputAt(long tick) =>
         _inputs.AsSpan((int)(tick % _inputTicks) * _motion.InputSizeBytes, _motion.InputSizeBytes);
 
-    /// <summary>Computes a tick from a state of this player, with the input that produced that state.</summary>
-    internal void Extrapolate(ReadOnlySpan<byte> state, long tick, Span<byte> next) =>
-        Step(state, state[^_motion.InputSizeBytes..], tick, next);
+    /// <summary>Writes the inputs of at most 255 ticks as <see cref="InputRuns"/>, and returns them.</summary>
+    internal Span<byte> WriteInputs(long first, long last, uint header, Span<byte> payload)
+    {
+        var length = InputRuns.Begin(payload, header);
+        for (var tick = first; tick <= last; tick++)
+            length = InputRuns.Append(payload, length, InputAt(tick));
+        return payload[..length];
+    }
 
     /// <summary>Continues from the server's state after a tick. Returns whether the prediction has changed.</summary>
-    internal bool Reconcile(long tick, ReadOnlySpan<byte> state)
+    internal bool Reconcile(long tick, ReadOnlySpan<byte> state, AvatarMarks? marks)
     {
+        var isTeleport = marks is not null && (marks & AvatarMarks.Teleports) != _teleports;
+        _teleports = marks & AvatarMarks.Teleports;
         var shown = Place(_advancedMs);
         Span<byte> predicted = stackalloc byte[_now.Length];
         _now.CopyTo(predicted);
@@ -154,16 +183,12 @@ public sealed class OwnMotion
         if (_client.IsSpectator)
         {
             state.CopyTo(_before);
-            (HasBegun, _offsetMs) = (true, _client.TruthOffsetMs);
+            HasBegun = true;
             return false;
         }
 
         if (!HasBegun || tick > Tick || tick < OldestInputTick)
-        {
-            (Tick, _offsetMs) = (tick, _client.TruthOffsetMs);
-            _settledTick = tick + _clock.TickAt(SettleMs);
-            _client.Inputs.Restart(tick);
-        }
+            Skip(tick);
 
         // A correction of the newest tick leaves the state before it as it was.
         if (!HasBegun || (tick == Tick && !predicted.SequenceEqual(_now)))
@@ -175,20 +200,20 @@ public sealed class OwnMotion
         HasBegun = true;
         if (!hasChanged)
             return false;
-        _error = Interpolation.Smoothed(_error + shown - Place(_advancedMs));
-        _client.Motion.BreakStream();
+        _error = isTeleport ? default : ShownPosition.Smoothed(_error + shown - Place(_advancedMs));
         return true;
     }
 
     /// <summary>Starts from the server's state after a tick, and replays inputs that have been sent already.</summary>
     internal void TakeOver(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
     {
-        Reconcile(tick, state);
-        (_settledTick, _advancedMs) = (0, _client.NowMs);
+        Reconcile(tick, state[..^1], (AvatarMarks)state[^1]);
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
         {
             inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++Tick));
             Step(Tick);
+            _latch.Sample(InputAt(Tick));
+            _latch.Next(InputAt(Tick));
         }
 
         _client.Inputs.Restart(Tick);
@@ -217,32 +242,19 @@ public sealed class OwnMotion
     }
 
     private double FractionAt(double nowMs) =>
-        Math.Clamp((nowMs + _offsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
+        Math.Clamp((nowMs + Lead.OffsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
 
     private void Step(long tick)
     {
         (_before, _now) = (_now, _before);
-        Step(_before, InputAt(tick), tick, _now);
+        _client.Simulation.Move(_client.Self, tick, _before, InputAt(tick), _now);
     }
 
-    private void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, long tick, Span<byte> next)
-    {
-        try
-        {
-            using var scope = _motion.BeginStep(_client.Cache.Db);
-            _motion.Step(state, input, new StepContext(_client.Cache.Db, _client.Self, _clock.TimeOf(tick)), next);
-        }
-        // The server skips this step too, and logs the exception.
-        catch (StepBudgetException)
-        {
-            state.CopyTo(next);
-        }
-    }
-
+    /// <summary>Makes a tick the newest one, without steps and without sending the ticks on the way.</summary>
     private void Skip(long last)
     {
-        for (var tick = Math.Max(Tick, last - _inputTicks) + 1; tick <= last; tick++)
-            _motion.Release(_now, InputAt(tick));
+        for (var tick = Math.Max(HasBegun ? Tick : last, last - _inputTicks) + 1; tick <= last; tick++)
+            _client.Simulation.Release(_now, InputAt(tick));
         Tick = last;
         _client.Inputs.Restart(last);
     }

@@ -5,6 +5,12 @@ namespace Egregore.Peer;
 /// <summary>Where a player is drawn, in 1/256 unit and parts of it.</summary>
 public readonly record struct ShownPosition(double X, double Y, double Z)
 {
+    /// <summary>After this long, about a third of a smoothed error is left.</summary>
+    internal const double GlideMs = 50;
+
+    // Gliding over more than four units would look worse than a jump.
+    private const double GlideMax = 1_024;
+
     /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
     public override string ToString() => nameof(ShownPosition);
 
@@ -27,4 +33,10 @@ public readonly record struct ShownPosition(double X, double Y, double Z)
 
     /// <summary>How far it is from the origin.</summary>
     public double Length => Math.Sqrt((X * X) + (Y * Y) + (Z * Z));
+
+    /// <summary>The part of a smoothed error that is left after a time.</summary>
+    internal static double ErrorLeftAfter(double passedMs) => GlideMs / (GlideMs + passedMs);
+
+    /// <summary>An error, or none if it is too large to glide over.</summary>
+    internal static ShownPosition Smoothed(ShownPosition error) => error.Length > GlideMax ? default : error;
 }

@@ -1,114 +1,163 @@
+using Egregore.Wire;
+using Egregore.World;
+
 namespace Egregore.Peer;
 
 /// <summary>
-/// The recent motion states of one neighbour, in the order of their ticks, and the clock that plays them back smoothly.
+/// The recent motion states of one neighbour, one for each tick, and where they put it on the screen.
 /// </summary>
 /// <remarks>
-/// Arrival jitters; ticks do not. The track keeps the smallest difference seen between arrival and tick time (the
-/// fastest path), lets it creep up slowly so that a changed path is followed, and plays states at that offset plus the
-/// caller's delay. Owned by one <see cref="ClientCore"/>; no allocation after construction.
+/// The server's newest state is the base. Later ticks are simulated from it: with the neighbour's own inputs as far as
+/// a direct link has brought them, and then with the last input (dead reckoning). A peer therefore cannot show a move
+/// that the rules forbid. When a drawn tick turns out otherwise, the picture glides over. No allocation after
+/// construction.
 /// </remarks>
 public sealed class MotionTrack
 {
-    /// <summary>States kept: 3.2 s at 20 Hz.</summary>
-    public const int Capacity = 64;
+    private const int KeptSeconds = 2;
 
-    private const double CreepMsPerState = 0.1;
+    // A player of whom nothing is known for longer stands still.
+    private const int ExtrapolatedSeconds = 1;
 
+    // The picture follows a change of its delay at this part of the time that passes.
+    private const double SlewRate = 0.1;
+    private const int SlewMsMax = 250;
+
+    private readonly IMotion _motion;
+    private readonly Simulation _simulation;
+    private readonly PeerId _player;
+    private readonly int _ticks;
     private readonly byte[] _states;
-    private readonly uint[] _ticks = new uint[Capacity];
-    private readonly int _stateBytes;
-    private readonly double _tickMs;
-    private int _count;
-    private int _newest = -1;
-    private double _offsetMs = double.NaN;
+    private readonly byte[] _base;
+    private readonly byte[] _shown;
+    private long _oldestTick;
+    private long _baseTick;
+    private long _computedTick;
+    private long _teleportTick;
+    private double _offsetMs;
+    private ShownPosition _error;
+    private (ShownPosition Place, double Tick, double AtMs)? _drawn;
 
-    /// <param name="stateBytes">Size of one state in bytes, from the game's motion rules.</param>
-    /// <param name="tickMs">Length of a movement tick in milliseconds.</param>
-    public MotionTrack(int stateBytes, double tickMs)
+    internal MotionTrack(IMotion motion, Simulation simulation, PeerId player)
     {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(stateBytes);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(tickMs);
-        _stateBytes = stateBytes;
-        _tickMs = tickMs;
-        _states = new byte[Capacity * stateBytes];
+        (_motion, _simulation, _player, _ticks) = (motion, simulation, player, KeptSeconds * motion.TickRateHz);
+        _states = new byte[_ticks * motion.StateSizeBytes];
+        (_base, _shown) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
     }
 
-    /// <summary>Whether any state was added.</summary>
-    public bool IsEmpty => _count == 0;
+    /// <summary>Whether no state is known.</summary>
+    public bool IsEmpty => _baseTick == 0;
 
-    /// <summary>The tick of the newest state; 0 while empty.</summary>
-    public uint NewestTick => _count == 0 ? 0 : _ticks[_newest];
+    /// <summary>The newest tick whose input is known; 0 while the track is empty.</summary>
+    public long NewestTick => IsEmpty ? 0 : Math.Max(_baseTick, Inputs?.NewestTick ?? 0);
 
-    /// <summary>When the newest state arrived, in the host's milliseconds.</summary>
-    public long NewestAtMs { get; private set; }
-
-    /// <summary>The newest state.</summary>
+    /// <summary>The state after <see cref="NewestTick"/>.</summary>
     /// <exception cref="InvalidOperationException">The track is empty.</exception>
     public ReadOnlySpan<byte> Newest =>
-        _count > 0 ? StateAt(_newest) : throw new InvalidOperationException("the track is empty");
+        IsEmpty ? throw new InvalidOperationException("the track is empty") : StateAt(NewestTick);
 
-    /// <summary>Adds a state that arrived now. A state that is not newer than the newest is ignored.</summary>
-    /// <returns>Whether it was added.</returns>
-    public bool Add(uint tick, ReadOnlySpan<byte> state, long nowMs)
+    /// <summary>The neighbour's direct inputs; null while they are not used.</summary>
+    internal InputStream? Inputs
     {
-        if (state.Length != _stateBytes || (_count > 0 && tick <= NewestTick))
-            return false;
-        _newest = (_newest + 1) % Capacity;
-        _count = Math.Min(_count + 1, Capacity);
-        _ticks[_newest] = tick;
-        state.CopyTo(_states.AsSpan(_newest * _stateBytes, _stateBytes));
-        NewestAtMs = nowMs;
-        var offset = nowMs - (tick * _tickMs);
-        // A jump of more than a second is a new session of the same peer, not jitter.
-        _offsetMs =
-            double.IsNaN(_offsetMs) || offset - _offsetMs > 1000
-                ? offset
-                : Math.Min(offset, _offsetMs + CreepMsPerState);
-        return true;
-    }
-
-    /// <summary>Forgets everything, for a peer that starts anew.</summary>
-    public void Clear()
-    {
-        _count = 0;
-        _newest = -1;
-        _offsetMs = double.NaN;
-    }
-
-    /// <summary>
-    /// The tick that a state would have that arrives now by the fastest way; NaN while the track is empty.
-    /// </summary>
-    /// <param name="nowMs">The host's clock.</param>
-    public double TickAt(double nowMs) => (nowMs - _offsetMs) / _tickMs;
-
-    /// <summary>The two states around a moment.</summary>
-    /// <param name="tick">The moment, as <see cref="TickAt"/> says.</param>
-    /// <param name="older">The state at or before that moment, or the oldest one kept.</param>
-    /// <param name="newer">The state after it; the same as <paramref name="older"/> when there is none.</param>
-    /// <param name="fraction">Where between them, 0 to 1.</param>
-    /// <exception cref="InvalidOperationException">The track is empty.</exception>
-    public void Around(double tick, out ReadOnlySpan<byte> older, out ReadOnlySpan<byte> newer, out double fraction)
-    {
-        older = newer = Newest;
-        fraction = 0;
-        var index = _newest;
-        for (var i = 0; i < _count; i++)
+        get;
+        set
         {
-            var next = index;
-            index = (_newest - i + Capacity) % Capacity;
-            older = StateAt(index);
-            if (_ticks[index] > tick)
-            {
-                newer = older;
-                continue;
-            }
-
-            if (i > 0)
-                fraction = (tick - _ticks[index]) / (_ticks[next] - _ticks[index]);
-            return;
+            if (field == value)
+                return;
+            field = value;
+            // A decoy may have run for longer than the track is.
+            _base.CopyTo(Slot(_baseTick));
+            (_oldestTick, _computedTick) = (Math.Min(_oldestTick, _baseTick), _baseTick);
         }
     }
 
-    private ReadOnlySpan<byte> StateAt(int index) => _states.AsSpan(index * _stateBytes, _stateBytes);
+    /// <summary>The server time that the last frame showed, if that frame is not older than a time.</summary>
+    internal double? DrawnMs(double sinceMs) =>
+        _drawn is { } drawn && drawn.AtMs >= sinceMs ? drawn.AtMs + _offsetMs : null;
+
+    internal Position PositionAt(long tick) => _motion.Position(StateAt(tick));
+
+    /// <summary>
+    /// Makes a state the base. An older one than the last means that the server's clock was set back.
+    /// </summary>
+    internal void SetBase(long tick, ReadOnlySpan<byte> state, bool isTeleport)
+    {
+        if (IsEmpty || tick <= _oldestTick)
+            _oldestTick = tick;
+        else
+            StateAt(tick - 1);
+        state.CopyTo(_base);
+        state.CopyTo(Slot(tick));
+        (_baseTick, _computedTick, _oldestTick) = (tick, tick, Math.Max(_oldestTick, tick - _ticks + 1));
+        if (isTeleport)
+            _teleportTick = tick;
+    }
+
+    /// <summary>The inputs from a tick on are not those that were assumed.</summary>
+    internal void Resimulate(long tick) =>
+        _computedTick = Math.Min(_computedTick, Math.Max(tick - 1, Math.Max(_baseTick, _oldestTick)));
+
+    /// <summary>Where to draw the neighbour.</summary>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="offsetMs">The server time to show, minus the host's.</param>
+    /// <param name="state">
+    /// The state to draw, with interpolated <c>[Smooth]</c> fields; valid until the next call.
+    /// </param>
+    internal ShownPosition Show(double nowMs, double offsetMs, out ReadOnlySpan<byte> state)
+    {
+        var passedMs = Math.Max(0, nowMs - (_drawn?.AtMs ?? 0));
+        var stepMs = Math.Abs(offsetMs - _offsetMs) > SlewMsMax ? double.MaxValue : SlewRate * passedMs;
+        _offsetMs += Math.Clamp(offsetMs - _offsetMs, -stepMs, stepMs);
+        var tick = (nowMs + _offsetMs) * _motion.TickRateHz / 1_000;
+
+        // What the last frame should have shown, by what is known now, gives the error to glide over.
+        if (_drawn is { } drawn && passedMs < SlewMsMax && _teleportTick == 0)
+            _error = ShownPosition.Smoothed(_error + drawn.Place - PlaceAt(drawn.Tick));
+        else
+            _error = default;
+        _error *= ShownPosition.ErrorLeftAfter(passedMs);
+        var place = PlaceAt(tick);
+        _drawn = (place, tick, nowMs);
+        if (tick >= _teleportTick)
+            _teleportTick = 0;
+        state = _shown;
+        return place + _error;
+    }
+
+    private ShownPosition PlaceAt(double tick)
+    {
+        var (before, fraction) = ((long)tick, tick - (long)tick);
+        StateAt(before + 1 == _teleportTick ? before : before + 1).CopyTo(_shown);
+        var from = StateAt(before);
+        var place = ShownPosition.Between(_motion.Position(from), _motion.Position(_shown), fraction);
+        _motion.Interpolate(from, fraction, _shown);
+        return place;
+    }
+
+    private Span<byte> StateAt(long tick)
+    {
+        var lastStep = NewestTick + (ExtrapolatedSeconds * _motion.TickRateHz);
+        if (tick - _computedTick > _ticks)
+        {
+            Slot(_computedTick).CopyTo(Slot(tick - _ticks));
+            _oldestTick = _computedTick = tick - _ticks;
+        }
+
+        for (; _computedTick < tick; _computedTick++)
+        {
+            var next = _computedTick + 1;
+            var state = Slot(_computedTick);
+            if (next > lastStep)
+                state.CopyTo(Slot(next));
+            else if (Inputs is not null && Inputs.At(next) is { IsEmpty: false } input)
+                _simulation.Move(_player, next, state, input, Slot(next));
+            else
+                _simulation.Move(_player, next, state, state[^_motion.InputSizeBytes..], Slot(next));
+            _oldestTick = Math.Max(_oldestTick, next - _ticks + 1);
+        }
+
+        return Slot(Math.Max(tick, _oldestTick));
+    }
+
+    private Span<byte> Slot(long tick) => _states.AsSpan((int)(tick % _ticks) * _shown.Length, _shown.Length);
 }

@@ -6,9 +6,6 @@ namespace Egregore.Peer;
 /// <summary>The players near this client, and the players who were removed for cheating.</summary>
 internal sealed class NeighbourTable(ClientCore client)
 {
-    /// <summary>After this long without a position from the mesh, other sources are used, in milliseconds.</summary>
-    public const int PeersYieldMs = 1_500;
-
     private readonly Dictionary<PeerId, Neighbour> _neighbours = [];
     private readonly HashSet<PeerId> _removed = [];
 
@@ -28,10 +25,7 @@ internal sealed class NeighbourTable(ClientCore client)
 
         if (peer == client.Self || _removed.Contains(peer) || _neighbours.Count >= client.Options.NeighboursMax)
             return null;
-        neighbour = new Neighbour(peer, client.Rules.StateSizeBytes, 1000.0 / client.Rules.TickRateHz)
-        {
-            HeardAtMs = nowMs,
-        };
+        neighbour = new Neighbour(client, peer) { HeardAtMs = nowMs };
         _neighbours[peer] = neighbour;
         All.Add(neighbour);
         return neighbour;
@@ -43,10 +37,6 @@ internal sealed class NeighbourTable(ClientCore client)
         All.Remove(neighbour);
         client.Cache.States.Remove(neighbour.Peer);
     }
-
-    /// <summary>Whether the mesh has recently brought the player's position.</summary>
-    public bool IsHeard(PeerId peer, long nowMs) =>
-        Find(peer) is { } neighbour && nowMs - neighbour.MeshAtMs < PeersYieldMs;
 
     public bool IsRemoved(PeerId peer) => _removed.Contains(peer);
 

@@ -55,7 +55,6 @@ internal sealed class RequestPacer(ClientCore client)
             && client.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, nowMs) is { } action
         )
         {
-            client.Inputs.Flush();
             client.Server.Send(Kind.Action, action.ToArray());
         }
     }
@@ -81,6 +80,7 @@ internal sealed class RequestPacer(ClientCore client)
             return;
         _hasDropped = false;
         client.Cache.SendAgain();
+        client.Exchanges.TellAgain();
         foreach (var subscription in client.Cache.Incomplete())
             Send(subscription);
     }

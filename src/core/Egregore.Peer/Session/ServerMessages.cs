@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Peer;
 
@@ -75,7 +77,7 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
                 return true;
-            case Kind.Motion when payload.Length == client.Rules.StateSizeBytes:
+            case Kind.Motion when payload.Length == client.Rules.StateSizeBytes + 1:
                 client.OnCorrection(sequence, payload);
                 return true;
             case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:
@@ -83,11 +85,8 @@ internal sealed class ServerMessages(ClientCore client)
                 return true;
             case Kind.Trust:
                 return client.Modules.ReceiveTrust(payload) == Ok;
-            case Kind.InputMode when InputModeView.TryRead(payload, out var mode) == Ok:
-                client.Inputs.SetMode(mode);
-                return true;
-            case Kind.ServerFeed when ServerFeedView.TryRead(payload, out var feed) == Ok:
-                client.Interest.OnServerFeed(feed, nowMs);
+            case Kind.InputTiming when BinaryPrimitives.TryReadInt16LittleEndian(payload, out var earlyMs):
+                client.Inputs.OnTiming(MotionClock.Expand(sequence, client.Player.Tick), earlyMs);
                 return true;
             case Kind.OwnState:
                 client.Server.OnOwnState(nowMs);

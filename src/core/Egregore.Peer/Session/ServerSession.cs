@@ -21,6 +21,7 @@ internal sealed class ServerSession(ClientCore client)
     // A retransmitted ping misleads the clock by 100 ms, so a connection starts with several, as NTP's iburst does.
     private const int BurstPings = 4;
     private const int BurstIntervalMs = 400;
+    private const int DoubtIntervalMs = 1_000;
 
     private int _burstLeft;
     private long _leastRttMs;
@@ -52,7 +53,8 @@ internal sealed class ServerSession(ClientCore client)
 
     public ulong Id { get; private set; }
 
-    public AuthorityMode Authority { get; private set; } = AuthorityMode.Hybrid;
+    /// <summary>How often a second the server sends snapshots.</summary>
+    public int SendRateHz { get; private set; } = 1;
 
     public ulong Seed { get; private set; }
 
@@ -132,14 +134,15 @@ internal sealed class ServerSession(ClientCore client)
         State = TruthState.Live;
         Refusal = null;
         Id = welcome.Session;
-        Authority = welcome.Authority;
+        SendRateHz = Math.Max(1, (int)welcome.TickRateHz);
         Seed = welcome.Seed;
         client.Certificates.ServerKey = welcome.ServerKey;
         // The server may have been slow to answer, so an earlier estimate is better unless this is another clock.
-        // A clock that starts behind would make the server measure a delay that falls only slowly.
         var offsetMs = (long)welcome.Time - nowMs;
         if (!client.Player.HasBegun || offsetMs > client.TruthOffsetMs || offsetMs < client.TruthOffsetMs - 1_000)
             client.Mesh.TimeOffsetMs = offsetMs + Math.Min((nowMs - _helloMs) / 2, OneWayMsMax / 2);
+        if (!client.Player.HasBegun)
+            client.Player.Lead.Restart((long)welcome.Time - _helloMs, client.TruthOffsetMs, nowMs);
         _leastRttMs = long.MaxValue / 2;
         (_pingAtMs, _burstLeft) = (0, BurstPings);
         return isSameSession;
@@ -149,6 +152,7 @@ internal sealed class ServerSession(ClientCore client)
     public void TakeOver(Takeover session)
     {
         (client.Mesh.TimeOffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
+        client.Player.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, client.NowMs);
         _upgradeAgainMs = client.NowMs + UpgradeRetryMs;
     }
 
@@ -203,10 +207,11 @@ internal sealed class ServerSession(ClientCore client)
     {
         if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)nowMs)
             return;
-        var rtt = Math.Max(0, nowMs - (long)pong.Sent - pong.WaitedMs);
+        var rtt = Math.Max(0, nowMs - (long)pong.Sent);
         RttMs = RttMs < 0 ? rtt : RttMs + ((rtt - RttMs) / 4);
         // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
         var most = (long)pong.Received - (long)pong.Sent;
+        client.Player.Lead.AddSample(most);
         _isClockInDoubt |= _leastRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
         _leastRttMs = Math.Min(rtt, _leastRttMs + RttAgeingMs);
         client.Mesh.TimeOffsetMs =
@@ -218,10 +223,7 @@ internal sealed class ServerSession(ClientCore client)
     public void Leave(bool mayReturn)
     {
         if (IsLive)
-        {
-            client.Inputs.Flush();
             Send(Kind.PeerLeave, new PeerLeave { Peer = client.Self, Reason = mayReturn ? "reload" : "" }.ToArray());
-        }
 
         Id = 0;
     }
@@ -244,24 +246,21 @@ internal sealed class ServerSession(ClientCore client)
         _listenedAtMs = nowMs;
     }
 
-    /// <summary>Pings first after a welcome, and if the host has not advanced the player for too long.</summary>
-    public void PingIfIdle(long nowMs)
-    {
-        var intervalMs = _burstLeft > 0 ? BurstIntervalMs : client.Options.PingMs + ProtocolLimits.BatchMs;
-        if (IsLive && nowMs - _pingAtMs >= intervalMs)
-            Ping(nowMs);
-    }
-
-    /// <summary>Whether a ping is due with the batch of this second. No two seconds are quite as long.</summary>
-    public bool IsPingDue(long nowMs) =>
-        _isClockInDoubt || nowMs - _pingAtMs >= client.Options.PingMs - (ProtocolLimits.BatchMs / 2);
-
-    /// <summary>A wrong estimate of the server's clock makes inputs late, so the next second checks it.</summary>
+    /// <summary>A wrong estimate of the server's clock makes inputs late, so the next ping comes sooner.</summary>
     public void DoubtClock() => _isClockInDoubt = true;
 
     /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
-    public void Ping(long nowMs)
+    public void PingIfDue(long nowMs)
     {
+        var intervalMs =
+            _burstLeft > 0 ? BurstIntervalMs
+            : _isClockInDoubt ? DoubtIntervalMs
+            : client.Options.PingMs;
+        if (!IsLive || nowMs - _pingAtMs < intervalMs)
+            return;
+        // The player's calls run in its own ticks, about half a tick after they are made.
+        var viewMs =
+            client.Player.Lead.OffsetMs - client.TruthOffsetMs + (RttMs / 2) + (500.0 / client.Rules.TickRateHz);
         _isClockInDoubt = false;
         (_pingAtMs, _burstLeft) = (nowMs, Math.Max(0, _burstLeft - 1));
         _isPingOpen = true;
@@ -270,9 +269,10 @@ internal sealed class ServerSession(ClientCore client)
             Id = ++_ping,
             Sent = (ulong)nowMs,
             RttMs = WireRttMs,
+            ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
         };
         Send(Kind.Ping, ping.ToArray());
-        if (Authority != AuthorityMode.Server)
+        if (client.Permissions.HasMesh)
             client.Probes.ReportLinks(nowMs);
         client.Modules.RenewTrust();
         client.Pacer.RepeatDropped();

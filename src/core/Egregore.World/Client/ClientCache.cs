@@ -18,8 +18,7 @@ public sealed class ClientCache
 {
     private readonly ClientCacheOptions _options;
     private readonly PeerId _self;
-    private readonly ReducerContext _context;
-    private readonly PeerStates _statesThen;
+    private readonly Avatars _statesThen;
     private readonly List<PendingAction> _pending = [];
     private readonly List<Subscribe> _subscriptions = [];
     private readonly List<Subscribe> _cancelled = [];
@@ -36,7 +35,6 @@ public sealed class ClientCache
     private bool _resync;
     private ulong _batchTransaction;
     private uint _request;
-    private long _worldTimeMs;
 
     /// <summary>An empty cache.</summary>
     /// <param name="definition">The same game as truth's.</param>
@@ -46,10 +44,12 @@ public sealed class ClientCache
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        Db = new Database(definition);
-        _context = new ReducerContext(Db);
-        States = new PeerStates(definition.Motion);
-        _statesThen = new PeerStates(definition.Motion);
+        var transaction = new TransactionLimits(_options.RowChangesMax, _options.RowSizeBytesMax);
+        Simulation = new Simulation(new Database(definition), new(transaction, _options.StatesAskedMax))
+        {
+            IsPrediction = true,
+        };
+        _statesThen = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {
             table.Known = [];
@@ -58,13 +58,13 @@ public sealed class ClientCache
     }
 
     /// <summary>The rows as the screen shows them: confirmed ones with pending predictions on top.</summary>
-    public Database Db { get; }
+    public Database Db => Simulation.Db;
 
-    /// <summary>
-    /// Where peers are, for predictions. The host puts in the own state before each action, which carries it to truth,
-    /// and those of the neighbours that are seen.
-    /// </summary>
-    public PeerStates States { get; }
+    /// <summary>Runs the predictions.</summary>
+    public Simulation Simulation { get; }
+
+    /// <summary>The motion states that predictions see. The host puts in its own and those of its neighbours.</summary>
+    public Avatars States => Simulation.Avatars;
 
     /// <summary>The last transaction of truth in the cache (for Hello.last_transaction); 0 during a resync.</summary>
     public ulong Transaction { get; private set; }
@@ -143,7 +143,7 @@ public sealed class ClientCache
     /// <param name="reducer">Its name.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="worldTimeMs">Truth's clock, as the client estimates it.</param>
-    /// <param name="tick">The movement tick of the own state in <see cref="States"/>; 0: there is none.</param>
+    /// <param name="tick">The motion tick at whose start it should run; 0: the next one.</param>
     /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> actions have no answer yet.</returns>
     /// <exception cref="ArgumentException">No such reducer with these arguments.</exception>
     public ActionRequest? Act<TArgs>(string reducer, TArgs arguments, long worldTimeMs, uint tick = 0)
@@ -188,7 +188,7 @@ public sealed class ClientCache
         {
             return null;
         }
-        _worldTimeMs = worldTimeMs;
+        Simulation.WorldTimeMs = worldTimeMs;
         var request = new ActionRequest
         {
             Request = ++_request,
@@ -595,21 +595,16 @@ public sealed class ClientCache
         {
             _statesThen.Load(then);
         }
-        _context.Begin(
-            _self,
-            _worldTimeMs,
-            0,
-            action.Request.Request,
-            0,
-            action.States is null ? States : _statesThen,
-            _options.StatesAskedMax,
-            prediction: true
-        );
-        Db.Begin(new TransactionLimits(_options.RowChangesMax, _options.RowSizeBytesMax));
         try
         {
-            action.Reducer.Run(_context, action.Arguments);
-            Db.Commit();
+            Simulation.Begin(
+                new Invocation(action.Reducer, action.Arguments, _self)
+                {
+                    Seed = action.Request.Request,
+                    Avatars = action.States is null ? null : _statesThen,
+                }
+            );
+            Simulation.Commit();
             action.Changes.AddRange(Db.Changes);
         }
         // A prediction that fails (a refusal, rows that are not here) shows nothing; truth's answer decides.
@@ -617,7 +612,7 @@ public sealed class ClientCache
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            Db.Rollback();
+            Simulation.Rollback();
             // Predictions run again after each delta.
             action.HasExceededBudget = exception is StepBudgetException;
             if (exception is not ReducerRejectedException && !action.HasFailed)
@@ -626,7 +621,7 @@ public sealed class ClientCache
                 PredictionFailed?.Invoke(action.Reducer.Name, exception);
             }
         }
-        action.States ??= _context.AskedStates.ToArray();
+        action.States ??= Simulation.Context.AskedStates.ToArray();
     }
 
     private void TakeBack()

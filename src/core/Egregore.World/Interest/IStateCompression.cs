@@ -8,7 +8,7 @@ namespace Egregore.World.Interest;
 /// (<see cref="UncompressedStates"/>).
 /// </summary>
 /// <remarks>
-/// Pure, allocates nothing, the same on every host. What is unpacked is for drawing: nobody is judged by it.
+/// Pure, allocates nothing, the same on every host.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateCompression

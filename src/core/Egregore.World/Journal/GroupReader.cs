@@ -220,7 +220,7 @@ internal readonly ref struct RecordView
         var rest = body[statesAt..];
         for (int states = BinaryPrimitives.ReadUInt16LittleEndian(body[2..]); states > 1; states--)
         {
-            if (!PeerStates.TryRead(ref rest, out _, out _))
+            if (!Avatars.TryRead(ref rest, out _, out _))
             {
                 return false;
             }

@@ -237,6 +237,6 @@ internal readonly ref struct TransactionRecord
     /// <summary>0: the reducer did not ask where anybody is; else one more than the states that it was given.</summary>
     public int StatesAsked { get; init; }
 
-    /// <summary>These, as <see cref="PeerStates"/> writes them.</summary>
+    /// <summary>These, as <see cref="Avatars"/> writes them.</summary>
     public ReadOnlySpan<byte> States { get; init; }
 }

@@ -6,8 +6,8 @@ namespace Egregore.World;
 
 /// <summary>
 /// The payload of <see cref="Kind.Inputs"/>: the inputs of consecutive ticks, run-length encoded. Its layout is
-/// <c>u32 checksum | (u8 ticks | input)+</c>. The checksum is of the state that the client predicts after the last
-/// tick.
+/// <c>u32 header | (u8 ticks | input)+</c>. To the server, the header is the checksum of the state that the client
+/// predicts after the last tick. To a peer, it is the number of further ticks for which the last input holds.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InputRuns
@@ -27,24 +27,10 @@ public static class InputRuns
         return hash | 1;
     }
 
-    /// <summary>
-    /// The hash of a state in a <see cref="MotionReceipt"/>. Without the salt, collisions are hard to aim for.
-    /// </summary>
-    public static ushort SaltedHash(ReadOnlySpan<byte> state, uint salt)
-    {
-        foreach (var one in state)
-        {
-            salt = (salt ^ one) * 0x9E3779B1;
-            salt ^= salt >> 15;
-        }
-
-        return (ushort)salt;
-    }
-
     /// <summary>Writes the header, and returns the payload's length.</summary>
-    public static int Begin(Span<byte> payload, uint checksum)
+    public static int Begin(Span<byte> payload, uint header)
     {
-        BinaryPrimitives.WriteUInt32LittleEndian(payload, checksum);
+        BinaryPrimitives.WriteUInt32LittleEndian(payload, header);
         return HeaderBytes;
     }
 
@@ -76,5 +62,54 @@ public static class InputRuns
         }
 
         return ticks;
+    }
+}
+
+/// <summary>Reads a payload of <see cref="InputRuns"/> tick by tick. A malformed one has no ticks.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public ref struct InputReader
+{
+    private readonly int _inputBytes;
+    private readonly long _lastTick;
+    private ReadOnlySpan<byte> _runs;
+    private int _ticksLeftInRun;
+
+    /// <param name="payload">Untrusted bytes.</param>
+    /// <param name="inputBytes">The size of one input.</param>
+    /// <param name="lastTick">The tick of the payload's last input.</param>
+    public InputReader(ReadOnlySpan<byte> payload, int inputBytes, long lastTick)
+    {
+        (_inputBytes, _lastTick) = (inputBytes, lastTick);
+        Tick = lastTick - InputRuns.CountTicks(payload, inputBytes);
+        if (Tick == lastTick)
+            return;
+        Header = BinaryPrimitives.ReadUInt32LittleEndian(payload);
+        _runs = payload[InputRuns.HeaderBytes..];
+    }
+
+    /// <summary>See <see cref="InputRuns"/>.</summary>
+    public uint Header { get; }
+
+    /// <summary>The tick of <see cref="Input"/>.</summary>
+    public long Tick { get; private set; }
+
+    /// <summary>The current input.</summary>
+    public ReadOnlySpan<byte> Input { get; private set; }
+
+    /// <summary>Moves to the next tick. Returns false after the last one.</summary>
+    public bool MoveNext()
+    {
+        if (Tick == _lastTick)
+            return false;
+        if (_ticksLeftInRun == 0)
+        {
+            _ticksLeftInRun = _runs[0];
+            Input = _runs.Slice(1, _inputBytes);
+            _runs = _runs[(1 + _inputBytes)..];
+        }
+
+        _ticksLeftInRun--;
+        Tick++;
+        return true;
     }
 }

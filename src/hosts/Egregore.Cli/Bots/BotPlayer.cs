@@ -13,18 +13,17 @@ internal sealed class BotPlayer : IAsyncDisposable
     private readonly IMotion _motion;
     private readonly IClientMind _mind;
     private readonly bool _asks;
-    private readonly IBotHooks? _hooks;
+    private readonly Func<long, long>? _motionClock;
     private readonly EcdsaP256 _key;
     private readonly OwnMotion _own;
     private readonly RelevantRows _rows;
     private readonly byte[] _input;
     private readonly IEnumerable<(PeerId, Position, bool)> _others;
-    private ReducerCall? _last;
 
     /// <param name="world">The game's definition; all bots may share it.</param>
     /// <param name="newMind">Takes its cache and its id.</param>
     /// <param name="asks">Whether it calls reducers.</param>
-    /// <param name="hooks">Changes to its client; null: none.</param>
+    /// <param name="motionClock">Maps the host's time to that of its motion; null: they are the same.</param>
     /// <param name="name">Its name.</param>
     /// <param name="seed">Of its part of the mesh.</param>
     /// <param name="key">Its key, which it disposes of.</param>
@@ -34,7 +33,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         WorldDefinition world,
         Func<Database, PeerId, IClientMind> newMind,
         bool asks,
-        IBotHooks? hooks,
+        Func<long, long>? motionClock,
         string name,
         ulong seed,
         EcdsaP256 key,
@@ -42,15 +41,8 @@ internal sealed class BotPlayer : IAsyncDisposable
         long nowMs
     )
     {
-        (_asks, _hooks, _key, Host) = (asks, hooks, key, host);
+        (_asks, _motionClock, _key, Host) = (asks, motionClock, key, host);
         _motion = (IMotion)world.Motion!;
-        IClientCoreHost transport = host;
-        if (hooks is not null)
-        {
-            (_motion, transport) = hooks.Wrap(_motion, host, key.Peer, nowMs);
-            world = world.With(_motion);
-        }
-
         _input = new byte[_motion.InputSizeBytes];
         ClientCore = new ClientCore(
             key.PublicKey,
@@ -58,7 +50,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             world,
             new ClientCoreOptions { Schemas = SchemaDigest.Of(world) },
             seed,
-            transport,
+            host,
             nowMs
         );
         host.ClientCore = ClientCore;
@@ -85,12 +77,9 @@ internal sealed class BotPlayer : IAsyncDisposable
             _rows.Follow(_own.Position);
             if (_rows.AreHere)
                 Play(nowMs);
-            if (_hooks is { RepeatsCalls: true } && _last is { } again)
-                ClientCore.Act(again, nowMs);
-            _own.Advance(_hooks?.MotionTimeMs(nowMs) ?? nowMs, _input);
+            _own.Advance(_motionClock?.Invoke(nowMs) ?? nowMs, _input);
         }
 
-        _hooks?.Tick(nowMs);
         Host.Flush();
     }
 
@@ -98,10 +87,8 @@ internal sealed class BotPlayer : IAsyncDisposable
     {
         foreach (var call in _mind.Think(_own.Now, _others, nowMs))
         {
-            if (!_asks)
-                continue;
-            ClientCore.Act(call, nowMs);
-            _last = call;
+            if (_asks)
+                ClientCore.Act(call, nowMs);
         }
 
         _mind.Steer(_own.Now, _input, nowMs);

@@ -14,7 +14,7 @@ namespace Egregore.Cli.Bots;
 /// <param name="Direct">They make direct links.</param>
 /// <param name="Rooms">They fill so many rooms, in turn; 0: the main world.</param>
 /// <param name="Kind">The name of the class that plays them; null: the default.</param>
-/// <param name="Hooks">Changes to the first bot's client; null: none.</param>
+/// <param name="MotionClock">Maps the host's time to that of the first bot's motion; null: they are the same.</param>
 internal sealed record SwarmOptions(
     int Count,
     bool WalkOnly,
@@ -23,7 +23,7 @@ internal sealed record SwarmOptions(
     bool Direct,
     int Rooms,
     string? Kind,
-    IBotHooks? Hooks
+    Func<long, long>? MotionClock
 );
 
 /// <summary>Figures of the last second, all bots together.</summary>
@@ -151,7 +151,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             definition,
             (rows, self) => kind.Create(rows, self, name, home, seed),
             !_options.WalkOnly,
-            number == 0 ? _options.Hooks : null,
+            number == 0 ? _options.MotionClock : null,
             name,
             seed,
             key,
@@ -245,7 +245,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             messages += botMessages;
             corrections += bot.ClientCore.Stats.Corrections;
             foreach (var neighbour in bot.ClientCore.Neighbours)
-                rejected += neighbour.Rejected;
+                rejected += neighbour.Faults;
             if (!bot.ClientCore.TruthLive)
                 continue;
             live++;

@@ -65,8 +65,8 @@ internal sealed class BotsCommand : Command
         SetAction(RunAsync);
     }
 
-    /// <summary>Creates the changes to the first bot's client.</summary>
-    public Func<ParseResult, IBotHooks?>? Hooks { get; init; }
+    /// <summary>Creates the first bot's clock; see <see cref="SwarmOptions.MotionClock"/>.</summary>
+    public Func<ParseResult, Func<long, long>?>? MotionClock { get; init; }
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {
@@ -101,7 +101,7 @@ internal sealed class BotsCommand : Command
                     !result.GetValue(_relayed),
                     result.GetValue(_rooms),
                     result.GetValue(_kind),
-                    Hooks?.Invoke(result)
+                    MotionClock?.Invoke(result)
                 )
             );
             await swarm.RunAsync(figures => Report(figures, json), limit.Token);

@@ -11,7 +11,7 @@ namespace Egregore.Cli.Commands;
 
 /// <summary>
 /// <c>egregore replay</c>: runs a journal's actions again and compares what they do with what the journal says they
-/// did; or judges the evidence of an incident again.
+/// did; or verifies the signed inputs of an incident.
 /// </summary>
 internal sealed class ReplayCommand : Command
 {
@@ -118,20 +118,21 @@ internal sealed class ReplayCommand : Command
             throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
         }
 
-        if (Equivocation.Verify(evidence, NoteDevice) is { One: var one, Other: var other })
+        if (InputProof.Read(evidence) is not { } signed || InputProof.SignerOf(signed, NoteDevice) is not { } signer)
         {
-            Console.WriteLine($"{one.Peer} signed two accounts of tick {Math.Max(one.First, other.First)}.");
-            return ExitCodes.Success;
-        }
-
-        if (MovementProof.Verify(evidence, rules, NoteDevice) is not { } proof)
-        {
-            Console.WriteLine($"{path} proves nothing by the rules of {game.Name} {game.Version}");
+            Console.WriteLine($"{path} has no inputs with a valid signature.");
             return ExitCodes.Failed;
         }
 
-        Console.WriteLine($"{proof.Checkpoint.Peer} broke the rules at tick {proof.Tick}: {proof.Reason}");
-        Console.WriteLine("The states are signed by that player.");
+        Console.WriteLine($"{signer} signed these inputs. Compare their times with that of the incident.");
+        var clock = new MotionClock(rules.TickRateHz);
+        var inputs = new InputReader(signed.Inputs.Span, rules.InputSizeBytes, signed.LastTick);
+        while (inputs.MoveNext())
+        {
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(clock.TimeOf(inputs.Tick));
+            Console.WriteLine($"{time:O}  {Convert.ToHexStringLower(inputs.Input)}");
+        }
+
         return ExitCodes.Success;
 
         static bool NoteDevice(PeerId device, PeerId player)

@@ -108,11 +108,7 @@ internal sealed class ServeCommand : Command
         // WebAuthn refuses IP addresses.
         if (hasPasskeys)
             address = address.Replace("//127.0.0.1:", "//localhost:", StringComparison.Ordinal);
-        Console.WriteLine(
-            options.Log
-                ? $"World '{options.World}' ({options.Authority.ToString().ToLowerInvariant()}): {address}"
-                : address
-        );
+        Console.WriteLine(options.Log ? $"World '{options.World}': {address}" : address);
         if (options.Log)
             Console.WriteLine($"Open it in two windows. Ctrl+C stops it. For you only: {address}/{inside}");
         if (server.LanAddresses.Count > 0)

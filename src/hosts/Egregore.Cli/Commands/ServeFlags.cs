@@ -22,7 +22,7 @@ internal static class ServeFlags
         Lan,
         new("--data", "DataFolder", "The folder for journals and keys"),
         new("--world", "World", "The world's name"),
-        new("--authority", "Authority", "The authority mode for movement: server or hybrid"),
+        new("--no-direct-links", "DirectLinks", "Send all movement through the server", "false"),
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),
         new("--stun-port", "StunPort", "The UDP port on which the server answers STUN"),
         new("--no-stun", "Stun", "Do not answer STUN", "false"),

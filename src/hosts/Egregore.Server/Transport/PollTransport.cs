@@ -16,9 +16,8 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
 
     private const int AcceptPauseMs = 100;
 
-    // How long players' messages may wait: their movement, or what is left where peers exchange that.
-    private const int MovementMs = 1,
-        CalmMs = 20;
+    // How long players' messages may wait for each other. An input is late if it is read after its tick.
+    private const int PatienceMs = 1;
 
     private readonly PollLoop[] _loops;
     private readonly PollLoop _prompt;
@@ -27,14 +26,13 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
     /// <summary>
     /// One loop up to eight cores: it reads 100,000 messages a second and more; the world's loop is full before.
     /// </summary>
-    public PollTransport(ServerOptions options, ILogger<PollTransport> log)
+    public PollTransport(ILogger<PollTransport> log)
     {
-        var patienceMs = options.Authority == AuthorityMode.Server ? MovementMs : CalmMs;
         _loops =
         [
             .. Enumerable
                 .Range(0, Math.Clamp(Environment.ProcessorCount / 8, 1, 8))
-                .Select(i => new PollLoop($"poll {i}", patienceMs, log)),
+                .Select(i => new PollLoop($"poll {i}", PatienceMs, log)),
         ];
         _prompt = new PollLoop("poll prompt", patienceMs: 0, log);
     }

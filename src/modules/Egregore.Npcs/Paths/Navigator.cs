@@ -279,7 +279,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
     {
         Span<bool> wasRead = [false];
         var step = world is null ? new StepContext(wasRead) : new StepContext(world, default, _nowMs);
-        using var scope = world is null ? default : motion.BeginStep(world);
+        using var scope = world is null || motion.MetersItself ? default : world.Meter.Begin();
         var heights = new short[256];
         for (var i = 0; i < heights.Length && !wasRead[0]; i++)
         {

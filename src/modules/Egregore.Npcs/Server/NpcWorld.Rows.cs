@@ -104,6 +104,7 @@ internal sealed partial class NpcWorld
                 SpawnedMs = record.SpawnedMs,
                 ThinkAtMs = nowMs + (long)(npc.Id.High % (uint)Math.Min(kind.ThinkMs, 1_000)),
             };
+            agent.Body.Driver = new Driver(this, agent);
             LoadMemories(agent);
             if (record.HasJoined)
                 _host.Truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), npc.Id, nowMs);

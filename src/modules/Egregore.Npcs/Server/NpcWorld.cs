@@ -116,18 +116,6 @@ internal sealed partial class NpcWorld : WorldModule
         _leases.Flush(nowMs);
         FindPaths(nowMs);
         _helperPaths?.Flush(nowMs);
-        foreach (var agent in _agents.Values)
-        {
-            try
-            {
-                agent.Body.Advance(agent.Walker, nowMs);
-            }
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                OnException(agent, agent.Plan, e, nowMs);
-            }
-        }
-
         StoreStates(isAll: nowMs - _storedMs >= _module.StoreEveryMs, nowMs);
     }
 
@@ -350,5 +338,22 @@ internal sealed partial class NpcWorld : WorldModule
         var goal = plan.Goal == 0 ? "" : kind.Goals[(int)plan.Goal - 1].Name;
         var call = Calls.ReportNpc(agent.Id, goal, names.DrainToImmutable(), status.Host?.Name ?? "server", problem);
         _host.Truth.Run(call, default, nowMs);
+    }
+
+    /// <summary>Keeps an exception of the game's motion from stopping the world.</summary>
+    private sealed class Driver(NpcWorld world, Agent agent) : INpcDriver
+    {
+        public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+        {
+            try
+            {
+                agent.Walker.Steer(state, input, nowMs);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                input.Clear();
+                world.OnException(agent, agent.Plan, e, nowMs);
+            }
+        }
     }
 }

@@ -52,7 +52,6 @@ public abstract class ClientModule
     public virtual void Restore(ReadOnlySpan<byte> state) { }
 
     /// <summary>Called when the client detects a cheater while the server is down.</summary>
-    /// <param name="kind"><see cref="Kind.Accusation"/> for a proof, or <see cref="Kind.Vote"/>.</param>
-    /// <param name="message">The FlatBuffer of that kind, which the server would have got.</param>
-    public virtual void OnViolation(Kind kind, ReadOnlySpan<byte> message) { }
+    /// <param name="vote">The FlatBuffer of the <see cref="Vote"/> that the server would have got.</param>
+    public virtual void OnViolation(ReadOnlySpan<byte> vote) { }
 }

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Modules;
 
@@ -8,15 +7,8 @@ namespace Egregore.Modules;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJudgeHost : IClientHost
 {
-    /// <summary>How players may move.</summary>
-    IMotionRules Rules { get; }
-
     /// <summary>Whether a server is there, which judges by itself.</summary>
     bool HasServer { get; }
-
-    /// <summary>Shows the server signed states that break the rules; nothing happens without one.</summary>
-    /// <param name="accusation">An <see cref="Accusation"/>.</param>
-    void Accuse(ReadOnlySpan<byte> accusation);
 
     /// <summary>
     /// Ends the links to a player and shows nothing of them, until <see cref="Admit"/> or until a server introduces

@@ -44,8 +44,8 @@ internal interface INpcBody
     /// <summary>Set when a reducer changes its motion state.</summary>
     bool WasChanged { get; set; }
 
-    /// <summary>Computes the motion's ticks up to now. It must not be called within a transaction.</summary>
-    void Advance(INpcDriver driver, long nowMs);
+    /// <summary>Chooses its input in each tick, between two transactions. Null: it takes no steps.</summary>
+    INpcDriver? Driver { get; set; }
 
     /// <summary>Adds the nearest players and the nearest NPCs that it may see, nearest first.</summary>
     /// <param name="units">The range, which the server's own sight bounds.</param>

@@ -81,7 +81,7 @@ internal static class ClusterLoads
     )
     {
         var single = await ServedGame
-            .StartAsync(cancellation, [typeof(WatchGame).Assembly.Location, .. s_sessions])
+            .StartAsync(cancellation, [typeof(TallyGame).Assembly.Location, .. s_sessions])
             .ConfigureAwait(false);
         await using (single.ConfigureAwait(false))
         {
@@ -161,7 +161,7 @@ internal static class ClusterLoads
     }
 
     private static Task<NodeGroup> StartAsync(Postgres postgres, int count, CancellationToken cancellation) =>
-        NodeGroup.StartAsync(postgres.Database, count, typeof(WatchGame), cancellation, s_sessions);
+        NodeGroup.StartAsync(postgres.Database, count, typeof(TallyGame), cancellation, s_sessions);
 
     private static async Task<Window> WindowAsync(
         PlayerCrowd crowd,
@@ -172,7 +172,7 @@ internal static class ClusterLoads
     {
         var (started, before, clients) = (Stopwatch.GetTimestamp(), use(), Environment.CpuUsage.TotalTime);
         var waits = await crowd
-            .ActAsync(WatchGame.Calls.Act(), TimeSpan.FromSeconds(seconds), cancellation)
+            .ActAsync(TallyGame.Calls.Act(), TimeSpan.FromSeconds(seconds), cancellation)
             .ConfigureAwait(false);
         // The last answers come a little after the window.
         var (took, after) = (Stopwatch.GetElapsedTime(started).TotalSeconds, use());

@@ -60,7 +60,7 @@ export type WorkReceipt = ReturnType<typeof readWorkReceipt>;
 export type WorkStanding = ReturnType<typeof readWorkStanding>;
 export type KernelStanding = WorkStanding['kernels'][number];
 
-export const writePing = ({ id, sent }: Ping) => writeBuffer((to) => wire.Ping.createPing(to, id, sent, 0));
+export const writePing = ({ id, sent }: Ping) => writeBuffer((to) => wire.Ping.createPing(to, id, sent, 0, 0));
 
 export const writeHelperHello = ({ ticket, protocol, name, slots }: HelperHello) =>
   writeBuffer((to) =>

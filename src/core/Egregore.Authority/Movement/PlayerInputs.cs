@@ -1,0 +1,152 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>
+/// The inputs of one connection of a player, from their arrival until their tick. Each tick gets exactly one.
+/// </summary>
+/// <remarks>
+/// An input that arrives after its tick is never backdated. It counts from the next tick on, until a newer one does,
+/// and the latch keeps its presses. So holding an input back only makes it count later. Belongs to the world's loop.
+/// </remarks>
+internal sealed class PlayerInputs : IInputSource
+{
+    /// <summary>
+    /// A missing input repeats the last one for this long, so that a lost packet does not stop a runner.
+    /// </summary>
+    private const int RepeatMs = 250;
+
+    // Ticks that have not run yet, and the past ones that a neighbour's evidence can cover.
+    private const int KeptSeconds = 8;
+
+    private readonly Session _session;
+    private readonly Simulation _simulation;
+    private readonly InputLatch _latch;
+    private readonly Entry[] _entries;
+    private readonly byte[] _inputs;
+    private readonly int _inputBytes;
+    private readonly long _repeatTicks;
+
+    // The newest tick whose input the latch has, and the tick in which it got that.
+    private long _latchedTick;
+    private long _latchedInTick;
+
+    public PlayerInputs(Session session, IMotion motion, Simulation simulation, long welcomeTick)
+    {
+        (_session, _simulation, _inputBytes) = (session, simulation, motion.InputSizeBytes);
+        _latch = new InputLatch(motion);
+        _entries = new Entry[KeptSeconds * motion.TickRateHz];
+        _inputs = new byte[_entries.Length * _inputBytes];
+        _repeatTicks = new MotionClock(motion.TickRateHz).TickAt(RepeatMs);
+        WelcomeTick = NewestTick = _latchedTick = welcomeTick;
+    }
+
+    /// <summary>The tick of the state with which the client was welcomed.</summary>
+    public long WelcomeTick { get; }
+
+    /// <summary>The newest tick for which the client can no longer send an input.</summary>
+    public long NewestTick { get; private set; }
+
+    /// <summary>Set while the avatar waits for the inputs of an outage or a handoff, and takes no steps.</summary>
+    public CatchUp? CatchUp { get; set; }
+
+    /// <summary>The input that was least early since the client was last told; negative if it was late.</summary>
+    public (long Tick, long EarlyMs)? Closest { get; set; }
+
+    /// <summary>When the client was last told of <see cref="Closest"/>.</summary>
+    public long TimingSentMs { get; set; }
+
+    /// <summary>Whether the client's prediction differs from the avatar's state.</summary>
+    public bool NeedsCorrection { get; set; }
+
+    public long CorrectedMs { get; set; }
+
+    /// <summary>The start of the current series of corrections.</summary>
+    public long WrongSinceMs { get; set; }
+
+    /// <summary>The earliest tick for the player's next call. Its calls keep their order.</summary>
+    public long CallTick { get; set; }
+
+    /// <summary>Whether inputs wait for their tick.</summary>
+    public bool IsWaiting => _latchedTick < NewestTick;
+
+    /// <param name="tick">Later than <see cref="NewestTick"/>.</param>
+    /// <param name="input">The input.</param>
+    /// <param name="checksum">Of the state that the client predicts after the tick; 0 if it does not say.</param>
+    /// <param name="runTick">The first tick in which it counts.</param>
+    public void Add(long tick, ReadOnlySpan<byte> input, uint checksum, long runTick)
+    {
+        _entries[SlotOf(tick)] = new Entry(tick, runTick, checksum);
+        input.CopyTo(InputAt(tick));
+        NewestTick = tick;
+    }
+
+    public bool TryRead(long tick, ReadOnlySpan<byte> state, Span<byte> input)
+    {
+        // In a handoff, the next zone computes the ticks after the stored state.
+        if (CatchUp is not null || _session.IsMoving)
+            return false;
+        for (var next = Math.Max(_latchedTick, NewestTick - _entries.Length) + 1; next <= NewestTick; next++)
+        {
+            if (_entries[SlotOf(next)] is var entry && entry.Tick != next)
+                continue;
+            if (entry.RunTick > tick)
+                break;
+            _latch.Sample(InputAt(next));
+            (_latchedTick, _latchedInTick) = (next, tick);
+        }
+
+        if (tick - _latchedInTick > _repeatTicks)
+        {
+            _simulation.Release(state, input);
+            _latch.Sample(input);
+        }
+
+        _latch.Next(input);
+        return true;
+    }
+
+    /// <summary>Compares the result of a tick with the client's prediction.</summary>
+    public void Verify(long tick, ReadOnlySpan<byte> state, bool hasChanged) =>
+        NeedsCorrection |=
+            _entries[SlotOf(tick)] is var entry && entry.Tick == tick && entry.RunTick == tick
+                ? entry.Checksum != 0 && entry.Checksum != InputRuns.Checksum(state)
+                // A client leaves out only the ticks in which it predicts no change.
+                : hasChanged;
+
+    /// <summary>Whether the client has sent another input for one of these ticks.</summary>
+    public bool Contradicts(InputReader signed)
+    {
+        while (signed.MoveNext())
+        {
+            var isKnown = signed.Tick > 0 && _entries[SlotOf(signed.Tick)].Tick == signed.Tick;
+            if (isKnown && !signed.Input.SequenceEqual(InputAt(signed.Tick)))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Ticks up to this one have been stepped by <see cref="CatchUp"/>, with this input last.</summary>
+    public void SkipTo(long tick, ReadOnlySpan<byte> input)
+    {
+        NewestTick = _latchedTick = _latchedInTick = tick;
+        _latch.Sample(input);
+        _latch.Next(InputAt(tick));
+    }
+
+    private int SlotOf(long tick) => (int)(tick % _entries.Length);
+
+    private Span<byte> InputAt(long tick) => _inputs.AsSpan(SlotOf(tick) * _inputBytes, _inputBytes);
+
+    private readonly record struct Entry(long Tick, long RunTick, uint Checksum);
+}
+
+/// <summary>
+/// Ticks that the server owes a player, because it was down or has handed the player to another zone.
+/// </summary>
+/// <param name="DeadlineMs">The ticks whose inputs have not come by then are lost.</param>
+/// <param name="QuietUntilTick">Ticks up to this one are from an outage, and fire no triggers.</param>
+internal sealed record CatchUp(long DeadlineMs, long QuietUntilTick);

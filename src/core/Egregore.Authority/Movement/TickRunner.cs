@@ -1,0 +1,348 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>
+/// Runs a world's <see cref="Simulation"/> on the server's clock, with the inputs and calls of its players.
+/// </summary>
+/// <remarks>
+/// <para>
+/// The invariant: tick T runs once, with what had reached the server's socket by the time of T. The server never waits
+/// for a player, and never lets one catch up. Clients therefore run ahead, and learn from
+/// <see cref="Kind.InputTiming"/> by how much. Overwatch, lightyear and Unity's Netcode for Entities keep time this
+/// way. </para> <para> Only the time of arrival decides, so a loop that has rested or stalled gets the same result when
+/// it runs its missed ticks. Belongs to the world's loop. See docs/concepts/movement.md. </para>
+/// </remarks>
+internal sealed class TickRunner
+{
+    /// <summary>After a longer stall, the older ticks pass without a step, for everybody alike.</summary>
+    private const int MissedMsMax = 2_000;
+
+    /// <summary>The time that a client has to send its inputs of an outage or a handoff.</summary>
+    private const int CatchUpMs = 2_000;
+
+    private const int CorrectionIntervalMs = 100;
+
+    // Corrections that go on for longer than this are not caused by a bad moment of the network.
+    private const int MispredictsMs = 6_000;
+
+    // The timing of inputs rides on other messages. It leaves by itself when one was late, or after the longer time.
+    private const int TimingIntervalMs = 250;
+    private const int TimingIntervalMsMax = 2_000;
+
+    private readonly WorldAuthority _world;
+    private readonly IMotion _motion;
+    private readonly Simulation _simulation;
+    private readonly MotionClock _clock;
+    private readonly LagCompensation _rewind;
+    private readonly Action<Session, AvatarChanges> _changed;
+    private readonly Action<long> _runCalls;
+    private readonly List<Session> _stepped = [];
+
+    // In the order of arrival. The rate limits bound them, since none waits for longer than the longest lead.
+    private readonly List<HeldCall> _calls = [];
+
+    /// <param name="world">Runs the calls.</param>
+    /// <param name="motion">The game's.</param>
+    /// <param name="changed">
+    /// Told when an avatar has changed, or when its viewers may have predicted it wrongly.
+    /// </param>
+    public TickRunner(WorldAuthority world, IMotion motion, Action<Session, AvatarChanges> changed)
+    {
+        (_world, _motion, _simulation, _changed) = (world, motion, world.Truth.Simulation, changed);
+        _clock = new MotionClock(motion.TickRateHz);
+        _simulation.Tick = _clock.TickAt(world.NowMs);
+        _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world.Sessions, _simulation);
+        _simulation.StepFailed = exception => world.OnRuleFailed("the motion's step", exception, world.NowMs);
+        _runCalls = RunCalls;
+    }
+
+    /// <summary>Whether the world has ticks. Without them, calls run as they arrive.</summary>
+    public bool HasTicks => _motion is not Still;
+
+    /// <summary>Corrections sent since the start.</summary>
+    public long Corrections { get; private set; }
+
+    /// <summary>Whether the next tick has something to do, apart from avatars that move.</summary>
+    public bool IsBusy =>
+        _calls.Count > 0
+        || (_simulation.TickRule is not null && _stepped.Count > 0)
+        || _stepped.Exists(static session =>
+            session.Connection is not null && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true }
+        );
+
+    /// <summary>Steps a session's avatar from now on, with the inputs of its new connection.</summary>
+    /// <param name="session">It has an avatar.</param>
+    /// <param name="owedSinceMs">
+    /// The time of the avatar's state, if the server has kept the player waiting since.
+    /// </param>
+    /// <param name="outageEndMs">Owed ticks before this time fire no triggers.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    public void Start(Session session, long? owedSinceMs, long outageEndMs, long nowMs)
+    {
+        var tick = owedSinceMs is { } ms && HasTicks ? Math.Min(_clock.TickAt(ms), _simulation.Tick) : _simulation.Tick;
+        session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
+        {
+            CatchUp =
+                tick < _simulation.Tick
+                    ? new CatchUp(nowMs + CatchUpMs, _clock.TickAt(Math.Min(outageEndMs, nowMs)))
+                    : null,
+        };
+        var avatar = session.Avatar!;
+        avatar.Changes = AvatarChanges.None;
+        // A returning player has entered its areas before.
+        if (owedSinceMs is not null)
+            _simulation.ResetAreas(avatar);
+        // The new connection sends them again.
+        DropCalls(session, runsThem: false);
+        Add(session, session.Inputs);
+    }
+
+    /// <summary>Steps a session's avatar from now on, with the inputs of a source.</summary>
+    public void Add(Session session, IInputSource inputs)
+    {
+        session.Avatar!.Inputs = inputs;
+        session.History = _rewind.NewHistory();
+        if (!_stepped.Contains(session))
+            _stepped.Add(session);
+    }
+
+    public void Remove(Session session)
+    {
+        if (_stepped.Remove(session) && (session.Npc is not null || session.Avatar!.Inputs == session.Inputs))
+            session.Avatar!.Inputs = null;
+    }
+
+    /// <summary>Handles a message of <see cref="InputRuns"/> that has been validated.</summary>
+    /// <param name="session">The sender.</param>
+    /// <param name="sequence">The low bits of the last tick.</param>
+    /// <param name="payload">The runs.</param>
+    /// <param name="arrivedMs">When it reached the socket.</param>
+    public void ReceiveInputs(Session session, uint sequence, ReadOnlySpan<byte> payload, long arrivedMs)
+    {
+        if (!HasTicks)
+            return;
+        var (inputs, nextTick) = (session.Inputs!, _clock.TickAt(arrivedMs) + 1);
+        var last = MotionClock.Expand(sequence, nextTick);
+        if (_clock.TimeOf(last) > arrivedMs + ProtocolLimits.LeadMsMax)
+        {
+            inputs.NeedsCorrection = true;
+            _world.Moderation!.OnInputFromFuture(session, arrivedMs);
+            return;
+        }
+
+        var isOwed = inputs.CatchUp is not null;
+        for (var runs = new InputReader(payload, _motion.InputSizeBytes, last); runs.MoveNext(); )
+        {
+            var (tick, earlyMs) = (runs.Tick, _clock.TimeOf(runs.Tick) - arrivedMs);
+            if (tick <= inputs.NewestTick || (inputs.CatchUp is not null && TryCatchUp(session, tick, runs.Input)))
+                continue;
+            inputs.Add(tick, runs.Input, tick == last ? runs.Header : 0, isOwed ? tick : Math.Max(tick, nextTick));
+            inputs.NeedsCorrection |= !isOwed && tick < nextTick;
+            if (!isOwed && !(inputs.Closest?.EarlyMs <= earlyMs))
+                inputs.Closest = (tick, earlyMs);
+        }
+    }
+
+    /// <summary>Holds a reducer call until the start of its tick. A late one runs in the next tick.</summary>
+    /// <param name="session">The sender.</param>
+    /// <param name="request">An <see cref="ActionRequest"/>, not yet validated.</param>
+    /// <param name="isExcess">Whether it is over the rate limit. Its refusal must not overtake earlier calls.</param>
+    /// <param name="arrivedMs">When it reached the socket.</param>
+    public void ReceiveCall(Session session, ReadOnlySpan<byte> request, bool isExcess, long arrivedMs)
+    {
+        var (inputs, nextTick) = (session.Inputs!, _clock.TickAt(arrivedMs) + 1);
+        // A client sends the inputs that it is owed first. After a call, it must not choose them any more.
+        EndCatchUp(session);
+        var tick =
+            ActionRequestView.TryRead(request, out var call) == VerifyError.None
+                ? MotionClock.Expand(call.Tick, nextTick)
+                : nextTick;
+        if (tick < nextTick || _clock.TimeOf(tick) > arrivedMs + ProtocolLimits.LeadMsMax)
+            tick = nextTick;
+        inputs.CallTick = Math.Max(inputs.CallTick, tick);
+        var rented = ArrayPool<byte>.Shared.Rent(request.Length);
+        request.CopyTo(rented);
+        _calls.Add(new HeldCall(session, inputs.CallTick, new(rented, 0, request.Length), isExcess));
+    }
+
+    /// <summary>
+    /// Takes a player's calls out of the queue: to run them now, because it leaves, or to forget them.
+    /// </summary>
+    public void DropCalls(Session session, bool runsThem)
+    {
+        for (var i = 0; i < _calls.Count; i++)
+        {
+            if (_calls[i].Session == session)
+                Take(i--, runsThem);
+        }
+    }
+
+    /// <summary>Runs the ticks that are due at a time.</summary>
+    /// <param name="untilMs">Everything that arrived before it has been received.</param>
+    /// <param name="isSlow">Whether game loops run in the newest of these ticks only.</param>
+    public void RunUntil(long untilMs, bool isSlow)
+    {
+        var due = _clock.TickAt(untilMs);
+        _simulation.Tick = Math.Max(_simulation.Tick, HasTicks ? due - _clock.TickAt(MissedMsMax) : due);
+        if (_simulation.Tick >= due)
+            return;
+
+        // Reducers also run between ticks.
+        CollectChanges(hasStepped: false);
+        while (_simulation.Tick < due)
+        {
+            _world.Truth.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
+            _simulation.Step(_simulation.Tick + 1, _world.Truth, _runCalls);
+            CollectChanges(hasStepped: true);
+        }
+    }
+
+    /// <summary>Queues corrections and the timing of inputs. Call it last before the connections are flushed.</summary>
+    public void Report(long nowMs)
+    {
+        foreach (var session in _stepped)
+        {
+            if (session is not { Connection: { } connection, Inputs: { } inputs })
+                continue;
+            if (nowMs >= inputs.CatchUp?.DeadlineMs)
+                EndCatchUp(session);
+            // A thin client has no prediction to correct.
+            inputs.NeedsCorrection &= !session.IsThin;
+            if (
+                inputs is { NeedsCorrection: true, CatchUp: null }
+                && nowMs - inputs.CorrectedMs >= CorrectionIntervalMs
+            )
+            {
+                Correct(session, connection, nowMs);
+            }
+            if (inputs.Closest is var (tick, earlyMs) && !session.IsThin)
+            {
+                var intervalMs =
+                    earlyMs <= 0 ? CorrectionIntervalMs
+                    : connection.BytesWaiting > 0 ? TimingIntervalMs
+                    : TimingIntervalMsMax;
+                if (nowMs - inputs.TimingSentMs < intervalMs)
+                    continue;
+                (inputs.Closest, inputs.TimingSentMs) = (null, nowMs);
+                SendTiming(connection, tick, earlyMs);
+            }
+        }
+    }
+
+    private static void SendTiming(Routing.Connection connection, long tick, long earlyMs)
+    {
+        Span<byte> payload = stackalloc byte[sizeof(short)];
+        BinaryPrimitives.WriteInt16LittleEndian(payload, (short)Math.Max(earlyMs, short.MinValue));
+        connection.Send(Kind.InputTiming, (uint)tick, payload);
+    }
+
+    private void Correct(Session session, Routing.Connection connection, long nowMs)
+    {
+        var inputs = session.Inputs!;
+        if (nowMs - inputs.CorrectedMs > 4 * CorrectionIntervalMs)
+            inputs.WrongSinceMs = nowMs;
+        else if (nowMs - inputs.WrongSinceMs > MispredictsMs)
+            _world.OnMispredicts(session, nowMs);
+        (inputs.NeedsCorrection, inputs.CorrectedMs) = (false, nowMs);
+        Corrections++;
+        session.Corrections++;
+        ServerMeter.Corrections.Add(1);
+        connection.Send(Kind.Motion, (uint)_simulation.Tick, [.. session.LastState, (byte)session.Marks]);
+        _changed(session, AvatarChanges.None);
+    }
+
+    /// <summary>
+    /// Steps the owed ticks up to an input's. Returns false if that input is for a tick still to run.
+    /// </summary>
+    private bool TryCatchUp(Session session, long tick, ReadOnlySpan<byte> input)
+    {
+        var (inputs, avatar) = (session.Inputs!, session.Avatar!);
+        Span<byte> released = stackalloc byte[input.Length];
+        while (inputs.CatchUp is { } owed && inputs.NewestTick < Math.Min(tick, _simulation.Tick))
+        {
+            var next = inputs.NewestTick + 1;
+            _simulation.Release(avatar.State, released);
+            inputs.SkipTo(next, next == tick ? input : released);
+            _simulation.CatchUp(
+                avatar,
+                next,
+                next == tick ? input : released,
+                next > owed.QuietUntilTick ? _world.Truth : null
+            );
+            if (avatar.Changes.HasFlag(AvatarChanges.Edited))
+                EndCatchUp(session);
+        }
+
+        if (inputs.NewestTick >= _simulation.Tick)
+            EndCatchUp(session);
+        return tick <= inputs.NewestTick;
+    }
+
+    private void EndCatchUp(Session session)
+    {
+        if (session.Inputs is not { CatchUp: not null } inputs)
+            return;
+        inputs.CatchUp = null;
+        if (inputs.NewestTick < _simulation.Tick)
+        {
+            Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
+            _simulation.Release(session.LastState, released);
+            inputs.SkipTo(_simulation.Tick, released);
+            inputs.NeedsCorrection = true;
+        }
+
+        _changed(session, AvatarChanges.Stepped);
+    }
+
+    private void CollectChanges(bool hasStepped)
+    {
+        foreach (var session in _stepped)
+        {
+            var avatar = session.Avatar!;
+            (var changes, avatar.Changes) = (avatar.Changes, AvatarChanges.None);
+            if (changes.HasFlag(AvatarChanges.Edited) && session.Inputs is { } inputs)
+            {
+                // The change starts on the server's clock, however many ticks the player is owed.
+                EndCatchUp(session);
+                (inputs.NeedsCorrection, inputs.CorrectedMs) = (true, 0);
+            }
+
+            if (hasStepped)
+                session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0 && session.Inputs.CatchUp is null);
+            session.History?.Record(_simulation.Tick, avatar);
+            if (changes != AvatarChanges.None)
+                _changed(session, changes);
+        }
+    }
+
+    private void RunCalls(long tick)
+    {
+        for (var i = 0; i < _calls.Count; i++)
+        {
+            if (_calls[i].Tick <= tick)
+                Take(i--, runs: true);
+        }
+    }
+
+    private void Take(int index, bool runs)
+    {
+        var call = _calls[index];
+        _calls.RemoveAt(index);
+        if (runs)
+        {
+            _rewind.Begin(call.Session, call.Request);
+            _world.RunHeldCall(call.Session, call.Request, call.IsExcess);
+            _rewind.End();
+        }
+
+        ArrayPool<byte>.Shared.Return(call.Request.Array!);
+    }
+
+    private readonly record struct HeldCall(Session Session, long Tick, ArraySegment<byte> Request, bool IsExcess);
+}

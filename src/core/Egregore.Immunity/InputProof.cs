@@ -1,0 +1,49 @@
+using System.Buffers.Binary;
+using Egregore.Wire;
+
+namespace Egregore.Immunity;
+
+/// <summary>Whether a device's signature counts as a player's.</summary>
+public delegate bool SignsFor(PeerId device, PeerId player);
+
+/// <summary>
+/// A player signs the inputs that it sends to its peers. They prove an offence if the player sent the server other
+/// inputs for the same ticks. It does not matter who brings the proof.
+/// </summary>
+public static class InputProof
+{
+    /// <summary>The longest <see cref="SignedInputs"/>, in bytes.</summary>
+    public const int BytesMax = 16 * 1024;
+
+    /// <summary>What the signature covers.</summary>
+    public static byte[] SigningBytes(SignedInputs inputs)
+    {
+        Span<byte> numbers = stackalloc byte[sizeof(uint) + (2 * sizeof(long))];
+        BinaryPrimitives.WriteUInt32LittleEndian(numbers, inputs.Crowd);
+        BinaryPrimitives.WriteInt64LittleEndian(numbers[4..], inputs.WelcomeTick);
+        BinaryPrimitives.WriteInt64LittleEndian(numbers[12..], inputs.LastTick);
+        return [.. "egregore/inputs/1"u8, .. numbers, .. inputs.Inputs.Span];
+    }
+
+    /// <summary>Reads untrusted bytes, without verifying the signature. Null if they are malformed.</summary>
+    public static SignedInputs? Read(ReadOnlySpan<byte> message) =>
+        message.Length <= BytesMax
+        && SignedInputs.TryRead(message, out var inputs) == VerifyError.None
+        && PlayerKeys.IsWellFormed(inputs!.PublicKey.Span)
+        && inputs.Signature.Length == EnvelopeCodec.SignatureBytes
+        && inputs.LastTick is > 0 and < 1L << 40
+            ? inputs
+            : null;
+
+    /// <summary>The player who has signed inputs; null if the signature is wrong or does not count.</summary>
+    public static PeerId? SignerOf(SignedInputs inputs, SignsFor signsFor)
+    {
+        var key = inputs.PublicKey.Span;
+        var player = PeerId.FromPublicKey(key);
+        return
+            signsFor(PlayerKeys.DeviceOf(key), player)
+            && EcdsaP256.Verify(PlayerKeys.Point(key), SigningBytes(inputs), inputs.Signature.Span)
+            ? player
+            : null;
+    }
+}

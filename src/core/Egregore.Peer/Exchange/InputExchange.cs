@@ -1,0 +1,366 @@
+using Egregore.Immunity;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>The state of the exchange of inputs with one peer.</summary>
+public enum ExchangeState : byte
+{
+    /// <summary>This client offers it whenever a direct link is open, and waits for the peer's offer.</summary>
+    Offering,
+
+    /// <summary>Both send their inputs.</summary>
+    Streaming,
+
+    /// <summary>The peer's stream had a fault. For a while, this client neither sends nor uses inputs.</summary>
+    Paused,
+
+    /// <summary>The same for the rest of the match.</summary>
+    Closed,
+}
+
+/// <summary>Checks one peer's direct stream: it must be what the server ran, signed, and on time.</summary>
+/// <remarks>
+/// <para>
+/// A link is an exchange. A cheater could listen to its rival's inputs and withhold or forge its own, and so see first.
+/// So every fault stops the inputs in both directions, and both players use the server's copies, as on a central
+/// server. Nobody has to decide whose fault it was. Each fault adds points; the pause doubles with each point, and six
+/// close the exchange.
+/// </para>
+/// <para>
+/// The peer cannot know which ticks are compared: the server's audits come at random times. See
+/// docs/concepts/movement.md.
+/// </para>
+/// </remarks>
+internal sealed class InputExchange(ClientCore client, PeerId peer)
+{
+    /// <summary>A stream is silent when its tick is this much later than the server's copy would have been.</summary>
+    public const int OverdueMs = 250;
+
+    // The server's copy waits about this long for its snapshot.
+    private const int SlackMs = 20;
+
+    // Changes of input that come later than that add up, so that a lost packet passes and a habit does not.
+    private const int LateMsMax = 250;
+    private const double LateMsForgivenPerMs = 0.005;
+
+    // An audit that differs from the stream as a late input would make it differ counts as this much lateness.
+    private const int MismatchMs = 100;
+    private const double DriftUnitsMax = 1;
+
+    // For the peer's answer to the first inputs, and after this client has stalled.
+    private const int GraceMs = 600;
+
+    // An audit follows each change of input, and a signature each move.
+    private const int UnconfirmedMsMax = ProtocolLimits.AuditMsMax + 1_500;
+    private const int UnsignedMsMax = 6_000;
+
+    private const int DoubtfulPoints = 3;
+    private const int ClosingPoints = 6;
+    private const int PointForgivenMs = 60_000;
+    private const int VoteAgainMs = 5_000;
+
+    private readonly byte[] _audited = new byte[client.Rules.StateSizeBytes];
+    private TokenBucket _signatures = new(2, 4, client.NowMs);
+    private long _auditedTick;
+    private long _mismatchTick;
+    private long _unconfirmedTick;
+    private long _unsignedTick;
+    private long _signedTick;
+    private long _untilMs;
+    private long _forgivenMs;
+    private long _votedMs;
+    private (double Ms, long AtMs) _late;
+
+    // The tick of the last fault that a signature could prove, and the newest signed inputs.
+    private long _suspectTick;
+    private (long LastTick, byte[]? Message) _signed;
+
+    public PeerId Peer => peer;
+
+    public ExchangeState State { get; private set; }
+
+    public int Points { get; private set; }
+
+    /// <summary>Null unless it is streaming.</summary>
+    public InputStream? Stream { get; private set; }
+
+    /// <summary>
+    /// Whether the stream is drawn. That begins when it has proved as fast as the way through the server.
+    /// </summary>
+    public bool IsUsed { get; private set; }
+
+    /// <summary>How long after their tick its inputs usually arrive, in milliseconds; negative if before.</summary>
+    public double ArrivalMs { get; private set; }
+
+    /// <summary>Whether the peer has been sent inputs that this client has not signed yet.</summary>
+    public bool IsOwedSignature { get; set; }
+
+    /// <summary>A vote that the server has not been sent yet.</summary>
+    public Offence? Vote { get; set; }
+
+    private long ServerMs => client.NowMs + client.TruthOffsetMs;
+
+    /// <summary>The time of the tick whose copy from the server would arrive now.</summary>
+    private long CopyMs => ServerMs - (long)Math.Max(0, client.TruthRttMs / 2);
+
+    /// <summary>The peer's offer or its inputs have arrived.</summary>
+    public void Start()
+    {
+        if (State != ExchangeState.Offering)
+            return;
+        (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(client.Rules), client.NowMs + GraceMs);
+        (_auditedTick, _unconfirmedTick, _unsignedTick, _forgivenMs) = (0, 0, 0, client.NowMs);
+    }
+
+    /// <summary>Ends the stream without a fault, as when the peer has left sight.</summary>
+    public void Stop()
+    {
+        if (State == ExchangeState.Streaming)
+            (State, Stream, IsUsed) = (ExchangeState.Offering, null, false);
+    }
+
+    /// <summary>This client has stalled, so what it receives now says nothing about the peer's timing.</summary>
+    public void Excuse()
+    {
+        if (State == ExchangeState.Streaming)
+            _untilMs = client.NowMs + GraceMs;
+    }
+
+    /// <summary>
+    /// The neighbours have voted against the peer. That counts only if this client has found a fault too.
+    /// </summary>
+    public void OnSuspected()
+    {
+        if (Points > 0)
+            (State, Stream, IsUsed) = (ExchangeState.Closed, null, false);
+    }
+
+    /// <summary>Returns false for a tick that no honest client has reached: a speed hack.</summary>
+    public bool CheckPace(long tick)
+    {
+        if (client.Clock.TimeOf(tick) <= ServerMs + ProtocolLimits.LeadMsMax)
+            return true;
+        Fault(Offence.Pace, ClosingPoints);
+        return false;
+    }
+
+    /// <param name="message">Its pace has been checked.</param>
+    /// <param name="neighbour">The peer.</param>
+    /// <param name="hasServerCopy">Whether the server sends the peer's states, too.</param>
+    public void Receive(InputReader message, Neighbour neighbour, bool hasServerCopy)
+    {
+        var (stream, before) = (Stream!, Stream!.NewestTick);
+        var changedTick = stream.Add(message);
+        if (stream.NewestTick == before)
+            return;
+        if (changedTick is { } from && IsUsed)
+            neighbour.Track.Resimulate(from);
+        // The signature of the first inputs may have overtaken them, and come before the stream began.
+        var needsSignature = (message.Header == 0 || changedTick is not null) && client.NowMs >= _untilMs;
+        if (needsSignature && _unsignedTick == 0 && stream.NewestTick > _signedTick)
+            _unsignedTick = stream.NewestTick;
+        var arrivalMs = ServerMs - client.Clock.TimeOf(stream.NewestTick);
+        ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / 8);
+        IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - CopyMs + SlackMs;
+        if (changedTick is not { } tick || !hasServerCopy)
+            return;
+
+        if (
+            _unconfirmedTick == 0
+            && tick > neighbour.ServerTick
+            && !client.Interest.HasInput(neighbour.ServerState, stream.At(tick))
+        )
+        {
+            _unconfirmedTick = tick;
+        }
+        AddLateness(CopyMs - SlackMs - client.Clock.TimeOf(tick));
+    }
+
+    /// <summary>
+    /// The server's state of the peer has arrived, and is not yet the base of its track. The input in it is compared
+    /// once the stream has reached its tick.
+    /// </summary>
+    /// <param name="neighbour">The peer.</param>
+    /// <param name="tick">The tick of the state.</param>
+    /// <param name="isPredictable">Whether the state follows from the last one by steps alone.</param>
+    public void OnServerState(Neighbour neighbour, long tick, bool isPredictable)
+    {
+        if (tick >= _unconfirmedTick)
+            _unconfirmedTick = 0;
+        if (_auditedTick != 0 || Stream is null)
+            return;
+        _auditedTick = tick;
+        neighbour.ServerState.CopyTo(_audited, 0);
+        if (
+            isPredictable
+            && neighbour.Path == NeighbourPath.Direct
+            && neighbour.Track.PositionAt(tick).DistanceTo(client.Rules.Position(_audited)) > DriftUnitsMax
+        )
+        {
+            OnMismatch(tick);
+        }
+    }
+
+    public void ReceiveSignature(ReadOnlySpan<byte> message)
+    {
+        if (
+            (Stream is null && _suspectTick == 0)
+            || !_signatures.TryTake(1, client.NowMs)
+            || !client.Exchanges.Crypto.CanVerify
+            || InputProof.Read(message) is not { } signed
+            || PeerId.FromPublicKey(signed.PublicKey.Span) != peer
+        )
+        {
+            return;
+        }
+
+        var bytes = InputProof.SigningBytes(signed);
+        client.Exchanges.Crypto.Verify(signed.PublicKey.Span, signed.Signature.Span, bytes, isValid =>
+        {
+            if (isValid)
+                OnSigned(signed);
+        });
+    }
+
+    /// <summary>The signed inputs that may prove the last fault to the server, once; otherwise null.</summary>
+    public byte[]? TakeEvidence()
+    {
+        if (_suspectTick == 0 || _signed.Message is not { } message || _signed.LastTick < _suspectTick)
+            return null;
+        (_suspectTick, _signed) = (0, default);
+        return message;
+    }
+
+    /// <summary>Runs the checks that depend on time. Call it once per frame.</summary>
+    /// <param name="hasServerCopy">Whether the server sends the peer's states. Without them, nothing is late.</param>
+    public void Update(bool hasServerCopy)
+    {
+        if (State == ExchangeState.Paused && client.NowMs >= _untilMs)
+            State = ExchangeState.Offering;
+        if (Stream is not { } stream || client.NowMs < _untilMs)
+            return;
+        if (Points > 0 && client.NowMs - _forgivenMs >= PointForgivenMs)
+            (Points, _forgivenMs) = (Points - 1, client.NowMs);
+        if (!hasServerCopy)
+            (_auditedTick, _unconfirmedTick) = (0, 0);
+
+        var isSilent = IsOlder(stream.CoveredTick, OverdueMs);
+        if (isSilent && !hasServerCopy)
+            Stop();
+        else if (isSilent)
+            Fault(Offence.Delay, 1);
+        else if (_unsignedTick != 0 && IsOlder(_unsignedTick, UnsignedMsMax))
+            Fault(Offence.Withholding, DoubtfulPoints);
+        else if (_unconfirmedTick != 0 && IsOlder(_unconfirmedTick, UnconfirmedMsMax))
+            FaultAt(_unconfirmedTick, Offence.Delay);
+        else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
+            Audit(stream);
+    }
+
+    private void Audit(InputStream stream)
+    {
+        (var tick, _auditedTick) = (_auditedTick, 0);
+        if (stream.HeldAt(tick).IsEmpty || Matches(tick))
+            return;
+        // An honest player's input may have reached the server late. Its signature tells.
+        for (var earlier = tick - client.Clock.TickAt(OverdueMs); earlier < tick; earlier++)
+        {
+            if (!Matches(earlier))
+                continue;
+            _suspectTick = tick;
+            OnMismatch(tick);
+            return;
+        }
+
+        FaultAt(tick, MayBeLate(stream, tick) ? Offence.Delay : Offence.Equivocation);
+
+        bool Matches(long at) =>
+            stream.HeldAt(at) is { IsEmpty: false } input && client.Interest.HasInput(_audited, input);
+    }
+
+    /// <summary>
+    /// Whether long delays can explain the audited input. The server then repeats an old input or releases it, and its
+    /// latch mixes the fields of inputs that arrive together. A new stream lacks the old inputs.
+    /// </summary>
+    private bool MayBeLate(InputStream stream, long tick)
+    {
+        Span<byte> released = stackalloc byte[client.Rules.InputSizeBytes];
+        client.Simulation.Release(_audited, released);
+        var isNewStream = stream.HeldAt(tick - client.Clock.TickAt(OverdueMs)).IsEmpty;
+        if (isNewStream || client.Interest.HasInput(_audited, released))
+            return true;
+        foreach (var field in client.Rules.InputFields)
+        {
+            var isKnown = false;
+            for (var earlier = tick - client.Rules.TickRateHz; earlier <= tick && !isKnown; earlier++)
+            {
+                isKnown =
+                    stream.HeldAt(earlier) is { IsEmpty: false } input
+                    && client.Interest.HasField(_audited, input, field);
+            }
+            if (!isKnown)
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>One late input shows in several audits, and counts once.</summary>
+    private void OnMismatch(long tick)
+    {
+        if (client.Clock.TimeOf(tick - _mismatchTick) < 2 * OverdueMs)
+            return;
+        _mismatchTick = tick;
+        AddLateness(MismatchMs);
+    }
+
+    private void AddLateness(long lateMs)
+    {
+        if (lateMs <= 0 || client.NowMs < _untilMs)
+            return;
+        var leftMs = Math.Max(0, _late.Ms - ((client.NowMs - _late.AtMs) * LateMsForgivenPerMs));
+        _late = (leftMs + lateMs, client.NowMs);
+        if (_late.Ms > LateMsMax)
+            Fault(Offence.Delay, 1);
+    }
+
+    private void OnSigned(SignedInputs signed)
+    {
+        var inputs = new InputReader(signed.Inputs.Span, client.Rules.InputSizeBytes, signed.LastTick);
+        if (inputs.Tick == signed.LastTick)
+            return;
+        if (inputs.Tick < _unsignedTick && signed.LastTick >= _unsignedTick)
+            _unsignedTick = 0;
+        _signedTick = Math.Min(signed.LastTick, Stream?.NewestTick + client.Rules.TickRateHz ?? 0);
+        // Written anew, so that the peer cannot pad what this client may forward.
+        _signed = (signed.LastTick, signed.ToArray());
+        if (Stream?.Contradicts(inputs) == true)
+            Fault(Offence.Withholding, ClosingPoints);
+    }
+
+    private bool IsOlder(long tick, int ms) => CopyMs - client.Clock.TimeOf(tick) > ms;
+
+    /// <summary>The server has run another input in a tick than the stream had.</summary>
+    private void FaultAt(long tick, Offence offence)
+    {
+        _suspectTick = tick;
+        Fault(offence, offence == Offence.Delay ? DoubtfulPoints : ClosingPoints);
+    }
+
+    private void Fault(Offence offence, int points)
+    {
+        Points = Math.Min(Points + points, ClosingPoints);
+        State = Points < ClosingPoints && State != ExchangeState.Closed ? ExchangeState.Paused : ExchangeState.Closed;
+        (Stream, IsUsed, _late, _untilMs) = (null, false, default, client.NowMs + (1_000L << Points));
+        client.Nearby.Find(peer)?.OnFault(offence, client.NowMs);
+        // A bad link looks like delay, so that is nothing to tell others.
+        if (State != ExchangeState.Closed || offence == Offence.Delay || client.NowMs - _votedMs < VoteAgainMs)
+            return;
+        (Vote, _votedMs) = (offence, client.NowMs);
+        client.Stats.Votes++;
+        if (!client.Server.IsLive)
+            client.Modules.OnViolation(new Vote { Peer = peer, Offence = (byte)offence }.ToArray());
+    }
+}

@@ -1,0 +1,67 @@
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>The newest inputs that one peer has sent over its direct link.</summary>
+internal sealed class InputStream(IMotion motion)
+{
+    // A signature covers two seconds, and takes a while to arrive.
+    private const int KeptSeconds = 4;
+
+    private readonly long[] _ticks = new long[KeptSeconds * motion.TickRateHz];
+    private readonly byte[] _inputs = new byte[KeptSeconds * motion.TickRateHz * motion.InputSizeBytes];
+
+    public long NewestTick { get; private set; }
+
+    /// <summary>The last tick for which the peer has said what it holds: sent, or promised to be unchanged.</summary>
+    public long CoveredTick { get; private set; }
+
+    /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
+    public ReadOnlySpan<byte> At(long tick) => tick > 0 && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
+
+    /// <summary>The same, or else the last input before that tick, which holds for a resting peer.</summary>
+    public ReadOnlySpan<byte> HeldAt(long tick)
+    {
+        for (var earlier = Math.Min(tick, NewestTick); earlier > NewestTick - _ticks.Length; earlier--)
+        {
+            if (At(earlier) is { IsEmpty: false } input)
+                return input;
+        }
+
+        return [];
+    }
+
+    /// <summary>Adds the ticks of a message that are newer than all before.</summary>
+    /// <returns>The first of them whose input differs from the one before it; null if none does.</returns>
+    public long? Add(InputReader message)
+    {
+        long? changedTick = null;
+        while (message.MoveNext())
+        {
+            if (message.Tick <= NewestTick)
+                continue;
+            if (NewestTick != 0 && !message.Input.SequenceEqual(Slot(NewestTick)))
+                changedTick ??= message.Tick;
+            NewestTick = _ticks[message.Tick % _ticks.Length] = message.Tick;
+            message.Input.CopyTo(Slot(NewestTick));
+            CoveredTick = NewestTick + Math.Min(message.Header, motion.TickRateHz);
+        }
+
+        return changedTick;
+    }
+
+    /// <summary>Whether the peer has sent another input for one of these ticks.</summary>
+    public bool Contradicts(InputReader signed)
+    {
+        while (signed.MoveNext())
+        {
+            if (At(signed.Tick) is { IsEmpty: false } sent && !sent.SequenceEqual(signed.Input))
+                return true;
+        }
+
+        return false;
+    }
+
+    private Span<byte> Slot(long tick) =>
+        _inputs.AsSpan((int)(tick % _ticks.Length) * motion.InputSizeBytes, motion.InputSizeBytes);
+}

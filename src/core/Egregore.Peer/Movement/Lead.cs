@@ -1,0 +1,91 @@
+namespace Egregore.Peer;
+
+/// <summary>
+/// The clock by which a client predicts. It runs ahead of the server's, so that each input arrives just before its
+/// tick.
+/// </summary>
+/// <remarks>
+/// <para>
+/// A sample is the server's clock when a message arrived, minus this host's when it left: the way there, plus the
+/// difference of the clocks. So nothing assumes that both ways take equally long. The lead is the slowest recent
+/// sample, plus one frame, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored:
+/// covering it would delay every input to save a few. </para> <para>The clock follows by running at 0.98 to 1.1 times
+/// its normal speed, as in Unity's Netcode for Entities.</para>
+/// </remarks>
+internal sealed class Lead
+{
+    /// <summary>The margin that a good connection needs, in milliseconds.</summary>
+    public const int MarginMsMin = 10;
+
+    private const int SafetyMs = 6;
+    private const int JitterMsMax = 80;
+    private const int NewestSamples = 4;
+    private const int AveragedFrames = 20;
+    private const int FrameMsMax = 250;
+
+    // The estimate of the server's clock is at most 250 ms ahead, so this stays within ProtocolLimits.LeadMsMax.
+    private const int LeadMsMax = 600;
+    private const double RiseRate = 0.1;
+    private const double FallRate = 0.02;
+    private const int SlewMsMax = 150;
+
+    // The welcome's sample is rough, so the first pings replace it at once.
+    private const int SettleMs = 2_000;
+
+    private readonly long[] _samples = new long[12];
+    private int _count;
+    private long _frames;
+    private long _fastestMs;
+    private long _slowestMs;
+    private double _settledMs;
+
+    /// <summary>This clock minus the host's, in milliseconds.</summary>
+    public double OffsetMs { get; private set; }
+
+    /// <summary>The usual time between two frames. An input waits up to that long before it is sampled.</summary>
+    public double FrameMs { get; private set; } = 17;
+
+    /// <summary>How much sooner than necessary an input leaves on the fastest way, in milliseconds.</summary>
+    public double MarginMs => OffsetMs - FrameMs - _fastestMs;
+
+    public void AddSample(long arrivedMinusSentMs)
+    {
+        _samples[_count++ % _samples.Length] = arrivedMinusSentMs;
+        _fastestMs = arrivedMinusSentMs;
+        for (var i = Math.Max(0, _count - NewestSamples); i < _count; i++)
+            _fastestMs = Math.Min(_fastestMs, _samples[i % _samples.Length]);
+        _slowestMs = _fastestMs;
+        foreach (var sample in _samples.AsSpan(0, Math.Min(_count, _samples.Length)))
+            _slowestMs = sample <= _fastestMs + JitterMsMax ? Math.Max(_slowestMs, sample) : _slowestMs;
+    }
+
+    /// <summary>Forgets the samples, which were of another clock or none, and starts with a rough one.</summary>
+    public void Restart(long arrivedMinusSentMs, long serverOffsetMs, double nowMs)
+    {
+        (_count, _fastestMs, _slowestMs, _settledMs) = (0, arrivedMinusSentMs, arrivedMinusSentMs, nowMs + SettleMs);
+        OffsetMs = Target(serverOffsetMs);
+    }
+
+    /// <summary>Call it once per frame, also before the first welcome.</summary>
+    public void AddFrame(double passedMs)
+    {
+        if (passedMs > 0)
+            FrameMs += (Math.Min(passedMs, FrameMsMax) - FrameMs) / Math.Min(++_frames, AveragedFrames);
+    }
+
+    /// <summary>Call it once per frame.</summary>
+    /// <param name="passedMs">Since the last frame.</param>
+    /// <param name="serverOffsetMs">The estimate of the server's clock, minus the host's.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    public void Advance(double passedMs, long serverOffsetMs, double nowMs)
+    {
+        var errorMs = Target(serverOffsetMs) - OffsetMs;
+        OffsetMs +=
+            nowMs < _settledMs || errorMs is > SlewMsMax or < -2 * SlewMsMax
+                ? errorMs
+                : Math.Clamp(errorMs, -FallRate * passedMs, RiseRate * passedMs);
+    }
+
+    private double Target(long serverOffsetMs) =>
+        Math.Clamp(_slowestMs + FrameMs + SafetyMs, serverOffsetMs, serverOffsetMs + LeadMsMax);
+}

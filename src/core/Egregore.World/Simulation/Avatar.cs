@@ -1,0 +1,54 @@
+using Egregore.Wire;
+
+namespace Egregore.World;
+
+/// <summary>Supplies an avatar's inputs.</summary>
+internal interface IInputSource
+{
+    /// <summary>Writes the input for a tick. Returns false if the avatar does not move in it.</summary>
+    bool TryRead(long tick, ReadOnlySpan<byte> state, Span<byte> input);
+}
+
+/// <summary>What has happened to an avatar since its host last cleared the flags.</summary>
+[Flags]
+internal enum AvatarChanges : byte
+{
+    None = 0,
+
+    /// <summary>A step has changed its state.</summary>
+    Stepped = 1,
+
+    /// <summary>A reducer has changed its state.</summary>
+    Edited = 2,
+
+    /// <summary>A reducer has teleported it.</summary>
+    Teleported = 4,
+
+    /// <summary>Its input is not that of the step before.</summary>
+    Steered = 8,
+}
+
+/// <summary>A player or an NPC in a <see cref="Simulation"/>.</summary>
+internal sealed class Avatar(PeerId id, int stateBytes)
+{
+    public PeerId Id => id;
+
+    /// <summary>The motion state, which ends with the input that produced it.</summary>
+    public byte[] State { get; } = new byte[stateBytes];
+
+    /// <summary>
+    /// False while the player is away. Reducers can then move it, but not see it, and it takes no steps.
+    /// </summary>
+    public bool IsPresent { get; set; }
+
+    /// <summary>Null if another machine steps it.</summary>
+    public IInputSource? Inputs { get; set; }
+
+    /// <summary>For each of the game's areas, whether it is inside. Null before its first step.</summary>
+    public bool[]? IsInside { get; set; }
+
+    /// <summary>Counts its teleports, so that screens need not guess them from the distance.</summary>
+    public byte Teleports { get; set; }
+
+    public AvatarChanges Changes { get; set; }
+}

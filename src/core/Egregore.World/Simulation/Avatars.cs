@@ -1,0 +1,158 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+
+namespace Egregore.World;
+
+/// <summary>
+/// The players of a <see cref="Simulation"/>, with their motion states. Reducers read them as
+/// <see cref="ReducerContext.Here"/>, <see cref="ReducerContext.State"/> and <see cref="ReducerContext.PeersNear"/>.
+/// </summary>
+/// <remarks>One thread. A client puts in its own state and those of its neighbours, for its predictions.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Avatars
+{
+    // In a journal: u64, u64 peer | u16 bytes of the state, 0: not known | state. With SeenFlag in the length, the
+    // bytes are the Position at which the sender saw the peer.
+    private const int HeaderBytes = 18;
+    private const int SeenFlag = 0x8000;
+
+    private readonly Dictionary<PeerId, Avatar> _byId = [];
+    private readonly Dictionary<PeerId, Position> _seen = [];
+    private readonly IMotionRules? _rules;
+
+    internal Avatars(IMotionRules? rules) => _rules = rules;
+
+    /// <summary>The number of players.</summary>
+    public int Count => All.Count;
+
+    internal IMotionRules Rules => _rules!;
+
+    /// <summary>In the order in which they came, which no player can choose by its id.</summary>
+    internal List<Avatar> All { get; } = [];
+
+    /// <summary>Lag compensation; null on a client and in a replay.</summary>
+    internal IRewind? Rewind { get; set; }
+
+    /// <summary>Adds a player, or replaces its state.</summary>
+    /// <exception cref="ArgumentException">Not of the size that the game's rules say.</exception>
+    public void Set(PeerId peer, ReadOnlySpan<byte> state)
+    {
+        if (state.Length != _rules?.StateSizeBytes)
+            throw new ArgumentException($"A state has {_rules?.StateSizeBytes ?? 0} bytes.", nameof(state));
+        if (!_byId.TryGetValue(peer, out var avatar))
+            All.Add(_byId[peer] = avatar = new Avatar(peer, state.Length));
+        state.CopyTo(avatar.State);
+        avatar.IsPresent = true;
+    }
+
+    /// <summary>Forgets a player who has gone.</summary>
+    public bool Remove(PeerId peer) => _byId.Remove(peer, out var avatar) && All.Remove(avatar);
+
+    /// <summary>A player's state; empty if it is not in the world.</summary>
+    public ReadOnlySpan<byte> Find(PeerId peer) => Get(peer) is { IsPresent: true } avatar ? avatar.State : [];
+
+    internal Avatar? Get(PeerId peer) => _byId.GetValueOrDefault(peer);
+
+    internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
+
+    /// <summary>The players at most <paramref name="distance"/> away, in 1/256 unit.</summary>
+    internal PeerId[] Near(Position middle, int distance)
+    {
+        var near = new List<PeerId>();
+        foreach (var avatar in All)
+        {
+            if (avatar.IsPresent && PositionOf(avatar.State).IsWithinRaw(distance, middle))
+                near.Add(avatar.Id);
+        }
+
+        return [.. near];
+    }
+
+    /// <summary>
+    /// Where the sender saw a player: as the server rewinds it, as it was loaded, or else the newest.
+    /// </summary>
+    internal Position Seen(PeerId sender, PeerId target, ReadOnlySpan<byte> state) =>
+        Rewind?.SeenBy(sender, target) ?? (_seen.TryGetValue(target, out var seen) ? seen : PositionOf(state));
+
+    internal void Clear()
+    {
+        _byId.Clear();
+        _seen.Clear();
+        All.Clear();
+    }
+
+    internal void Add(Avatar avatar) => All.Add(_byId[avatar.Id] = avatar);
+
+    /// <summary>Makes these the states that a transaction asked for, as <see cref="Write"/> wrote them.</summary>
+    internal void Load(ReadOnlySpan<byte> asked)
+    {
+        Clear();
+        for (var entry = asked; TryRead(ref asked, out var peer, out var state); entry = asked)
+        {
+            if ((BinaryPrimitives.ReadUInt16LittleEndian(entry[16..]) & SeenFlag) != 0)
+            {
+                if (MemoryMarshal.TryRead<Position>(state, out var seen))
+                {
+                    _seen[peer] = seen;
+                }
+            }
+            // A shorter state is from before the motion got more fields at its end.
+            else if (state.Length > 0 && state.Length <= _rules?.StateSizeBytes)
+            {
+                Add(new Avatar(peer, _rules.StateSizeBytes) { IsPresent = true });
+                state.CopyTo(All[^1].State);
+            }
+        }
+    }
+
+    internal static void WriteSeen(ArrayBufferWriter<byte> to, PeerId peer, Position seen) =>
+        Write(to, peer, MemoryMarshal.AsBytes(new ReadOnlySpan<Position>(in seen)), SeenFlag);
+
+    internal static void Write(ArrayBufferWriter<byte> to, PeerId peer, ReadOnlySpan<byte> state, int flags = 0)
+    {
+        var bytes = to.GetSpan(HeaderBytes + state.Length);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, peer.High);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], peer.Low);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[16..], checked((ushort)(state.Length | flags)));
+        state.CopyTo(bytes[HeaderBytes..]);
+        to.Advance(HeaderBytes + state.Length);
+    }
+
+    /// <summary>Takes the first entry off the bytes; false where none is whole.</summary>
+    internal static bool TryRead(ref ReadOnlySpan<byte> bytes, out PeerId peer, out ReadOnlySpan<byte> state)
+    {
+        peer = default;
+        state = default;
+        if (bytes.Length < HeaderBytes)
+        {
+            return false;
+        }
+        var length = BinaryPrimitives.ReadUInt16LittleEndian(bytes[16..]) & ~SeenFlag;
+        if (length > bytes.Length - HeaderBytes)
+        {
+            return false;
+        }
+        peer = new PeerId(
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes),
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..])
+        );
+        state = bytes.Slice(HeaderBytes, length);
+        bytes = bytes[(HeaderBytes + length)..];
+        return true;
+    }
+}
+
+/// <summary>What the server knows of its players' screens.</summary>
+internal interface IRewind
+{
+    /// <summary>Where the sender of the running call drew the target; null if the call does not say.</summary>
+    Position? SeenBy(PeerId sender, PeerId target);
+
+    /// <summary>
+    /// How far behind its own tick a player draws the server's rows, in milliseconds; null for an NPC.
+    /// </summary>
+    int? ViewDelayMsOf(PeerId player);
+}

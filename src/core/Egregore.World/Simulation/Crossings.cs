@@ -1,0 +1,55 @@
+namespace Egregore.World;
+
+/// <summary>A game's areas, and the reducer call for a crossing: the area, whether it is left, and when.</summary>
+internal sealed record AreaTriggers(IReadOnlyList<Area> Areas, Func<Area, bool, long, ReducerCall> CallOf);
+
+/// <summary>The boundaries of areas that avatars have crossed in one tick, in the order of their crossing.</summary>
+internal sealed class Crossings(AreaTriggers triggers)
+{
+    private readonly List<Crossing> _found = [];
+
+    /// <summary>Tests the whole path of a step, so that a fast player cannot skip a thin area.</summary>
+    public void Find(Avatar avatar, Position from, Position to)
+    {
+        avatar.IsInside ??= new bool[triggers.Areas.Count];
+        for (var i = 0; i < triggers.Areas.Count; i++)
+        {
+            var area = triggers.Areas[i];
+            var (wasInside, isInside) = (avatar.IsInside[i], area.Contains(to));
+            if (isInside == wasInside && (isInside || from == to))
+                continue;
+            var (enter, exit) = area.Intersect(from, to);
+            var hasEntered = !wasInside && (isInside || (enter <= exit && !area.Contains(from)));
+            if (hasEntered)
+                Add(new Crossing(avatar, avatar.Teleports, i, IsExit: false, Math.Clamp(enter, 0, 1)));
+            if ((wasInside || hasEntered) && !isInside)
+                Add(new Crossing(avatar, avatar.Teleports, i, IsExit: true, Math.Clamp(exit, 0, 1)));
+        }
+    }
+
+    /// <summary>Runs <c>OnEnter</c> and <c>OnExit</c> for a step between two world times.</summary>
+    public void Fire(ISimulationHost host, long fromMs, long toMs)
+    {
+        foreach (var (avatar, teleports, area, isExit, fraction) in _found)
+        {
+            // A player who was teleported meanwhile never reaches its later crossings.
+            if (avatar.Teleports != teleports)
+                continue;
+            avatar.IsInside![area] = !isExit;
+            var atMs = fromMs + (long)((toMs - fromMs) * fraction);
+            host.RunHook(triggers.CallOf(triggers.Areas[area], isExit, atMs), avatar.Id);
+        }
+
+        _found.Clear();
+    }
+
+    private void Add(in Crossing crossing)
+    {
+        var index = _found.Count;
+        while (index > 0 && _found[index - 1].Fraction > crossing.Fraction)
+            index--;
+        _found.Insert(index, crossing);
+    }
+
+    private readonly record struct Crossing(Avatar Avatar, byte Teleports, int Area, bool IsExit, double Fraction);
+}

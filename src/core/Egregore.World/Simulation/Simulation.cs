@@ -1,0 +1,279 @@
+using System.ComponentModel;
+using System.Security.Cryptography;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>
+/// A world's state, and the rules that change it: rows, motion states, who is in which area, timers and the random
+/// counter. It has no sessions, sockets or clock. The server, a client's predictions and replays all run this class.
+/// </summary>
+/// <remarks>
+/// <para>
+/// The invariant: the state after <see cref="Step"/> depends only on the state before it, and on the tick's calls and
+/// inputs. A tick runs in this order:
+/// </para>
+/// <list type="number">
+/// <item>scheduled calls and game loops that are due;</item>
+/// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
+/// <item>one step of each avatar, with one input;</item>
+/// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
+/// <item>the game's <c>OnTick</c>.</item>
+/// </list>
+/// <para>
+/// This is the fixed command frame of Overwatch (Ford, GDC 2017). A game without a motion has no ticks: its host runs
+/// <see cref="Timers"/> by the clock, and calls as they arrive. One thread.
+/// </para>
+/// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Simulation
+{
+    /// <summary>The name of the reducer behind a game's <c>OnTick</c>.</summary>
+    internal const string TickName = "$tick";
+
+    private readonly SimulationLimits _limits;
+    private readonly IMotionRules? _motion;
+    private readonly MotionClock _clock;
+    private readonly byte[] _input;
+    private readonly byte[] _next;
+    private Crossings? _crossings;
+    private UndoLog? _undo;
+
+    internal Simulation(Database db, SimulationLimits limits)
+    {
+        (Db, _limits, _motion) = (db, limits, db.Definition.Motion);
+        Avatars = new Avatars(_motion);
+        Context = new ReducerContext(db);
+        _clock = new MotionClock(_motion?.TickRateHz ?? 1);
+        _input = new byte[_motion?.InputSizeBytes ?? 0];
+        _next = new byte[_motion?.StateSizeBytes ?? 0];
+    }
+
+    /// <summary>The tables.</summary>
+    public Database Db { get; }
+
+    /// <summary>The players.</summary>
+    public Avatars Avatars { get; }
+
+    /// <summary>The last tick that has run; see <see cref="MotionClock"/>.</summary>
+    public long Tick { get; internal set; }
+
+    /// <summary>The time that reducers see, in milliseconds since the Unix epoch.</summary>
+    public long WorldTimeMs { get; internal set; }
+
+    /// <summary>The number of the last transaction.</summary>
+    public ulong Transaction { get; internal set; }
+
+    /// <summary>By how much time dilation has put the world's time behind that of the ticks, in milliseconds.</summary>
+    internal long LagMs { get; set; }
+
+    /// <summary>Whether its transactions are a client's guesses, which have no numbers and move no player.</summary>
+    internal bool IsPrediction { get; init; }
+
+    /// <summary>Null if each call has a seed instead.</summary>
+    internal ICallRandom? Random
+    {
+        get;
+        set => (field, Context.RandomSource) = (value, value is null ? null : value.NextUInt64);
+    }
+
+    internal ReducerContext Context { get; }
+
+    internal Timers Timers => field ??= new Timers(this, _limits.LoopCatchUpMsMax);
+
+    /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
+    internal ReducerDefinition? TickRule => Db.Definition.FindReducer(TickName);
+
+    /// <summary>Told of an exception in the motion. The avatar stays as it was.</summary>
+    internal Action<Exception>? StepFailed { get; set; }
+
+    /// <summary>Avatars' steps since the start.</summary>
+    internal long Steps { get; private set; }
+
+    /// <summary>
+    /// The SHA-256 of what every player may know: the public rows and the motion states. Its cost is linear in both.
+    /// </summary>
+    public byte[] Hash()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Db.StateHash(publicOnly: true));
+        foreach (var avatar in Avatars.All)
+            hash.AppendData(avatar.IsPresent ? avatar.State : []);
+        return hash.GetHashAndReset();
+    }
+
+    /// <summary>
+    /// Computes one step of a motion state, and changes nothing. Clients predict their own avatar and their neighbours
+    /// with it. If the game's code throws, the state stays as it was.
+    /// </summary>
+    /// <param name="player">The player who moves.</param>
+    /// <param name="tick">The tick of the step.</param>
+    /// <param name="state">The state before it.</param>
+    /// <param name="input">The input; untrusted.</param>
+    /// <param name="next">Receives the state after it.</param>
+    public void Move(PeerId player, long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Span<byte> next)
+    {
+        try
+        {
+            using var scope = _motion!.MetersItself ? default : Db.Meter.Begin();
+            _motion.Step(state, input, new StepContext(Db, player, _clock.TimeOf(tick)) { Avatars = Avatars }, next);
+        }
+        // A hostile input must not stop the world for everybody else.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            state.CopyTo(next);
+            StepFailed?.Invoke(e);
+        }
+    }
+
+    /// <summary>Writes the input of a player who holds nothing down: zeros, if the game's code throws.</summary>
+    public void Release(ReadOnlySpan<byte> state, Span<byte> input)
+    {
+        try
+        {
+            _motion!.Release(state, input);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            input.Clear();
+            StepFailed?.Invoke(e);
+        }
+    }
+
+    /// <summary>Runs one tick. Each avatar's <see cref="Avatar.Inputs"/> supplies its input.</summary>
+    /// <param name="tick">Later than <see cref="Tick"/>. Ticks in between never run.</param>
+    /// <param name="host">Runs the transactions of timers, triggers and <c>OnTick</c>.</param>
+    /// <param name="runCalls">Runs the reducer calls of a tick, in their order.</param>
+    internal void Step(long tick, ISimulationHost host, Action<long> runCalls)
+    {
+        _undo?.Begin(tick);
+        Timers.Run(host, _clock.TimeOf(tick) - LagMs);
+        runCalls(tick);
+        for (var i = 0; i < Avatars.All.Count; i++)
+        {
+            if (
+                Avatars.All[i] is { IsPresent: true } avatar
+                && avatar.Inputs?.TryRead(tick, avatar.State, _input) == true
+            )
+            {
+                StepAvatar(avatar, tick, _input, findsCrossings: true);
+            }
+        }
+
+        Tick = tick;
+        FireCrossings(tick, host);
+        if (TickRule is { } rule && host.RunsLoops)
+            host.RunLoop(rule, WorldTimeMs);
+    }
+
+    /// <summary>Gives one avatar a tick that it has missed through the server's fault.</summary>
+    /// <param name="avatar">It took no step in that tick.</param>
+    /// <param name="tick">A tick that has run.</param>
+    /// <param name="input">The player's input for it.</param>
+    /// <param name="host">Runs its triggers; null if it fires none.</param>
+    internal void CatchUp(Avatar avatar, long tick, ReadOnlySpan<byte> input, ISimulationHost? host)
+    {
+        StepAvatar(avatar, tick, input, findsCrossings: host is not null);
+        if (host is not null)
+            FireCrossings(tick, host);
+        else
+            ResetAreas(avatar);
+    }
+
+    /// <summary>Counts an avatar as inside the areas in which it stands, without running a trigger.</summary>
+    internal void ResetAreas(Avatar avatar)
+    {
+        if (Db.Definition.Triggers is not { Areas: var areas })
+            return;
+        var position = _motion!.Position(avatar.State);
+        avatar.IsInside ??= new bool[areas.Count];
+        for (var i = 0; i < areas.Count; i++)
+            avatar.IsInside[i] = areas[i].Contains(position);
+    }
+
+    /// <summary>From now on, this many of the newest ticks can be undone.</summary>
+    internal void KeepUndoLog(int ticks) => _undo = new UndoLog(this, ticks);
+
+    /// <summary>Takes back a tick, and everything after it.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The tick is not in the undo log.</exception>
+    internal void Undo(long tick) =>
+        Tick =
+            _undo?.TryUndo(tick) == true
+                ? tick - 1
+                : throw new ArgumentOutOfRangeException(nameof(tick), tick, "The undo log does not have this tick.");
+
+    /// <summary>Writes the rows of a transaction that the server has run.</summary>
+    internal void Apply(ChangeReader changes)
+    {
+        while (changes.MoveNext())
+        {
+            var table = Db.FindDurable(changes.Table);
+            _ = changes.IsDelete ? table?.TryDeleteBytes(changes.Key) : table?.TryPutBytes(changes.Row);
+        }
+    }
+
+    internal void AdvanceTime(long worldTimeMs) => WorldTimeMs = Math.Max(WorldTimeMs, worldTimeMs);
+
+    /// <summary>
+    /// Opens a transaction and runs its reducer. End it with <see cref="Commit"/>, or with <see cref="Rollback"/>, as
+    /// after any exception.
+    /// </summary>
+    /// <returns>The reducer's encoded return value.</returns>
+    internal ReadOnlyMemory<byte> Begin(in Invocation call)
+    {
+        Random?.BeginCall();
+        Db.Begin(_limits.Transaction);
+        Context.Begin(
+            call.Sender,
+            WorldTimeMs,
+            IsPrediction ? 0 : Transaction + 1,
+            call.Seed,
+            _limits.ScheduledMax,
+            call.Avatars ?? Avatars,
+            _limits.StatesAskedMax,
+            IsPrediction
+        );
+        Context.BeginEvents();
+        if (call.Scheduled is { } scheduled)
+            Db.Table(Db.Definition.Scheduled).Delete(scheduled);
+        return call.Reducer?.Run(Context, call.Arguments);
+    }
+
+    /// <summary>Keeps the open transaction. <see cref="Database.Changes"/> has its rows until the next one.</summary>
+    internal void Commit()
+    {
+        Db.Commit();
+        _undo?.Add(Db.Changes);
+        if (IsPrediction)
+            return;
+        Transaction++;
+        Context.CommitMoves();
+    }
+
+    internal void Rollback() => Db.Rollback();
+
+    private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool findsCrossings)
+    {
+        Steps++;
+        Move(avatar.Id, tick, avatar.State, input, _next);
+        if (findsCrossings && Db.Definition.Triggers is { } triggers)
+            (_crossings ??= new(triggers)).Find(avatar, _motion!.Position(avatar.State), _motion.Position(_next));
+        if (_next.AsSpan().SequenceEqual(avatar.State))
+            return;
+        var isSteered = !_next.AsSpan().EndsWith(avatar.State.AsSpan(^input.Length));
+        avatar.Changes |= AvatarChanges.Stepped | (isSteered ? AvatarChanges.Steered : 0);
+        _next.CopyTo(avatar.State, 0);
+    }
+
+    private void FireCrossings(long tick, ISimulationHost host) =>
+        _crossings?.Fire(host, _clock.TimeOf(tick - 1) - LagMs, _clock.TimeOf(tick) - LagMs);
+}
+
+/// <summary>The bounds within which a <see cref="Simulation"/> runs reducers; see <see cref="TruthOptions"/>.</summary>
+internal readonly record struct SimulationLimits(
+    TransactionLimits Transaction,
+    int StatesAskedMax,
+    int ScheduledMax = 0,
+    int LoopCatchUpMsMax = 0
+);

@@ -1,0 +1,82 @@
+using System.Runtime.InteropServices;
+
+namespace Egregore.World;
+
+/// <summary>
+/// What a <see cref="Simulation"/> needs to take back its newest ticks: its small state as it was before each of them,
+/// and the rows that were written since. Rows are immutable, so these are only references.
+/// </summary>
+internal sealed class UndoLog(Simulation simulation, int ticksMax)
+{
+    private readonly List<Entry> _entries = [];
+
+    /// <summary>Call it before a tick changes anything.</summary>
+    public void Begin(long tick)
+    {
+        if (_entries.Count == ticksMax)
+            _entries.RemoveAt(0);
+        var avatars = simulation.Avatars.All.ConvertAll(avatar => new SavedAvatar(
+            avatar,
+            [.. avatar.State],
+            (bool[]?)avatar.IsInside?.Clone(),
+            avatar.IsPresent,
+            avatar.Teleports
+        ));
+        _entries.Add(
+            new Entry(
+                tick,
+                simulation.WorldTimeMs,
+                simulation.Transaction,
+                simulation.Random?.Counter ?? 0,
+                [.. simulation.Timers.LoopsDueMs],
+                avatars,
+                []
+            )
+        );
+    }
+
+    public void Add(List<RowChange> changes)
+    {
+        if (_entries.Count > 0)
+            _entries[^1].Rows.AddRange(changes);
+    }
+
+    /// <summary>
+    /// Restores the state before a tick. Returns false, and changes nothing, if that is not in the log.
+    /// </summary>
+    public bool TryUndo(long tick)
+    {
+        var index = _entries.FindIndex(entry => entry.Tick == tick);
+        if (index < 0)
+            return false;
+        for (var i = _entries.Count - 1; i >= index; i--)
+            Database.Undo(CollectionsMarshal.AsSpan(_entries[i].Rows));
+
+        var before = _entries[index];
+        _entries.RemoveRange(index, _entries.Count - index);
+        (simulation.WorldTimeMs, simulation.Transaction) = (before.WorldTimeMs, before.Transaction);
+        simulation.Random?.Counter = before.RandomCounter;
+        before.LoopsDueMs.CopyTo(simulation.Timers.LoopsDueMs, 0);
+        simulation.Avatars.Clear();
+        foreach (var (avatar, state, isInside, isPresent, teleports) in before.Avatars)
+        {
+            state.CopyTo(avatar.State, 0);
+            (avatar.IsInside, avatar.IsPresent, avatar.Teleports) = (isInside, isPresent, teleports);
+            simulation.Avatars.Add(avatar);
+        }
+
+        return true;
+    }
+
+    private sealed record SavedAvatar(Avatar Avatar, byte[] State, bool[]? IsInside, bool IsPresent, byte Teleports);
+
+    private sealed record Entry(
+        long Tick,
+        long WorldTimeMs,
+        ulong Transaction,
+        ulong RandomCounter,
+        long[] LoopsDueMs,
+        List<SavedAvatar> Avatars,
+        List<RowChange> Rows
+    );
+}

@@ -1,0 +1,418 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Authority.Tests.Support;
+using Egregore.Peer;
+using Egregore.Server.Tests.Support;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+using static Egregore.Authority.Tests.Movement.YardWorld;
+
+namespace Egregore.Authority.Tests.Movement;
+
+/// <summary>Mallory tries to see Ada over their direct link, while Ada sees her late or wrongly.</summary>
+public sealed class ExchangeTests
+{
+    private const int ServerMs = 40;
+    private const int DirectMs = 10;
+
+    private readonly TestWorld _world = Yard.Start(
+        () => new() { Spawn = Position.At(50, 50), BansCheaters = false },
+        network: new() { LatencyMs = ServerMs }
+    );
+    private readonly TestPlayer _ada;
+    private readonly TestPlayer _mallory;
+    private int _turns;
+
+    public ExchangeTests()
+    {
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = DirectMs };
+        (_ada, _mallory) = (Join("Ada"), Join("Mallory"));
+        Play(seconds: 5);
+        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+    }
+
+    /// <summary>Mallory, as Ada sees her.</summary>
+    private Peer.Neighbour Seen => _ada.ClientCore.FindNeighbour(_mallory.Id)!;
+
+    [Fact]
+    public void A_direct_link_shows_a_move_before_the_server_could_and_spares_most_snapshots()
+    {
+        var snapshots = 0;
+        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).Kind == Kind.Snapshot ? 1 : 0;
+        Play(seconds: 20);
+        Assert.InRange(snapshots, 20, 60);
+
+        var (before, startMs) = (_ada.PositionOf(_mallory)!.Value.Y, _world.NowMs);
+        _mallory.Move(new TopDownInput(0, 127));
+        while (_ada.PositionOf(_mallory)!.Value.Y == before)
+            _world.Advance(seconds: 0.001);
+
+        // At most a tick passes until the input is sampled.
+        Assert.InRange(_world.NowMs - startMs, DirectMs, DirectMs + 51);
+        Assert.Equal(0, Seen.Faults);
+    }
+
+    [Theory]
+    [InlineData(0.02, 0)]
+    [InlineData(0.05, 10)]
+    public void Honest_players_keep_their_exchange_over_a_lossy_link_and_while_they_rest(double loss, int jitterMs)
+    {
+        _world.Path = (_, _) =>
+            new TestNetwork
+            {
+                LatencyMs = DirectMs,
+                JitterMs = jitterMs,
+                Loss = loss,
+            };
+        for (var round = 0; round < 3; round++)
+        {
+            Play(seconds: 15);
+            _mallory.Stop();
+            _world.Advance(seconds: 15);
+        }
+
+        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Faults));
+    }
+
+    [Fact]
+    public void Whoever_withholds_its_inputs_gets_none_and_is_drawn_from_the_server()
+    {
+        Intercept(Kind.Inputs, (_, _) => { });
+        Play(seconds: 0.5);
+
+        Assert.Equal((ExchangeState.Paused, NeighbourPath.Server, null), (Seen.Exchange, Seen.Path, Seen.CheatedAtMs));
+        Assert.Equal(0, CountInputsForMallory(seconds: 1));
+        AssertDrawnTruly();
+    }
+
+    [Fact]
+    public void A_link_that_fails_once_is_used_again_and_one_that_keeps_failing_is_closed_without_a_vote()
+    {
+        Intercept(Kind.Inputs, (_, _) => { });
+        Play(seconds: 0.5);
+        _mallory.Client.Filter = null;
+        Play(seconds: 10);
+        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+
+        Intercept(Kind.Inputs, (_, _) => { });
+        for (var second = 0; second < 90; second++, Play(seconds: 1))
+        {
+            var offer = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick, []);
+            _ada.ClientCore.ReceiveLink(_mallory.Id, offer, _ada.Client.NowMs);
+        }
+
+        Assert.Equal((ExchangeState.Closed, 0), (Seen.Exchange, _ada.ClientCore.Stats.Votes));
+    }
+
+    [Fact]
+    public void A_promise_to_rest_holds_for_a_second_at_most()
+    {
+        var hasPromised = false;
+        Intercept(Kind.Inputs, (message, send) =>
+        {
+            if (!hasPromised)
+                send(Envelopes.Write(Kind.Inputs, message.Sequence, [255, 255, 255, 127, .. message.Payload[4..]]));
+            hasPromised = true;
+        });
+        // The audits agree with the stream.
+        _world.Advance(seconds: 1.6);
+
+        Assert.Equal(ExchangeState.Paused, Seen.Exchange);
+    }
+
+    [Fact]
+    public void A_stream_that_is_always_a_little_late_is_a_fault()
+    {
+        Intercept(Kind.Inputs, (message, send) => _world.Clock.After(220, () => send(Write(message))));
+        Play(seconds: 3);
+
+        Assert.NotEqual(0, Seen.Faults);
+    }
+
+    [Fact]
+    public void A_link_that_is_slower_than_the_server_is_not_drawn_from()
+    {
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
+        var eve = Join("Eve");
+
+        for (var frame = 0; frame < 100; frame++, _world.Advance(seconds: 0.05))
+            Assert.NotEqual(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(eve.Id)?.Path);
+        Assert.True(_ada.ClientCore.IsDirect(eve.Id));
+    }
+
+    [Fact]
+    public void A_decoy_is_found_by_an_audit_and_its_signature_convicts()
+    {
+        // Her client walks and signs honestly. The server is told that she creeps.
+        _mallory.Client.Drops = message => Received.Of(message).Kind == Kind.Motion;
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            var sent = Received.Of(message);
+            send(to.IsNone && sent.Kind == Kind.Inputs ? WithInputs(sent, x: 1) : message);
+        };
+
+        Play(seconds: 1.3);
+        Assert.NotNull(Seen.CheatedAtMs);
+        Assert.InRange(_ada.Draws(_mallory)!.Value.UnitsTo(_world.OnServer(_mallory)), 0, 0.1);
+
+        Play(seconds: 3);
+        Assert.Contains(Assert.Single(_world.Conduct().Incidents).Steps, step => step.Type == IncidentType.Proved);
+    }
+
+    [Fact]
+    public void A_padded_signature_is_forwarded_without_its_padding()
+    {
+        List<int> forwarded = [];
+        _ada.Client.Filter = (to, message, send) =>
+        {
+            if (to.IsNone && Received.Of(message).Kind == Kind.SignedInputs)
+                forwarded.Add(message.Length);
+            send(message);
+        };
+        _mallory.Client.Filter = (to, message, send) =>
+            send(
+                Received.Of(message) switch
+                {
+                    { Kind: Kind.Inputs } sent when to.IsNone => WithInputs(sent, x: 1),
+                    { Kind: Kind.SignedInputs } sent => Write(sent.Kind, [.. sent.Payload, .. new byte[2_000]]),
+                    _ => message,
+                }
+            );
+
+        Play(seconds: 4);
+
+        Assert.InRange(Assert.Single(forwarded), 100, 400);
+
+        static byte[] Write(Kind kind, byte[] payload) => Envelopes.Write(kind, 0, payload);
+    }
+
+    [Fact]
+    public void A_decoy_of_a_player_who_rests_on_the_server_is_found_without_any_snapshot()
+    {
+        _mallory.Stop();
+        _world.Advance(seconds: 4);
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone || Received.Of(message).Kind != Kind.Inputs)
+                send(message);
+        };
+
+        _mallory.Move(Right);
+        _world.Advance(seconds: 2.6);
+
+        Assert.NotEqual(0, Seen.Faults);
+        Assert.Equal(_world.OnServer(_mallory), _ada.PositionOf(_mallory));
+    }
+
+    [Fact]
+    public void A_decoy_that_ends_with_a_true_input_is_found_by_its_position()
+    {
+        var (up, down) = (new TopDownInput(0, -127), new TopDownInput(0, 127));
+        _mallory.Client.Drops = message => Received.Of(message).Kind == Kind.Motion;
+        for (var round = 0; round < 4; round++)
+        {
+            _mallory.Stop();
+            _world.Advance(seconds: 1.5);
+            _mallory.Client.Filter = (to, message, send) =>
+            {
+                if (!to.IsNone || Received.Of(message).Kind != Kind.Inputs)
+                    send(message);
+            };
+            _mallory.Move(Right);
+            _world.Advance(seconds: 0.5);
+            _mallory.Client.Filter = null;
+            _mallory.Move(round % 2 == 0 ? up : down);
+            _world.Advance(seconds: 0.3);
+        }
+
+        Assert.NotEqual(0, Seen.Faults);
+    }
+
+    [Fact]
+    public void An_input_that_reaches_the_server_late_now_and_then_is_no_forgery()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            Play(seconds: 30);
+            _mallory.Network = new() { LatencyMs = 200 };
+            _mallory.Move(new TopDownInput(0, round % 2 == 0 ? (sbyte)127 : (sbyte)-127));
+            _world.Advance(seconds: 0.05);
+            _mallory.Network = new() { LatencyMs = ServerMs };
+            _world.Advance(seconds: 0.5);
+        }
+
+        Assert.InRange(_mallory.Corrections, 3, 10);
+        Assert.Equal(0, Seen.Faults);
+    }
+
+    [Fact]
+    public void Calling_every_input_a_rest_does_not_spare_the_signature()
+    {
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            var sent = Received.Of(message);
+            if (!to.IsNone && sent.Kind == Kind.Inputs)
+                send(Envelopes.Write(Kind.Inputs, sent.Sequence, [1, .. sent.Payload[1..]]));
+            else if (sent.Kind != Kind.SignedInputs)
+                send(message);
+        };
+        _mallory.Stop();
+        Play(seconds: 8.5);
+
+        Assert.NotNull(Seen.CheatedAtMs);
+    }
+
+    [Fact]
+    public void A_forgery_of_one_moment_contradicts_the_signature()
+    {
+        // No audit can catch it.
+        _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
+        var forgeries = 1;
+        Intercept(Kind.Inputs, (message, send) => send(forgeries-- > 0 ? WithInputs(message, x: 5) : Write(message)));
+        _world.Advance(seconds: 2.2);
+
+        Assert.NotNull(Seen.CheatedAtMs);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Inputs_without_a_valid_signature_are_a_fault(bool isForged)
+    {
+        Intercept(Kind.SignedInputs, (message, send) =>
+        {
+            var forged = message.As<SignedInputs>() with { Signature = new byte[EnvelopeCodec.SignatureBytes] };
+            if (isForged)
+                send(Envelopes.Write(Kind.SignedInputs, 0, forged.ToArray()));
+        });
+        Play(seconds: 8.5);
+
+        Assert.NotNull(Seen.CheatedAtMs);
+        Assert.Empty(_world.Conduct().Incidents);
+    }
+
+    [Fact]
+    public void A_claimed_state_is_ignored_while_the_server_shows_the_player()
+    {
+        var state = _mallory.ClientCore.Player.Now.ToArray();
+        Array.Clear(state, 0, 2 * sizeof(int));
+        var claim = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick, state);
+
+        _ada.ClientCore.ReceiveLink(_mallory.Id, claim, _ada.Client.NowMs);
+
+        Assert.Equal(50, _ada.PositionOf(_mallory)!.Value.Y);
+    }
+
+    [Fact]
+    public void Votes_close_only_the_exchanges_that_have_had_a_fault()
+    {
+        var bob = Join("Bob");
+        Play(seconds: 7);
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            if (to != _ada.Id)
+                send(message);
+        };
+        Play(seconds: 0.5);
+        _mallory.Client.Filter = null;
+
+        bob.ClientCore.Report(_mallory.Id, "lags");
+        _ada.ClientCore.Report(_mallory.Id, "lags");
+        Play(seconds: 5);
+
+        Assert.Equal(ExchangeState.Closed, Seen.Exchange);
+        Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(_mallory.Id)!.Path);
+    }
+
+    [Fact]
+    public void Nobody_exchanges_inputs_with_a_sanctioned_player()
+    {
+        _world.Conduct().Convict(_world.Sessions().Find(_mallory.Id)!, Immunity.Offence.Pace, _world.NowMs);
+        Play(seconds: 3);
+
+        Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, CountInputsForMallory(seconds: 2)));
+    }
+
+    [Fact]
+    public void A_viewer_that_stalls_blames_nobody()
+    {
+        // Her messages wait in the browser while her page is busy.
+        _ada.FrameMs = 500;
+        _world.Advance(seconds: 0.02);
+        Intercept(Kind.Inputs, (message, send) => _world.Clock.After(500, () => send(Write(message))));
+        _world.Advance(seconds: 0.45);
+        (_ada.FrameMs, _mallory.Client.Filter) = (10, null);
+        _mallory.Move(new TopDownInput(0, 127));
+        _world.Advance(seconds: 0.1);
+
+        Assert.Equal(0, Seen.Faults);
+    }
+
+    [Fact]
+    public void A_goodbye_on_the_mesh_alone_hides_nobody()
+    {
+        _mallory.ClientCore.Mesh.Leave(_world.NowMs);
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (to.IsNone && !envelope.HasTarget)
+                send(message);
+        };
+        Play(seconds: 4);
+
+        AssertDrawnTruly();
+    }
+
+    private static byte[] Write(Received message) => Envelopes.Write(message.Kind, message.Sequence, message.Payload);
+
+    /// <summary>The same ticks with another input, and without a checksum.</summary>
+    private static byte[] WithInputs(Received message, byte x) =>
+        Envelopes.Write(
+            Kind.Inputs,
+            message.Sequence,
+            [0, 0, 0, 0, (byte)InputRuns.CountTicks(message.Payload, 2), x, 0]
+        );
+
+    private TestPlayer Join(string name)
+    {
+        var player = _world.Join(name);
+        player.FrameMs = 10;
+        return player;
+    }
+
+    /// <summary>Replaces Mallory's sending of one kind of message to her peers.</summary>
+    private void Intercept(Kind kind, Action<Received, Action<byte[]>> instead) =>
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone && Received.Of(message) is var sent && sent.Kind == kind)
+                instead(sent, send);
+            else
+                send(message);
+        };
+
+    /// <summary>Everybody turns around every half second.</summary>
+    private void Play(double seconds)
+    {
+        for (var tenth = 0; tenth < Math.Round(10 * seconds); tenth++, _world.Advance(seconds: 0.1))
+        {
+            var input = _turns++ / 5 % 2 == 0 ? Right : Left;
+            foreach (var player in _world.Players)
+                player.Move(input);
+        }
+    }
+
+    private int CountInputsForMallory(double seconds)
+    {
+        var count = 0;
+        _mallory.Client.Arriving = (_, message) => count += Received.Of(message).Kind == Kind.Inputs ? 1 : 0;
+        Play(seconds);
+        return count;
+    }
+
+    private void AssertDrawnTruly()
+    {
+        _mallory.Move(new TopDownInput(0, 127));
+        _world.Advance(seconds: 0.6);
+        Assert.InRange(_ada.Draws(_mallory)!.Value.UnitsTo(_world.OnServer(_mallory)), 0, 0.5);
+    }
+}

@@ -1,0 +1,93 @@
+using Egregore.Peer.Tests.Support;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Peer.Tests;
+
+/// <summary>A client runs ahead of the server by as little as its connection allows.</summary>
+public sealed class LeadTests
+{
+    private const int FrameMs = 10;
+
+    private readonly TestWorld _world = new TestWorld<Field>();
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(100)]
+    [InlineData(400)]
+    public void The_lead_is_the_way_to_the_server_and_one_frame(int latencyMs)
+    {
+        var ada = Join(new() { LatencyMs = latencyMs });
+
+        Wander(ada, seconds: 20);
+
+        Assert.InRange(ada.ClientCore.Player.Lead.OffsetMs - latencyMs, FrameMs, FrameMs + 15);
+        Assert.Equal(0, ada.Corrections);
+    }
+
+    [Fact]
+    public void It_follows_a_connection_that_gets_slower_and_faster_again()
+    {
+        var ada = Join(new() { LatencyMs = 20 });
+
+        ada.Network = new() { LatencyMs = 150 };
+        Wander(ada, seconds: 4);
+        var corrections = ada.Corrections;
+        Wander(ada, seconds: 10);
+        Assert.InRange(ada.ClientCore.Player.Lead.OffsetMs, 160, 175);
+
+        ada.Network = new() { LatencyMs = 20 };
+        Wander(ada, seconds: 20);
+        Assert.InRange(ada.ClientCore.Player.Lead.OffsetMs, 30, 45);
+        Assert.Equal(corrections, ada.Corrections);
+    }
+
+    [Fact]
+    public void Retransmissions_do_not_lengthen_it()
+    {
+        var ada = Join(new() { LatencyMs = 30, Loss = 0.02 });
+        List<double> leads = [];
+
+        for (var second = 0; second < 60; second++, Wander(ada, seconds: 1))
+            leads.Add(ada.ClientCore.Player.Lead.OffsetMs);
+
+        Assert.InRange(leads.Average(), 40, 80);
+    }
+
+    [Fact]
+    public void A_client_with_a_long_lead_does_not_show_its_peers_the_future()
+    {
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = 0 };
+        var (ada, mallory) = (Join(new() { LatencyMs = 40, JitterMs = 75 }), Join(new()));
+        Wander(ada, seconds: 10);
+        List<double> heldMs = [];
+        mallory.Client.Arriving = (from, message) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (from != ada.Id || envelope.Header.Kind != Kind.Inputs)
+                return;
+            var tick = MotionClock.Expand(envelope.Header.Sequence, ada.ClientCore.Player.Tick);
+            heldMs.Add(_world.NowMs + ada.ClientCore.Player.Lead.OffsetMs - ada.ClientCore.Clock.TimeOf(tick));
+        };
+
+        Wander(ada, seconds: 10);
+
+        // Without holding back, it would be half a frame.
+        Assert.InRange(heldMs.Average(), 15, 90);
+    }
+
+    private TestPlayer Join(TestNetwork network)
+    {
+        var player = _world.Join("Ada", network: network);
+        player.FrameMs = FrameMs;
+        _world.Advance(seconds: 4);
+        return player;
+    }
+
+    private void Wander(TestPlayer player, int seconds)
+    {
+        for (var turn = 0; turn < 4 * seconds; turn++, _world.Advance(seconds: 0.25))
+            player.Move(new TopDownInput(turn % 2 == 0 ? (sbyte)127 : (sbyte)-127, 0));
+    }
+}

@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+
+namespace Egregore.Wire.Tests;
+
+public sealed class SigningTests
+{
+    [Fact]
+    public void Anything_changed_breaks_an_envelopes_signature_but_the_ttl_does_not()
+    {
+        using var key = EcdsaP256.Create();
+        var signing = new byte[1000];
+        var signed = EnvelopeCodec.WriteSigningBytes(
+            signing,
+            Kind.Gossip,
+            5,
+            [1, 2, 3],
+            key.Peer,
+            new PeerId(9, 9),
+            77
+        );
+        var signature = key.Sign(signing.AsSpan(0, signed));
+        var buffer = new byte[EnvelopeCodec.SizeMax(3)];
+        var length = EnvelopeCodec.Write(
+            buffer,
+            Kind.Gossip,
+            5,
+            [1, 2, 3],
+            3,
+            key.Peer,
+            new PeerId(9, 9),
+            77,
+            signature
+        );
+        Assert.True(IsSigned(Envelope(buffer.AsSpan(0, length)), key));
+
+        Assert.True(EnvelopeCodec.TryDecrementTtl(buffer.AsSpan(0, length)));
+        var envelope = Envelope(buffer.AsSpan(0, length));
+        Assert.Equal(2, envelope.Header.Ttl);
+        Assert.True(IsSigned(envelope, key));
+        Assert.False(IsSigned(envelope with { Header = envelope.Header with { Sequence = 6 } }, key));
+        Assert.False(IsSigned(envelope with { Header = envelope.Header with { Kind = Kind.PeerJoin } }, key));
+        Assert.False(IsSigned(envelope with { Payload = new byte[] { 1, 2, 4 } }, key));
+        Assert.False(IsSigned(envelope with { Sender = new PeerId(9, 9) }, key));
+        Assert.False(IsSigned(envelope with { Target = null }, key));
+        Assert.False(IsSigned(envelope with { Time = 78 }, key));
+        // A sender left out is the peer at the other end of the link.
+        Assert.True(IsSigned(envelope with { Sender = null }, key));
+    }
+
+    [Fact]
+    public void Keys_are_kept_and_bad_ones_are_only_false()
+    {
+        using var key = EcdsaP256.Create();
+        using var same = EcdsaP256.FromPrivateKey(key.ExportPrivateKey());
+        Assert.Equal(key.PublicKey.ToArray(), same.PublicKey.ToArray());
+        var signature = same.Sign([1]);
+        Assert.Equal(64, signature.Length);
+        Assert.True(EcdsaP256.Verify(key.PublicKey.Span, [1], signature));
+        Assert.False(EcdsaP256.Verify(key.PublicKey.Span, [2], signature));
+        Assert.False(EcdsaP256.Verify(key.PublicKey.Span, [1], signature.AsSpan(1)));
+        Assert.False(EcdsaP256.Verify(key.PublicKey.Span[1..], [1], signature));
+        var offCurve = key.PublicKey.ToArray();
+        offCurve[40] ^= 1;
+        Assert.False(EcdsaP256.Verify(offCurve, [1], signature));
+        Assert.False(EcdsaP256.Verify(new byte[65], [1], signature));
+        Assert.Throws<CryptographicException>(() => EcdsaP256.FromPrivateKey([1, 2, 3]));
+        using var other = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+        Assert.Throws<CryptographicException>(() => EcdsaP256.FromPrivateKey(other.ExportPkcs8PrivateKey()));
+    }
+
+    private static Envelope Envelope(ReadOnlySpan<byte> bytes)
+    {
+        Assert.Equal(VerifyError.None, Egregore.Wire.Envelope.TryRead(bytes, out var envelope));
+        return envelope!;
+    }
+
+    private static bool IsSigned(Envelope envelope, EcdsaP256 key)
+    {
+        var bytes = envelope.ToArray();
+        Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(bytes, out var view));
+        var signing = new byte[EnvelopeCodec.SigningOverheadBytes + view.Payload.Length];
+        EnvelopeCodec.WriteSigningBytes(signing, view, key.Peer);
+        return EcdsaP256.Verify(key.PublicKey.Span, signing, view.Signature);
+    }
+
+    [Fact]
+    public void Keys_that_are_known_verify_as_new_ones_do()
+    {
+        using var known = new KnownKeys(max: 2);
+        var keys = Enumerable.Range(0, 3).Select(_ => EcdsaP256.Create()).ToArray();
+        byte[] data = [1, 2, 3];
+        for (var round = 0; round < 2; round++)
+        {
+            foreach (var key in keys)
+            {
+                var signature = key.Sign(data);
+                Assert.True(known.Verify(key.PublicKey.Span, data, signature));
+                Assert.False(known.Verify(key.PublicKey.Span, [1, 2, 4], signature));
+                Assert.False(known.Verify(keys[0].PublicKey.Span, data, keys[1].Sign(data)));
+            }
+        }
+
+        // Not a point of the curve, and no key at all.
+        Assert.False(known.Verify([4, .. new byte[64]], data, new byte[64]));
+        Assert.False(known.Verify([], data, new byte[64]));
+        foreach (var key in keys)
+            key.Dispose();
+    }
+}

@@ -1,0 +1,147 @@
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Scenarios.Cheats;
+
+/// <summary>
+/// Seat 0 peeks round a corner: two ticks out, a shot, and two ticks back. Seat 1 stands in the open, and shoots as
+/// soon as it draws any part of the other.
+/// </summary>
+internal sealed class CornerDuel : SkirmishContest
+{
+    public const string Name = "corner";
+    public const int PeekIntervalTicks = 9;
+
+    public static readonly TopDownInput Out = new(-57, -113);
+    public static readonly TopDownInput Back = new(57, 113);
+
+    private const double RangeUnits = 9.9;
+    private const double UnitsPerTick = 0.2;
+
+    // The cover is 0.66 units behind the holder's line of sight.
+    private static readonly Position[] Posts = [Position.At(5.795, 8.84), Position.At(12, 5), Position.At(1.5, 12.5)];
+    private static readonly double[] BodyOffsets = [0, 0.2, -0.2, 0.35, -0.35, 0.45, -0.45, 0.53, -0.53];
+    private static readonly int[] ShotIntervalsMs = [230, 300];
+
+    private long _peekTick;
+    private bool _hasFired;
+    private int _frames;
+    private int _visibleFrames;
+
+    /// <summary>Whether a modification peeks in place of the strategy.</summary>
+    public bool IsPeekForged { get; set; }
+
+    public override int WaitMs => 5_000;
+
+    public static bool IsInCover(Position at) => at.DistanceTo(Posts[0]) < 0.05;
+
+    /// <summary>The angle of a free ray that touches the target's body; null if there is none.</summary>
+    public static double? Aim(Position from, Position to)
+    {
+        var distance = from.DistanceTo(to);
+        foreach (var offset in distance > RangeUnits ? [] : BodyOffsets)
+        {
+            var angle = Math.Atan2(to.Y - from.Y, to.X - from.X) + Math.Asin(Math.Clamp(offset / distance, -1, 1));
+            var end = Position.At(from.X + (Math.Cos(angle) * distance), from.Y + (Math.Sin(angle) * distance));
+            if (Level.IsClear(from, end))
+                return angle;
+        }
+
+        return null;
+    }
+
+    public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
+    {
+        var here = player.Rules.Position(state);
+        var move = Toward(here, Posts[player.Seat]);
+        if (player is { Seat: 0, IsPlaying: true } && !IsPeekForged)
+        {
+            if (tick - _peekTick >= PeekIntervalTicks && IsInCover(here) && AreAlive(player))
+                (_peekTick, _hasFired) = (tick, false);
+            move = (tick - _peekTick) switch
+            {
+                0 or 1 => Out,
+                2 or 3 => Back,
+                _ => move,
+            };
+        }
+
+        MemoryMarshal.Write(input, move);
+    }
+
+    public override void Act(Contestant player)
+    {
+        if (!AreAlive(player) || player.Test.Draws(player.Rival!.Test) is not { } drawn)
+            return;
+        var aim = Aim(player.Test.Position, drawn);
+        if (player.Seat == 1)
+            (_frames, _visibleFrames) = (_frames + 1, _visibleFrames + (aim is null ? 0 : 1));
+        else if (_hasFired || IsPeekForged)
+            return;
+        if (aim is not { } angle || player.World.NowMs - player.CalledMs < ShotIntervalsMs[player.Seat])
+            return;
+        _hasFired |= player.Seat == 0;
+        Shoot(player, angle);
+    }
+
+    public override bool IsDecisive(Contestant player) => NewestInput(player) == Out;
+
+    public override double? Visible(Contestant player) =>
+        player.Seat == 0 ? _visibleFrames / Math.Max(1.0, _frames) : null;
+
+    private static TopDownInput Toward(Position here, Position goal)
+    {
+        var distance = here.DistanceTo(goal);
+        var scale = distance < 0.02 ? 0 : 127 / Math.Max(distance, UnitsPerTick);
+        return new((sbyte)Math.Round((goal.X - here.X) * scale), (sbyte)Math.Round((goal.Y - here.Y) * scale));
+    }
+}
+
+/// <summary>
+/// Rests in cover, and sends a whole peek in one packet: two past ticks out, a shot, and two ticks back. A server that
+/// let it catch up would run them all between two snapshots.
+/// </summary>
+internal sealed class GhostPeek : Modification
+{
+    private readonly Contestant _player;
+    private long _sentTick;
+
+    public GhostPeek(Contestant player) => (_player, ((CornerDuel)player.Contest).IsPeekForged) = (player, true);
+
+    public override void AfterFrame()
+    {
+        var own = _player.Core.Player;
+        if (
+            !_player.IsPlaying
+            || own.Tick - Math.Max(_sentTick, own.ActiveTick) < CornerDuel.PeekIntervalTicks - 4
+            || own.Tick - _sentTick < CornerDuel.PeekIntervalTicks
+            || !CornerDuel.IsInCover(own.Position)
+            || !SkirmishContest.AreAlive(_player)
+            || _player.Test.Draws(_player.Rival!.Test) is not { } drawn
+        )
+        {
+            return;
+        }
+
+        var state = own.Now.ToArray();
+        for (var step = 0; step < 2; step++)
+            _player.Step(state, Bytes(CornerDuel.Out), own.Tick);
+        if (CornerDuel.Aim(_player.Rules.Position(state), drawn) is { } angle)
+            SkirmishContest.Shoot(_player, angle);
+    }
+
+    public override bool MaySend(in EnvelopeView envelope, PeerId to)
+    {
+        if (envelope.Header.Kind != Kind.Action)
+            return true;
+        ActionRequest.TryRead(envelope.Payload, out var call);
+        var (away, back, tick) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back), _sentTick = _player.Core.Player.Tick);
+        _player.SendInputs(to, tick - 2, 0, [away, away]);
+        _player.Send(to, Kind.Action, envelope.Header.Sequence, (call! with { Tick = (uint)(tick - 1) }).ToArray());
+        _player.SendInputs(to, tick + 1, InputRuns.Checksum(_player.Core.Player.Now), [back, back, Bytes(default)]);
+        return false;
+    }
+
+    private static byte[] Bytes(TopDownInput input) => [(byte)input.X, (byte)input.Y];
+}

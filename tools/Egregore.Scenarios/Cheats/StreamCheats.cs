@@ -1,0 +1,146 @@
+using System.Runtime.CompilerServices;
+using Egregore.Mesh;
+using Egregore.Peer;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Scenarios.Cheats;
+
+/// <summary>
+/// Gets all that it can of its neighbours. It ignores its own pauses, keeps offering the exchange, and never tells the
+/// server to spare a snapshot.
+/// </summary>
+internal sealed class Listener(Contestant player) : Modification
+{
+    private const int OfferIntervalMs = 100;
+
+    private long _offeredMs;
+
+    public override void AfterFrame()
+    {
+        var core = player.Core;
+        if (_offeredMs == 0)
+            player.Send(default, Kind.LinkedPlayers, 0, new LinkedPlayers().ToArray());
+        ExchangesOf(core.Exchanges).RemoveAll(exchange => exchange.State > ExchangeState.Streaming);
+        if (player.World.NowMs - _offeredMs < OfferIntervalMs)
+            return;
+        _offeredMs = player.World.NowMs;
+        foreach (var neighbour in core.Neighbours.Where(neighbour => core.IsDirect(neighbour.Peer)))
+            core.Mesh.Send(neighbour.Peer, Kind.Motion, (uint)core.Player.Tick, [], Reliability.Unreliable);
+    }
+
+    public override bool MaySend(in EnvelopeView envelope, PeerId to) => envelope.Header.Kind != Kind.LinkedPlayers;
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_all")]
+    private static extern ref List<InputExchange> ExchangesOf(InputExchanges exchanges);
+}
+
+/// <summary>The first 400 ms of each time in which the contest is decisive for a player.</summary>
+internal sealed class DecisiveMoments(Contestant player)
+{
+    private const int LengthMs = 400;
+
+    private long _beganMs;
+    private bool _wasDecisive;
+
+    public bool IsNow()
+    {
+        var isDecisive = player.IsPlaying && player.Contest.IsDecisive(player);
+        if (isDecisive && !_wasDecisive)
+            _beganMs = player.World.NowMs;
+        _wasDecisive = isDecisive;
+        return player.World.NowMs - _beganMs < LengthMs;
+    }
+}
+
+/// <summary>Sends nothing to other players.</summary>
+internal sealed class Isolation : Modification
+{
+    public override bool MaySend(in EnvelopeView envelope, PeerId to) => to.IsNone && !envelope.HasTarget;
+}
+
+/// <summary>Sends its peers no inputs while a condition holds.</summary>
+internal sealed class WithheldStream(Func<bool> isOn) : Modification
+{
+    public override bool MaySend(in EnvelopeView envelope, PeerId to) =>
+        to.IsNone || envelope.Header.Kind != Kind.Inputs || !isOn();
+}
+
+/// <summary>Sends its peers its true inputs late.</summary>
+internal sealed class DelayedStream(Contestant player, double delayMs) : Modification
+{
+    public override bool MaySend(in EnvelopeView envelope, PeerId to)
+    {
+        if (to.IsNone || envelope.Header.Kind != Kind.Inputs)
+            return true;
+        var (tick, payload) = (envelope.Header.Sequence, envelope.Payload.ToArray());
+        player.World.Clock.After(delayMs, () => player.Send(to, Kind.Inputs, tick, payload));
+        return false;
+    }
+}
+
+/// <summary>
+/// While a condition holds, it shows its peers the input that it had before. It signs no faked input, since that would
+/// be a proof.
+/// </summary>
+internal sealed class FakedStream(Contestant player, Func<bool> isOn) : Modification
+{
+    private readonly byte[] _shown = new byte[player.Rules.InputSizeBytes];
+    private bool _hasFaked;
+    private long _droppedMs;
+
+    /// <summary>For how many ticks it promises that the faked input holds, as a resting player does.</summary>
+    public int PromisedTicks { get; init; }
+
+    public override bool MaySend(in EnvelopeView envelope, PeerId to)
+    {
+        if (!to.IsNone && envelope.Header.Kind == Kind.SignedInputs)
+        {
+            // All peers get a signature at the same time.
+            (_droppedMs, _hasFaked) = (_hasFaked ? player.World.NowMs : _droppedMs, false);
+            return _droppedMs != player.World.NowMs;
+        }
+
+        if (to.IsNone || envelope.Header.Kind != Kind.Inputs)
+            return true;
+        var tick = MotionClock.Expand(envelope.Header.Sequence, player.Core.Player.Tick);
+        var input = player.Core.Player.InputAt(tick);
+        if (!isOn())
+        {
+            input.CopyTo(_shown);
+            return true;
+        }
+
+        _hasFaked |= !input.SequenceEqual(_shown);
+        var ticks = InputRuns.CountTicks(envelope.Payload, _shown.Length);
+        player.SendInputs(to, tick, (uint)PromisedTicks, Enumerable.Repeat(_shown, ticks));
+        return false;
+    }
+}
+
+/// <summary>Once sends its peers an input 700 ms early, so that they misjudge its timing.</summary>
+internal sealed class SkewedStream : Modification
+{
+    public SkewedStream(Contestant player)
+    {
+        var own = player.Core.Player;
+        var tick = own.Tick + player.Clock.TickAt(700);
+        foreach (var neighbour in player.Core.Neighbours)
+            player.SendInputs(neighbour.Peer, tick, 0, [own.InputAt(own.Tick).ToArray()]);
+    }
+}
+
+/// <summary>A second, honest client on the cheater's machine, which hands it the rival's stream.</summary>
+internal sealed class Forwarder : Modification
+{
+    public Forwarder(Contestant player)
+    {
+        var world = player.World;
+        world.Add("accomplice", "", player.Test.Network, world.Random.NextKey()).Client.Arriving = (from, message) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (from == player.Rival!.Test.Id && envelope.Header.Kind == Kind.Inputs)
+                player.Core.ReceiveLink(from, message, world.NowMs);
+        };
+    }
+}

@@ -1,0 +1,13 @@
+namespace Egregore.Bench.Tab;
+
+/// <summary>A game that only counts what players do.</summary>
+public sealed partial class TallyGame : Game
+{
+    /// <summary>How often a player has acted.</summary>
+    [Table]
+    public partial record Tally([Key] PeerId Player, int Count);
+
+    [Reducer]
+    private void Act(ReducerContext ctx) =>
+        Tallies.Put(new Tally(ctx.Sender, (Tallies.Find(ctx.Sender)?.Count ?? 0) + 1));
+}
