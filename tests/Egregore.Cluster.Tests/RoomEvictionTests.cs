@@ -26,19 +26,24 @@ public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgre
             await RunAsync("UPDATE world SET alarm = 1 WHERE name = 'timed'");
 
             for (var i = 1; i <= 5; i++)
-                Assert.Equal(i <= 4, await MakeAsync($"x{i}", "attacker"));
+                Assert.Equal(i <= 4, await MakeAsync($"p-{i}", "attacker"));
             await RunAsync("UPDATE world SET taken = taken - interval '1 hour' WHERE maker = 'attacker'");
-            Assert.True(await MakeAsync("x5", "attacker"));
+            Assert.True(await MakeAsync("p-5", "attacker"));
             Assert.True(await MakeAsync("h7", "h7"));
-            Assert.Equal("h5 h6 h7 kept own timed x3 x4 x5", await ListAsync("name", "world"));
+            Assert.Equal("h5 h6 h7 kept own p-3 p-4 p-5 timed", await ListAsync("name", "world"));
             Assert.Equal("h5 h6 kept own timed", await ListAsync("world", "journal_group"));
 
             // An abandoned room goes first, but not for an address at its limit.
             await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name = 'h6'");
-            Assert.True(await MakeAsync("x6", "attacker", perAddressMax: 3));
+            Assert.True(await MakeAsync("p-6", "attacker", perAddressMax: 3));
             Assert.True(await MakeAsync("h8", "h8"));
-            Assert.Equal("h5 h7 h8 kept own timed x4 x5 x6", await ListAsync("name", "world"));
+            Assert.Equal("h5 h7 h8 kept own p-4 p-5 p-6 timed", await ListAsync("name", "world"));
             Assert.Equal(9, await new NewRooms(data, TimeProvider.System).CountAsync(CancellationToken.None));
+
+            // Whoever has asked first for a name does not own its room.
+            Assert.False(await MakeAsync("p-7", "h5", perAddressMax: 1));
+            await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name = 'h5'");
+            Assert.True(await MakeAsync("p-7", "h5", perAddressMax: 1));
 
             // A /56 gets one and a half times the quota, and its /48 twice.
             List<bool> made = [];

@@ -52,6 +52,26 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
         await LeaveAsync();
     }
 
+    [Fact]
+    public async Task Asking_where_a_room_is_costs_its_start_unless_it_runs()
+    {
+        var game = typeof(Parlour).Assembly.Location;
+        using var node = await Node.StartAsync(postgres.Database, game, "--set", "RequestUnitsPerSecond=100");
+        using var http = new HttpClient { BaseAddress = node.Address };
+
+        Assert.Equal(1, await CountAnswersAsync(1, _ => "known"));
+        Assert.Equal(30, await CountAnswersAsync(30, _ => "known"));
+        Assert.InRange(await CountAnswersAsync(30, i => $"new-{i}"), 1, 12);
+
+        async Task<int> CountAnswersAsync(int requests, Func<int, string> room)
+        {
+            var asked = Enumerable
+                .Range(0, requests)
+                .Select(i => http.GetAsync(new Uri($"where/{room(i)}", UriKind.Relative)));
+            return (await Task.WhenAll(asked)).Count(response => response.IsSuccessStatusCode);
+        }
+    }
+
     private Task<Node> StartAsync() =>
         Node.StartAsync(postgres.Database, typeof(Parlour).Assembly.Location, "--set", "RoomSleepSeconds=2");
 

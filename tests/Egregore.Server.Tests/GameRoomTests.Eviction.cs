@@ -43,7 +43,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task An_address_displaces_four_rooms_of_others_and_then_its_own()
+    public async Task An_address_displaces_four_rooms_of_others_and_no_more()
     {
         using var folder = new TestFolder();
         await using var server = await StartShedAsync(folder, roomsMax: 6);
@@ -56,12 +56,27 @@ public sealed partial class GameRoomTests
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));
         for (var i = 1; i <= 4; i++)
             await SleepAsync(server, $"x{i}");
-        for (var i = 1; i <= 4; i++)
-            await PlayAsync(server, $"y{i}", Attacker);
-        Assert.Equal(["h5", "h6", "y1", "y2", "y3", "y4"], RoomFolders(folder));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));
 
         await PlayAsync(server, "h7", Address(7));
-        Assert.Equal(["h5", "h6", "h7", "y2", "y3", "y4"], RoomFolders(folder));
+        Assert.Equal(["h5", "h6", "h7", "x2", "x3", "x4"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task Asking_first_for_the_name_of_a_room_gives_no_right_to_evict_it()
+    {
+        using var folder = new TestFolder();
+        await using var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 });
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, new RoomRequest("guild"), Attacker));
+        await PlayAsync(server, "guild", Address(1), "set_mark");
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("other"), Attacker));
+        Assert.Equal(["guild"], RoomFolders(folder));
+
+        // An abandoned room must not keep a school from making new ones.
+        await PassAsync(server, TimeSpan.FromDays(8));
+        await PlayAsync(server, "other", Attacker, "set_mark");
+        Assert.Equal(["other"], RoomFolders(folder));
     }
 
     [Fact]
@@ -85,11 +100,12 @@ public sealed partial class GameRoomTests
         using var folder = new TestFolder();
         await using var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 });
         await PlayAsync(server, "other", Address(1), "set_mark");
-        await PlayAsync(server, "first", Attacker, "set_mark");
+        var orders = server.Server.Services.GetRequiredService<RoomOrders>();
+        Assert.Equal(RoomRefusal.None, await orders.CreateAsync("p-first", Attacker, CancellationToken.None));
+        await PlayAsync(server, "p-first", Attacker, "set_mark");
         await PlayAsync(server, "second", Attacker, "set_mark");
         Assert.Equal(["other", "second"], RoomFolders(folder));
 
-        var orders = server.Server.Services.GetRequiredService<RoomOrders>();
         Assert.Equal(RoomRefusal.None, await orders.CreateAsync("m-1", Attacker, CancellationToken.None));
         Assert.Equal(RoomRefusal.TooMany, await orders.CreateAsync("m-2", Attacker, CancellationToken.None));
 

@@ -66,6 +66,9 @@ internal interface INodes
     /// <summary>Whether a world of that name was ever made.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
 
+    /// <summary>Whether a node runs a room, or did until it failed.</summary>
+    Task<bool> IsAwakeAsync(string room, CancellationToken cancel);
+
     /// <summary>Makes a room where there is none of that name. It may evict another one.</summary>
     /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
     Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);

@@ -100,6 +100,13 @@ internal static class NodeApi
             var refusal = await RoomApi.LookUpAsync(room, context, () => rooms.CheckAsync(room, address, cancel));
             if (refusal != RoomRefusal.None)
                 return RoomApi.Refuse(refusal);
+            // In a cluster, this request wakes the room, and not the socket.
+            var limits = context.RequestServices.GetRequiredService<RateLimits>();
+            if (!await nodes.IsAwakeAsync(room, cancel) && !await limits.TryPayAsync(address, RoomApi.WakeCost, cancel))
+            {
+                await RateLimits.RefuseAsync(context);
+                return TypedResults.Empty;
+            }
         }
 
         var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);

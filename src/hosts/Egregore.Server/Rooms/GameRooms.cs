@@ -347,7 +347,8 @@ internal sealed partial class GameRooms(
     /// <summary>
     /// Finds a slot for a new room when there are few. Abandoned rooms count as free, and the longest-idle one goes
     /// first. If there is none, the address with the most rooms loses its longest-idle one. An address beyond its share
-    /// evicts only its own, so it cannot displace more than four rooms that others still use.
+    /// evicts only its own, so it cannot displace more than four rooms that others still use. Anybody can be the first
+    /// to ask for a name that others have chosen, so a room with such a name is its own only once it is abandoned.
     /// </summary>
     /// <remarks>The cluster's <c>NewRooms</c> has the same rule in SQL.</remarks>
     private bool TryMakeWay(string name, string address)
@@ -370,6 +371,7 @@ internal sealed partial class GameRooms(
             )
             : evictable
                 .Where(room => room.Address == address && (isWithinQuota || QuotaOf(room.Name) == QuotaOf(name)))
+                .Where(room => IsMadeByServer(room.Name) || room.EmptySinceMs < abandonedBeforeMs)
                 .MinBy(room => room.EmptySinceMs);
         if (victim?.TryEvict() != true)
             return false;

@@ -54,7 +54,7 @@ internal static class RoomApi
     /// <summary>
     /// What it costs to open a room's journal and run its world for a moment; see <see cref="RouteLimits"/>.
     /// </summary>
-    private const int WakeCost = 300;
+    public const int WakeCost = 300;
 
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {

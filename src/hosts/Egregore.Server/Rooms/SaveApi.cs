@@ -141,11 +141,11 @@ internal static class SaveApi
         {
             return await next(invocation);
         }
-        catch (Exception e) when (e is InvalidDataException or ReducerRejectedException)
+        catch (Exception e) when (e is InvalidDataException or BadHttpRequestException or ReducerRejectedException)
         {
             return RoomApi.Problem(
                 StatusCodes.Status400BadRequest,
-                e is InvalidDataException ? "bad-save" : "rejected",
+                e is ReducerRejectedException ? "rejected" : "bad-save",
                 e.Message
             );
         }

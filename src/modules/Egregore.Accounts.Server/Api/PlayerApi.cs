@@ -112,7 +112,7 @@ internal sealed class PlayerApi(
             store.RemoveLoginAsync(device, request.Id ?? "")
         );
         Post("/export", "Everything that the server stores under the player's id", ExportAsync);
-        Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device));
+        Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device)).WithCost(25);
 
         RouteHandlerBuilder Post(string path, string summary, Handler handle) =>
             api.MapPost(path, async (DeviceRequest request, HttpContext context) =>
@@ -120,8 +120,11 @@ internal sealed class PlayerApi(
                 )
                 .WithSummary(summary);
 
-        void Change(string path, string summary, Func<PeerId, DeviceRequest, HttpContext, Task> change) =>
-            Post(path, summary, async (device, request, context) =>
+        RouteHandlerBuilder Change(
+            string path,
+            string summary,
+            Func<PeerId, DeviceRequest, HttpContext, Task> change
+        ) => Post(path, summary, async (device, request, context) =>
             {
                 await change(device, request, context);
                 return new { };

@@ -11,6 +11,9 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
     private static readonly TimeSpan RememberFor = TimeSpan.FromSeconds(1);
 
+    // See GameRooms.IsMadeByServer.
+    private const string MadeByServer = "^[pm]-|^r-[2-9][2-9a-hjkmnp-z]{9}$";
+
     // A running room has an alarm. The victim's conditions are on the locked row, so they are checked again if a node
     // has opened it meanwhile.
     private const string Make = $"""
@@ -33,7 +36,8 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
         old AS (
           SELECT world.name FROM world JOIN room USING (name) JOIN sites USING (site), share
           WHERE evictable AND NOT (within_share AND free > 0) AND NOT EXISTS (SELECT FROM room WHERE name = $1)
-            AND (within_share OR (room.maker = $2 AND (within_quota OR same_kind)))
+            AND (within_share OR (room.maker = $2 AND (within_quota OR same_kind)
+              AND (name ~ '{MadeByServer}' OR used < now() - $6)))
             AND alarm IS NULL AND greatest(taken, visited) = used
           ORDER BY CASE WHEN used >= now() - $6 THEN rooms END DESC NULLS FIRST, used
           LIMIT 1 FOR UPDATE OF world SKIP LOCKED),
@@ -61,6 +65,13 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
             SELECT 1 FROM world WHERE name = $1
             """;
         await using var command = data.CreateCommand(Sql, world, OldRooms.Margin);
+        return await command.ExecuteScalarAsync(cancel) is not null;
+    }
+
+    /// <summary>Whether a node runs a world, or did until it failed.</summary>
+    public async Task<bool> IsAwakeAsync(string world, CancellationToken cancel)
+    {
+        await using var command = data.CreateCommand("SELECT 1 FROM world WHERE name = $1 AND alarm = 0", world);
         return await command.ExecuteScalarAsync(cancel) is not null;
     }
 

@@ -132,6 +132,8 @@ internal sealed class ClusterNodes(
 
     public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
 
+    public Task<bool> IsAwakeAsync(string room, CancellationToken cancel) => rooms.IsAwakeAsync(room, cancel);
+
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
         AskAsync(
             () =>
