@@ -66,7 +66,7 @@ internal interface INodes
     /// <summary>Whether a world of that name was ever made.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
 
-    /// <summary>Whether a node runs a room, or did until it failed.</summary>
+    /// <summary>Whether a room runs, or will be started without a player.</summary>
     Task<bool> IsAwakeAsync(string room, CancellationToken cancel);
 
     /// <summary>Makes a room where there is none of that name. It may evict another one.</summary>

@@ -68,10 +68,12 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
         return await command.ExecuteScalarAsync(cancel) is not null;
     }
 
-    /// <summary>Whether a node runs a world, or did until it failed.</summary>
+    /// <summary>Whether a world runs, or will be started without a player.</summary>
     public async Task<bool> IsAwakeAsync(string world, CancellationToken cancel)
     {
-        await using var command = data.CreateCommand("SELECT 1 FROM world WHERE name = $1 AND alarm = 0", world);
+        // RoomAlarms postpones the alarms of a failed node's rooms while it restarts them.
+        const string Sql = "SELECT 1 FROM world WHERE name = $1 AND alarm IS NOT NULL";
+        await using var command = data.CreateCommand(Sql, world);
         return await command.ExecuteScalarAsync(cancel) is not null;
     }
 
