@@ -70,7 +70,7 @@ public sealed class EventTests
         var ada = _world.Join("Ada");
         var count = 2 * new AuthorityOptions().SendQueueBytesMax / 30_000;
         for (var i = 0; i < count; i++)
-            _world.World(null).Call(Calls.Barrage(1, 30_000 + i), _ => { });
+            _world.World(null).Requests.Call(Calls.Barrage(1, 30_000 + i), _ => { });
         _world.Advance(seconds: 3);
         Assert.Equal(Enumerable.Range(30_000, count), Texts(ada).Select(text => text.Length));
     }

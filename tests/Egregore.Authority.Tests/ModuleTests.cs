@@ -93,7 +93,10 @@ public sealed class ModuleTests
         _parts[0].Broken = member;
         eve.Leave();
         world.Advance(seconds: 10);
-        Assert.Equal(member != nameof(WorldModule.Report), world.World(null).ModuleReports(0).ContainsKey("probe"));
+        Assert.Equal(
+            member != nameof(WorldModule.Report),
+            world.World(null).Modules.Reports([], 0, 0).ContainsKey("probe")
+        );
         Send(ada, "probe", "hide");
         world.AdvanceUntil(() => world.Rows<Dice.Secret>().Count == 1, secondsMax: 1);
         ada.Call(Dice.Calls.Roll(6));

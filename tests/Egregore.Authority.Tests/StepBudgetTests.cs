@@ -184,7 +184,7 @@ public sealed partial class StepBudgetTests
         _world.Advance(seconds: 0.5);
 
         Assert.Equal(4, eve.Notices.Count);
-        Assert.InRange(_world.World(null).Truth.Counters.ReducersFailed, 2, 3);
+        Assert.InRange(_world.World(null).Truth.ReducersFailed, 2, 3);
         Assert.Equal([(ada.Id, "45")], eve.Chat);
     }
 
@@ -237,10 +237,10 @@ public sealed partial class StepBudgetTests
         _world.Advance(seconds: 10);
         Assert.Contains("RateLimited", Assert.Throws<InvalidOperationException>(() => ada.Call(Calls.Dive(1))).Message);
 
-        var failed = truth.Counters.ReducersFailed;
+        var failed = truth.ReducersFailed;
         _world.Call(Calls.Set("tick"));
         _world.Advance(seconds: 10);
-        Assert.Equal(failed + 1, truth.Counters.ReducersFailed);
+        Assert.Equal(failed + 1, truth.ReducersFailed);
 
         for (var id = 0; id < 3; id++)
         {

@@ -86,7 +86,7 @@ public sealed class TransferTests(ITestOutputHelper output)
                 wallets.Sum(wallet => wallet.Coins) + pots.Sum(pot => pot.Value.Coins)
             );
             if (round % 20 == 0)
-                Array.ForEach(Rooms, room => _world.World(room).Truth.RequestSnapshot());
+                Array.ForEach(Rooms, room => _world.World(room).Truth.Journal.RequestSnapshot());
         }
 
         output.WriteLine($"seed {seed}: {done} transfers in {round} rounds; kills: {string.Join(", ", _kills)}");

@@ -54,16 +54,16 @@ public sealed partial class ZoneMigrationTests
         var (west, east) = (_world.World(null).Truth, _world.World(East).Truth);
         _world.AdvanceUntil(() =>
             hasArrived
-                ? east.WhereIs(_ada.Id) is { Zone: "" } && east.DurableTransaction == east.Transaction
-                : west.OnTheWay.Any() && west.DurableTransaction == west.Transaction
+                ? east.Zone!.Players.WhereIs(_ada.Id) is { Zone: "" } && east.DurableTransaction == east.Transaction
+                : west.Zone!.Players.InTransit.Any() && west.DurableTransaction == west.Transaction
         );
         _world.StopServer(kill: true);
         _ada.Leave();
 
         _isNew = true;
         _world.StartServer();
-        Assert.Single(_world.World(null).Truth.OnTheWay);
-        _world.AdvanceUntil(() => !_world.World(null).Truth.OnTheWay.Any());
+        Assert.Single(_world.World(null).Truth.Zone!.Players.InTransit);
+        _world.AdvanceUntil(() => !_world.World(null).Truth.Zone!.Players.InTransit.Any());
 
         Assert.Equal([new(_ada.Id, 100)], _world.Rows<NewFrontier.Purse>(East));
     }
@@ -76,14 +76,14 @@ public sealed partial class ZoneMigrationTests
         _ada.Leave();
         var quadrant = new ZoneId(1, 1, 1);
         var truth = _world.World(null).Truth;
-        Assert.True(truth.GiveLand(quadrant, sightCells: 2, bytesMax: 1 << 20, _world.NowMs));
-        _world.AdvanceUntil(() => truth.RegionHandoffs.Any());
+        Assert.True(truth.Zone!.Regions.Give(quadrant, sightCells: 2, bytesMax: 1 << 20, _world.NowMs));
+        _world.AdvanceUntil(() => truth.Zone!.Regions.Handoffs.Any());
         _world.StopServer(kill: true);
 
         _isNew = true;
         _world.StartServer();
-        var handoff = Assert.Single(_world.World(null).Truth.RegionHandoffs);
-        Assert.True(_world.World(quadrant.ToString()).Truth.AcceptRegion(handoff, _world.NowMs));
+        var handoff = Assert.Single(_world.World(null).Truth.Zone!.Regions.Handoffs);
+        Assert.True(_world.World(quadrant.ToString()).Truth.Zone!.Regions.Accept(handoff, _world.NowMs));
 
         Assert.Equal([new(2, flag.X, flag.Y)], _world.Rows<NewFrontier.Banner>(quadrant.ToString()));
     }

@@ -62,7 +62,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         before.Truth.Run(First.Calls.Count(), default, 1);
         var after = OpenRoom(Node(new First()), new First(), "room");
         before.Truth.Run(First.Calls.Count(), default, 2);
-        Assert.True(Assert.Throws<JournalStoreException>(before.Truth.TakeGroup).IsTaken);
+        Assert.True(Assert.Throws<JournalStoreException>(before.Truth.Journal.TakeGroup).IsTaken);
         Assert.Equal(1, after.Truth.Db.Rows<First.Counter>()[0].Value);
         Assert.Equal(1, after.Truth.Db.Rows<First.Local>()[0].Value);
     }
@@ -115,7 +115,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
     {
         var store = new PgJournalStore(_data, name, _options);
         var truth = node.OpenWorld(name, store, recovery =>
-            WorldRecovery.Open(WorldDefinition.Of(game), store, new SharedData.NoOutput(), null, recovery)
+            WorldRecovery.Open(WorldDefinition.Of(game), store, recovery: recovery)
         ).Truth;
         _ = new SharedLink(node, truth, name, store, new SharedOptions());
         return new Room(truth, store);
@@ -126,10 +126,10 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         public Wire.RefusalCode Count()
         {
             var outcome = Truth.Run(First.Calls.Count(), default, 1);
-            if (Truth.TakeGroup() is { } group)
+            if (Truth.Journal.TakeGroup() is { } group)
             {
                 Store.Append(group.Number, group.Bytes.Span);
-                Truth.Persisted(group);
+                Truth.Journal.Persisted(group);
             }
 
             return outcome.Code;

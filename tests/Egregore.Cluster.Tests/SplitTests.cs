@@ -61,14 +61,15 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         var zones = names.Append(HostedWorlds.Main).ToDictionary(name => name, Open);
         var trees = zones
             .Values.SelectMany(zone =>
-                zone.Db.Table<Orchard.Tree, long>().Rows.Where(tree => zone.Map.Of(tree.Place) == zone.Map.Here)
+                zone.Db.Table<Orchard.Tree, long>()
+                    .Rows.Where(tree => zone.Zone!.Map.Of(tree.Place) == zone.Zone!.Map.Here)
             )
             .ToLookup(tree => tree.Planter);
-        Assert.Empty(zones[Parent].Map.SplitOff);
+        Assert.Empty(zones[Parent].Zone!.Map.SplitOff);
         foreach (var planter in _planters)
         {
             Assert.Equal(planter.Trees, trees[planter.Client.Self].Count());
-            Assert.Single(zones.Values, zone => zone.WhereIs(planter.Client.Self) is { Zone: "" });
+            Assert.Single(zones.Values, zone => zone.Zone!.Players.WhereIs(planter.Client.Self) is { Zone: "" });
         }
 
         output.WriteLine($"{_planters.Sum(planter => planter.Trees)} trees; zones: {string.Join(' ', names)}");

@@ -65,7 +65,7 @@ public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
         var truth = WorldRecovery.Open(WorldDefinition.Of(new SmallCoins()), store, this).Truth;
         for (var call = 0; call < calls; call++)
             truth.Run(SmallCoins.Calls.Scatter(), default, 1);
-        var group = truth.TakeGroup()!;
+        var group = truth.Journal.TakeGroup()!;
         store.Append(group.Number, group.Bytes.Span);
         return path;
     }

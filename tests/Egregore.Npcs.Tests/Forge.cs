@@ -226,7 +226,12 @@ internal static class ForgeWorlds
         world.Rows<Forge.Bag>(room).Single(bag => bag.Player == player);
 
     public static long Counter(this TestWorld world, string name) =>
-        world.World(null).ModuleReports(world.NowMs)["npcs"].GetProperty("counters").GetProperty(name).GetInt64();
+        world
+            .World(null)
+            .Modules.Reports([], 0, world.NowMs)["npcs"]
+            .GetProperty("counters")
+            .GetProperty(name)
+            .GetInt64();
 
     public static string[] Diary(this TestWorld world) => [.. world.Rows<Forge.Diary>().Select(entry => entry.Text)];
 }

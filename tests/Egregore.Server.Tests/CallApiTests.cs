@@ -211,7 +211,7 @@ public sealed class CallApiTests
             {
                 var sweep = rooms.NextSweepAsync();
                 // Time must not pass while the answer is under way, or the attempt would time out.
-                if (!world.HasPendingEffects)
+                if (!world.Effects!.HasPending)
                     server.Time.Advance(TimeSpan.FromSeconds(60));
                 await sweep.WaitAsync(patience.Token);
             }

@@ -80,11 +80,11 @@ public sealed class ClientGoldenTests
         var calls = JsonSerializer.Deserialize<Dictionary<string, string>>(json)!;
         var output = new Output();
         var truth = new Truth(World, new TruthOptions(), output);
-        var session = truth.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var session = truth.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
         uint request = 0;
         foreach (var (_, arguments) in calls)
         {
-            truth.Submit(
+            truth.Calls.Submit(
                 session,
                 new ActionRequest
                 {

@@ -82,8 +82,6 @@ public sealed class DataFolderTests
     {
         public bool IsFull { get; set; }
 
-        public long SizeBytes => store.SizeBytes;
-
         public void Append(ulong group, ReadOnlySpan<byte> bytes) =>
             store.Append(IsFull ? throw new JournalStoreException("no space left") : group, bytes);
 

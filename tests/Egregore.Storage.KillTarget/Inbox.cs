@@ -61,7 +61,7 @@ internal sealed class Inbox(Truth truth) : ITruthWork
         var ticked = _ticked;
         _ticked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         truth.Tick(nowMs);
-        truth.Flush();
+        truth.Replicator.Flush();
         ticked.SetResult();
     }
 

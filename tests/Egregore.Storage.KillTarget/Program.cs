@@ -31,7 +31,7 @@ if (world.Damage is not null)
 );
 using var running = host;
 var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-var opening = await inbox.InvokeAsync((truth, _) => truth.Open(new PeerId(1, 1), session, 0, now));
+var opening = await inbox.InvokeAsync((truth, _) => truth.Sessions.Open(new PeerId(1, 1), session, 0, now));
 Console.Out.WriteLine($"session {opening.Session} {world.Truth.Transaction}");
 while (true)
 {
@@ -48,7 +48,7 @@ while (true)
         }.ToArray(),
     }.ToArray();
     await output.WaitAsync();
-    inbox.Post((truth, time) => truth.Submit(opening.Session, action, time));
+    inbox.Post((truth, time) => truth.Calls.Submit(opening.Session, action, time));
 }
 
 /// <summary>Prints what is acknowledged, and lets a bounded number of requests be on their way.</summary>

@@ -45,8 +45,8 @@ public sealed class Journal : IDisposable
         }
         if (snapshot)
         {
-            truth.RequestSnapshot();
-            truth.TakeSnapshot()!.WriteAll(store);
+            truth.Journal.RequestSnapshot();
+            truth.Journal.TakeSnapshot()!.WriteAll(store);
         }
         return truth.Db.StateHash();
     }
@@ -66,10 +66,10 @@ public sealed class Journal : IDisposable
 
     public static void Persist(Truth truth, IJournalStore store)
     {
-        while (truth.TakeGroup() is { } group)
+        while (truth.Journal.TakeGroup() is { } group)
         {
             store.Append(group.Number, group.Bytes.Span);
-            truth.Persisted(group);
+            truth.Journal.Persisted(group);
         }
     }
 

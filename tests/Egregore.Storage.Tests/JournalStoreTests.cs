@@ -29,7 +29,6 @@ public abstract class JournalStoreTests
         Assert.Equal([2ul, 3ul], again.ReadGroups(0).Select(group => group.Group));
         Assert.Equal(100_000, again.ReadGroups(3).Single().Bytes.Length);
         Assert.Equal([1, 2], again.ReadSnapshot(2).Select(part => part.Length));
-        Assert.True(again.SizeBytes > 100_000);
     }
 
     [Fact]
@@ -50,8 +49,8 @@ public abstract class JournalStoreTests
                 Journal.Add(world.Truth, i, $"{round}");
                 Journal.Persist(world.Truth, store);
             }
-            world.Truth.RequestSnapshot();
-            world.Truth.TakeSnapshot()!.WriteAll(store);
+            world.Truth.Journal.RequestSnapshot();
+            world.Truth.Journal.TakeSnapshot()!.WriteAll(store);
         }
         Assert.Equal(2, store.Snapshots().Count);
         Assert.Equal(20, store.ReadGroups(0).Count());

@@ -46,7 +46,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         var kept = FillUp(truth, store);
         Assert.InRange(kept, 10, 60);
         // A snapshot replaces the groups: there is space again.
-        truth.RequestSnapshot();
+        truth.Journal.RequestSnapshot();
         store.Append(ulong.MaxValue >> 1, [1]);
         store.CompleteSnapshot(0, (ulong)kept - 3, 0);
         Assert.True(FillUp(truth, store) > 0);
@@ -84,17 +84,17 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
             var before = truth.Db.StateHash();
             var transaction = truth.Transaction;
             Journal.Add(truth, (ulong)(kept % 5) + 1, new string('x', 8000));
-            var group = truth.TakeGroup()!;
+            var group = truth.Journal.TakeGroup()!;
             try
             {
                 store.Append(group.Number, group.Bytes.Span);
-                truth.Persisted(group);
+                truth.Journal.Persisted(group);
             }
             catch (JournalStoreException exception)
             {
                 Assert.True(exception.Full, exception.Message);
                 Assert.Contains("no space left", exception.Message, StringComparison.Ordinal);
-                truth.Failed(group, exception.Message);
+                truth.Journal.Failed(group, exception.Message);
                 Assert.Equal(before, truth.Db.StateHash());
                 Assert.Equal(transaction, truth.Transaction);
                 return kept;

@@ -46,7 +46,7 @@ public sealed class TruthHostTests
         var truth = WorldRecovery.Open(journal.Definition, store, output).Truth;
         (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { SnapshotEveryBytes = long.MaxValue });
         using var running = host;
-        var session = await inbox.InvokeAsync((t, now) => t.Open(new PeerId(1, 1), 0, 0, now).Session);
+        var session = await inbox.InvokeAsync((t, now) => t.Sessions.Open(new PeerId(1, 1), 0, 0, now).Session);
         uint request = 0;
         ActionResult result;
         do
@@ -171,7 +171,9 @@ public sealed class TruthHostTests
 
     private static async Task Call(Inbox inbox, Waiters output, ulong caller, int count)
     {
-        var session = await inbox.InvokeAsync((truth, now) => truth.Open(new PeerId(2, caller), 0, 0, now).Session);
+        var session = await inbox.InvokeAsync(
+            (truth, now) => truth.Sessions.Open(new PeerId(2, caller), 0, 0, now).Session
+        );
         for (uint i = 1; i <= count; i++)
         {
             var result = await output.Act(
@@ -241,7 +243,7 @@ public sealed class TruthHostTests
                 Reducer = "add",
                 Arguments = arguments.ToArray(),
             }.ToArray();
-            inbox.Post((truth, now) => truth.Submit(session, action, now));
+            inbox.Post((truth, now) => truth.Calls.Submit(session, action, now));
             return done.Task;
         }
 

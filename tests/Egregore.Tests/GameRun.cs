@@ -36,18 +36,18 @@ internal sealed class GameRun : ITruthOutput
 
     public void Join(PeerId player)
     {
-        _sessions[player] = Truth.Open(player, 0, 0, Now).Session;
+        _sessions[player] = Truth.Sessions.Open(player, 0, 0, Now).Session;
         Persist();
     }
 
     public void Leave(PeerId player)
     {
-        Truth.End(_sessions[player], Now);
+        Truth.Sessions.End(_sessions[player], Now);
         Persist();
     }
 
     /// <summary>Puts a player somewhere, as the server does with what it hears.</summary>
-    public void Move(PeerId player, ReadOnlySpan<byte> state) => Truth.States.Set(player, state.ToArray());
+    public void Move(PeerId player, ReadOnlySpan<byte> state) => Truth.Simulation.Avatars.Set(player, state.ToArray());
 
     /// <summary>Calls a reducer; gives why it was refused, or nothing.</summary>
     public string Call(PeerId player, ReducerCall call)
@@ -58,7 +58,7 @@ internal sealed class GameRun : ITruthOutput
             Reducer = call.Reducer,
             Arguments = call.Arguments,
         };
-        Truth.Submit(_sessions[player], request.ToArray(), Now);
+        Truth.Calls.Submit(_sessions[player], request.ToArray(), Now);
         Persist();
         var result = Assert.Single(_results);
         _results.Clear();
@@ -68,8 +68,8 @@ internal sealed class GameRun : ITruthOutput
 
     public void TakeSnapshot()
     {
-        Truth.RequestSnapshot();
-        Truth.TakeSnapshot()!.WriteAll(_store!);
+        Truth.Journal.RequestSnapshot();
+        Truth.Journal.TakeSnapshot()!.WriteAll(_store!);
     }
 
     /// <summary>Time goes by, and what was scheduled runs.</summary>
@@ -95,10 +95,10 @@ internal sealed class GameRun : ITruthOutput
 
     private void Persist()
     {
-        if (Truth.TakeGroup() is { } group)
+        if (Truth.Journal.TakeGroup() is { } group)
         {
             _store?.Append(group.Number, group.Bytes.Span);
-            Truth.Persisted(group);
+            Truth.Journal.Persisted(group);
         }
         Assert.Empty(Failures);
     }

@@ -65,7 +65,7 @@ public sealed class LimitTests
         _run.Call(Ada, Notebook.Calls.Fill(0, 4_000, 0));
         _run.Call(Ada, Notebook.Calls.Fill(4_000, rows - 4_000, 0));
         _run.Leave(Ada);
-        Assert.Equal((fits ? 0 : rows, 0), (Notes, _run.Truth.SessionCount));
+        Assert.Equal((fits ? 0 : rows, 0), (Notes, _run.Truth.Sessions.Count));
         Assert.Equal(fits ? [] : [$"OnLeave: {TooManyChanges}"], _run.Rejections);
     }
 

@@ -351,8 +351,6 @@ public sealed partial class MigrationTests : IDisposable
     /// <summary>Stops at a write, as a process does that is killed before it.</summary>
     private sealed class Crashing(IJournalStore store, int writes) : IJournalStore
     {
-        public long SizeBytes => store.SizeBytes;
-
         private IJournalStore Alive => writes-- > 0 ? store : throw new OperationCanceledException();
 
         public void Append(ulong group, ReadOnlySpan<byte> bytes) => Alive.Append(group, bytes);

@@ -16,8 +16,6 @@ public sealed class MemoryStore : IJournalStore
 
     public int Asides { get; private set; }
 
-    public long SizeBytes => Groups.Values.Sum(group => (long)group.Length);
-
     public void Append(ulong group, ReadOnlySpan<byte> bytes) => Groups[group] = bytes.ToArray();
 
     public IEnumerable<StoredGroup> ReadGroups(ulong from) =>
@@ -137,11 +135,11 @@ public sealed class World
     public long Now { get; set; } = 1_000_000;
 
     public ulong Open(ulong peer, ulong session = 0, ulong last = 0) =>
-        Truth.Open(new PeerId(1, peer), session, last, Now).Session;
+        Truth.Sessions.Open(new PeerId(1, peer), session, last, Now).Session;
 
     public void Act<TArgs>(ulong session, uint request, string reducer, TArgs arguments)
         where TArgs : class, IFlatTable<TArgs> =>
-        Truth.Submit(
+        Truth.Calls.Submit(
             session,
             new ActionRequest
             {
@@ -152,22 +150,23 @@ public sealed class World
             Now
         );
 
-    public RefusalCode Subscribe(ulong session, Subscribe subscribe) => Truth.Subscribe(session, subscribe.ToArray());
+    public RefusalCode Subscribe(ulong session, Subscribe subscribe) =>
+        Truth.Replicator.Subscribe(session, subscribe.ToArray());
 
     /// <summary>Persists everything.</summary>
     public void Persist()
     {
-        while (Truth.TakeGroup() is { } group)
+        while (Truth.Journal.TakeGroup() is { } group)
         {
             Store.Append(group.Number, group.Bytes.Span);
-            Truth.Persisted(group);
+            Truth.Journal.Persisted(group);
         }
     }
 
     public void Settle()
     {
         Persist();
-        Truth.Flush();
+        Truth.Replicator.Flush();
     }
 
     public ActionResult Result(uint request) => Output.Results.Last(result => result.Request == request);

@@ -39,7 +39,7 @@ public sealed class JournalTests
         truth.Run("take-item", new TakeItem { Id = 1 }, default, 1_000_001);
         var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1-unseeded.hex"))
             .ReplaceLineEndings("");
-        Assert.Equal(golden, Convert.ToHexStringLower(truth.TakeGroup()!.Bytes.Span));
+        Assert.Equal(golden, Convert.ToHexStringLower(truth.Journal.TakeGroup()!.Bytes.Span));
     }
 
     [Fact]
@@ -136,8 +136,8 @@ public sealed class JournalTests
         var world = new World();
         world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
-        world.Truth.RequestSnapshot();
-        world.Truth.TakeSnapshot()!.WriteAll(world.Store);
+        world.Truth.Journal.RequestSnapshot();
+        world.Truth.Journal.TakeSnapshot()!.WriteAll(world.Store);
         var parts = world.Store.Parts[world.Store.Snapshots()[0]];
         parts[0][4]++;
         Assert.NotNull(WorldRecovery.Open(world.Definition, world.Store.Copy(), new Output()).Damage);
@@ -187,14 +187,14 @@ public sealed class JournalTests
             }
             // Taken while transactions go on.
             world.Act(session, ++request, "put-item", World.Item(request, round));
-            world.Truth.RequestSnapshot();
-            Assert.Null(world.Truth.TakeSnapshot());
-            var group = world.Truth.TakeGroup()!;
+            world.Truth.Journal.RequestSnapshot();
+            Assert.Null(world.Truth.Journal.TakeSnapshot());
+            var group = world.Truth.Journal.TakeGroup()!;
             world.Act(session, ++request, "put-item", World.Item(1, 77 + round));
-            Assert.Null(world.Truth.TakeSnapshot());
+            Assert.Null(world.Truth.Journal.TakeSnapshot());
             world.Store.Append(group.Number, group.Bytes.Span);
-            world.Truth.Persisted(group);
-            world.Truth.TakeSnapshot()!.WriteAll(world.Store);
+            world.Truth.Journal.Persisted(group);
+            world.Truth.Journal.TakeSnapshot()!.WriteAll(world.Store);
             world.Persist();
         }
         Assert.Equal(2, world.Store.Complete.Count);
@@ -216,11 +216,11 @@ public sealed class JournalTests
         var session = world.Open(1);
         world.Persist();
         world.Act(session, 1, "put-item", World.Item(1, 1));
-        world.Truth.RequestSnapshot();
-        var group = world.Truth.TakeGroup()!;
-        world.Truth.Failed(group, "full");
-        Assert.Null(world.Truth.TakeSnapshot());
-        var job = world.Truth.TakeSnapshot()!;
+        world.Truth.Journal.RequestSnapshot();
+        var group = world.Truth.Journal.TakeGroup()!;
+        world.Truth.Journal.Failed(group, "full");
+        Assert.Null(world.Truth.Journal.TakeSnapshot());
+        var job = world.Truth.Journal.TakeSnapshot()!;
         job.WriteAll(world.Store);
         Assert.Equal(world.Truth.Db.StateHash(), world.Restart().Truth.Db.StateHash());
     }

@@ -59,7 +59,7 @@ public sealed class LimitTests
     {
         var session = _world.Open(1);
         _world.Settle();
-        _world.Truth.Disconnected(session, _world.Now);
+        _world.Truth.Sessions.Disconnected(session, _world.Now);
         _world.Truth.Tick(_world.Now += ms);
         _world.Settle();
         Assert.Equal(resumes, _world.Open(1, session) == session);

@@ -238,7 +238,7 @@ public sealed class PatchTests
         Subscribe(new Subscribe { Id = 2, TableName = "block" });
         _world.Settle();
         // Another session: the second subscription arrives later than the first, and rows change and go between them.
-        _world.Truth.End(_session, _world.Now);
+        _world.Truth.Sessions.End(_session, _world.Now);
         _world.Settle();
         var session = _world.Open(1);
         _world.Output.Caches[session] = _cache;
@@ -247,13 +247,13 @@ public sealed class PatchTests
             .. _cache.Connected(sameSession: false, resumed: false).Select(message => message.Payload),
         ];
         Assert.Equal(2, subscribes.Length);
-        _world.Truth.Subscribe(session, subscribes[0]);
+        _world.Truth.Replicator.Subscribe(session, subscribes[0]);
         _world.Settle();
         Put(7, 2, Name);
         _world.Act(_other, ++_request, "take-item", new TakeItem { Id = 8 });
         _world.Settle();
         Assert.Equal(1, Rows.Find(7)!.Count);
-        _world.Truth.Subscribe(session, subscribes[1]);
+        _world.Truth.Replicator.Subscribe(session, subscribes[1]);
         _world.Settle();
         Assert.Equal(_world.Truth.Db.Table(_world.Game.Items).Rows, Rows);
         Assert.Equal(0, _cache.UnreadTables);

@@ -21,13 +21,13 @@ public sealed class PlaceTests : IDisposable
     {
         var truth = WorldRecovery.Open(_game, _store, new Output()).Truth;
         Assert.Equal("You are not in the world yet.", Put(truth, 1).Text);
-        truth.States.Set(Ann, At(100));
+        truth.Simulation.Avatars.Set(Ann, At(100));
         Assert.Equal("", Put(truth, 2).Text);
-        truth.States.Set(Bob, At(110));
+        truth.Simulation.Avatars.Set(Bob, At(110));
         Assert.Equal("", Put(truth, 3).Text);
-        truth.States.Set(Ann, At(-7_000));
+        truth.Simulation.Avatars.Set(Ann, At(-7_000));
         Assert.Equal("", Put(truth, 4).Text);
-        truth.States.Remove(Ann);
+        truth.Simulation.Avatars.Remove(Ann);
         Assert.Equal("You are not in the world yet.", Put(truth, 5).Text);
         Assert.Equal(["100 near 1", "100 near 2", "-7000 near 1"], Items(truth.Db));
 
@@ -72,9 +72,9 @@ public sealed class PlaceTests : IDisposable
         var options = new TruthOptions { StatesAskedMax = 3 };
         var truth = WorldRecovery.Open(_game, _store, new Output(), options).Truth;
         for (uint i = 1; i <= 3; i++)
-            truth.States.Set(new PeerId(1, i), At(0));
+            truth.Simulation.Avatars.Set(new PeerId(1, i), At(0));
         Assert.Equal("", Put(truth, 1).Text);
-        truth.States.Set(new PeerId(1, 4), At(0));
+        truth.Simulation.Avatars.Set(new PeerId(1, 4), At(0));
         Assert.Equal("more than 3 players' places in one transaction", Put(truth, 2).Text);
     }
 
@@ -82,11 +82,11 @@ public sealed class PlaceTests : IDisposable
     public void Golden_bytes_of_a_group_with_places()
     {
         var truth = new Truth(_game, new TruthOptions(), new Output());
-        truth.States.Set(Ann, At(100));
-        truth.States.Set(Bob, At(-7));
+        truth.Simulation.Avatars.Set(Ann, At(100));
+        truth.Simulation.Avatars.Set(Bob, At(-7));
         Put(truth, 1);
         Put(truth, 2);
-        Assert.Equal(Golden("group-v2-unseeded.hex"), Convert.ToHexStringLower(truth.TakeGroup()!.Bytes.Span));
+        Assert.Equal(Golden("group-v2-unseeded.hex"), Convert.ToHexStringLower(truth.Journal.TakeGroup()!.Bytes.Span));
     }
 
     [Fact]
@@ -118,10 +118,10 @@ public sealed class PlaceTests : IDisposable
 
     private void Persist(Truth truth)
     {
-        while (truth.TakeGroup() is { } group)
+        while (truth.Journal.TakeGroup() is { } group)
         {
             _store.Append(group.Number, group.Bytes.Span);
-            truth.Persisted(group);
+            truth.Journal.Persisted(group);
         }
     }
 

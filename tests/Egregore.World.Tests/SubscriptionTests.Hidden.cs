@@ -99,7 +99,7 @@ public sealed partial class SubscriptionTests
         );
         var state = world.Truth.Db.StateHash();
         Whole(world, theirs, other, 2, "secret");
-        world.Truth.Flush();
+        world.Truth.Replicator.Flush();
         Assert.Equal(state, world.Truth.Db.StateHash());
         world.Settle();
 
@@ -124,8 +124,8 @@ public sealed partial class SubscriptionTests
             var sessions = new List<ulong>();
             for (var viewer = 1UL; viewer <= viewers; viewer++)
             {
-                sessions.Add(truth.Open(new PeerId(1, viewer), 0, 0, 0).Session);
-                truth.Subscribe(sessions[^1], new Subscribe { Id = 1, TableName = "item" }.ToArray());
+                sessions.Add(truth.Sessions.Open(new PeerId(1, viewer), 0, 0, 0).Session);
+                truth.Replicator.Subscribe(sessions[^1], new Subscribe { Id = 1, TableName = "item" }.ToArray());
             }
             Settle();
             checks = 0;
@@ -137,7 +137,7 @@ public sealed partial class SubscriptionTests
                 Reducer = "put",
                 Arguments = new Item { Id = 1, Owner = 1 }.ToArray(),
             };
-            truth.Submit(sessions[0], call.ToArray(), 0);
+            truth.Calls.Submit(sessions[0], call.ToArray(), 0);
             Settle();
             Assert.NotEqual(0, checks);
             return (checks, output.Sent.Count);
@@ -150,8 +150,8 @@ public sealed partial class SubscriptionTests
 
             void Settle()
             {
-                truth.Persisted(truth.TakeGroup()!);
-                truth.Flush();
+                truth.Journal.Persisted(truth.Journal.TakeGroup()!);
+                truth.Replicator.Flush();
             }
         }
     }

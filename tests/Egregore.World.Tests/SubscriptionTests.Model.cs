@@ -93,30 +93,30 @@ public sealed partial class SubscriptionTests
                 case 12:
                     world.Act(actor, ++request, "take-block", new TakeBlock { Key = random.Next(100) });
                     break;
-                case 13 when random.Chance(1, 3) && world.Truth.TakeGroup() is { } group:
+                case 13 when random.Chance(1, 3) && world.Truth.Journal.TakeGroup() is { } group:
                     if (random.Chance(1, 2))
                     {
-                        world.Truth.Failed(group, "full");
+                        world.Truth.Journal.Failed(group, "full");
                         request += 1000;
                     }
                     else
                     {
-                        world.Truth.Persisted(group);
+                        world.Truth.Journal.Persisted(group);
                     }
                     break;
                 case 14:
-                    world.Truth.Flush();
+                    world.Truth.Replicator.Flush();
                     break;
                 default:
                     foreach (var each in clients)
                     {
                         each.Reconnect();
                     }
-                    while (world.Truth.TakeGroup() is { } open)
+                    while (world.Truth.Journal.TakeGroup() is { } open)
                     {
-                        world.Truth.Persisted(open);
+                        world.Truth.Journal.Persisted(open);
                     }
-                    world.Truth.Flush();
+                    world.Truth.Replicator.Flush();
                     foreach (var each in clients)
                     {
                         each.Check();
@@ -186,14 +186,14 @@ public sealed partial class SubscriptionTests
             }
             _deaf = false;
             _dumb = false;
-            var opening = _world.Truth.Open(_peer, _session, _cache.Transaction, _world.Now);
+            var opening = _world.Truth.Sessions.Open(_peer, _session, _cache.Transaction, _world.Now);
             _session = opening.Session;
             _connected = true;
             _world.Output.Caches[_session] = _cache;
             foreach ((var kind, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
             {
                 Assert.Equal(Kind.Subscribe, kind);
-                Assert.Equal(RefusalCode.None, _world.Truth.Subscribe(_session, payload));
+                Assert.Equal(RefusalCode.None, _world.Truth.Replicator.Subscribe(_session, payload));
             }
         }
 
@@ -203,7 +203,7 @@ public sealed partial class SubscriptionTests
             {
                 _connected = false;
                 _world.Output.Caches.Remove(_session);
-                _world.Truth.Disconnected(_session, _world.Now);
+                _world.Truth.Sessions.Disconnected(_session, _world.Now);
             }
         }
 

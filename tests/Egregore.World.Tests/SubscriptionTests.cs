@@ -36,7 +36,7 @@ public sealed partial class SubscriptionTests
         var session = world.Open(1);
         var cache = Attach(world, session, 1);
         world.Subscribe(session, cache.Subscribed(new Subscribe { Id = 1, TableName = "item" }));
-        world.Truth.Flush();
+        world.Truth.Replicator.Flush();
         Assert.False(cache.IsComplete(1));
         world.Settle();
         Assert.True(cache.IsComplete(1));
@@ -100,13 +100,13 @@ public sealed partial class SubscriptionTests
         world.Settle();
         world.Act(session, 2, "take-block", new TakeBlock { Key = 1 });
         Put(world, session, 3, 2, 0, 0);
-        var group = world.Truth.TakeGroup()!;
+        var group = world.Truth.Journal.TakeGroup()!;
         Put(world, session, 4, 3, 0, 0);
         Area(world, cache, session, 1, 0, 0, 1);
-        world.Truth.Flush();
+        world.Truth.Replicator.Flush();
         Assert.Equal([1L], Keys(world, cache));
-        world.Truth.Failed(group, "full");
-        world.Truth.Flush();
+        world.Truth.Journal.Failed(group, "full");
+        world.Truth.Replicator.Flush();
         Assert.Equal([1L], Keys(world, cache));
     }
 

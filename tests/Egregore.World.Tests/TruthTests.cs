@@ -14,11 +14,11 @@ public sealed class TruthTests
         world.Persist();
         world.Act(session, 1, "put-item", World.Item(7, 3));
         Assert.Equal(3, world.Truth.Db.Table(world.Game.Items).Find(7)!.Count);
-        var group = world.Truth.TakeGroup()!;
+        var group = world.Truth.Journal.TakeGroup()!;
         world.Act(session, 2, "put-item", World.Item(8, 3));
-        Assert.Null(world.Truth.TakeGroup());
+        Assert.Null(world.Truth.Journal.TakeGroup());
         Assert.Empty(world.Output.Results);
-        world.Truth.Persisted(group);
+        world.Truth.Journal.Persisted(group);
         var result = Assert.Single(world.Output.Results);
         Assert.Equal(
             (1u, RefusalCode.None, world.Truth.DurableTransaction),
@@ -42,7 +42,7 @@ public sealed class TruthTests
         Assert.Equal((RefusalCode.Rejected, "as asked"), (world.Result(2).Code, world.Result(2).Text));
         Assert.Equal(RefusalCode.Internal, world.Result(3).Code);
         Assert.IsType<InvalidOperationException>(Assert.Single(world.Output.Failures));
-        Assert.False(world.Truth.HasOpenGroup);
+        Assert.Null(world.Truth.Journal.TakeGroup());
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class TruthTests
         world.Act(session, 2, "ring", new Later { Id = 1 });
         world.Act(session, 3, "$connect", new Later { Id = 1 });
         world.Act(session, 4, "put-item", World.Item(1, 1) with { Name = new string('x', 200) });
-        world.Truth.Submit(
+        world.Truth.Calls.Submit(
             session,
             new ActionRequest
             {
@@ -72,7 +72,7 @@ public sealed class TruthTests
             }.ToArray(),
             world.Now
         );
-        world.Truth.Submit(session, new byte[] { 1, 2, 3 }, world.Now);
+        world.Truth.Calls.Submit(session, new byte[] { 1, 2, 3 }, world.Now);
         world.Act(12345, 1, "put-item", World.Item(1, 1));
         world.Act(session, 0, "put-item", World.Item(1, 1));
         Assert.Equal(
@@ -125,8 +125,8 @@ public sealed class TruthTests
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             }
             var cut = bytes[..random.Next(bytes.Length + 1)];
-            world.Truth.Submit(session, cut, world.Now);
-            world.Truth.Subscribe(session, cut);
+            world.Truth.Calls.Submit(session, cut, world.Now);
+            world.Truth.Replicator.Subscribe(session, cut);
             if (i % 500 == 0)
             {
                 world.Output.Sent.Clear();
@@ -171,12 +171,12 @@ public sealed class TruthTests
         world.Act(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
         var again = world.Restart();
-        var opening = again.Truth.Open(new PeerId(1, 1), session, 0, again.Now);
+        var opening = again.Truth.Sessions.Open(new PeerId(1, 1), session, 0, again.Now);
         Assert.Equal((session, true, false), (opening.Session, opening.SameSession, opening.Resumed));
         again.Act(session, 1, "put-item", World.Item(1, 5));
         Assert.Equal(1, again.Truth.Db.Table(again.Game.Items).Find(1)!.Count);
         Assert.Equal(world.Result(1).Transaction, again.Result(1).Transaction);
-        Assert.NotEqual(session, again.Truth.Open(new PeerId(1, 2), session, 0, again.Now).Session);
+        Assert.NotEqual(session, again.Truth.Sessions.Open(new PeerId(1, 2), session, 0, again.Now).Session);
     }
 
     [Fact]
@@ -190,10 +190,10 @@ public sealed class TruthTests
         var transaction = world.Truth.Transaction;
         world.Act(session, 2, "put-item", World.Item(1, 2));
         world.Act(session, 3, "put-block", new PutBlock { Key = 5, Kind = 1 });
-        var group = world.Truth.TakeGroup()!;
+        var group = world.Truth.Journal.TakeGroup()!;
         world.Act(session, 4, "take-item", new TakeItem { Id = 1 });
         world.Act(session, 5, "put-block", new PutBlock { Key = 5, Kind = 1 });
-        world.Truth.Failed(group, "no space left");
+        world.Truth.Journal.Failed(group, "no space left");
         Assert.Equal(before, world.Truth.Db.StateHash());
         Assert.Equal(transaction, world.Truth.Transaction);
         foreach (var request in new uint[] { 2, 3, 4, 5 })
@@ -315,22 +315,22 @@ public sealed class TruthTests
         Assert.Equal(
             (RefusalCode.Rejected, "banned"),
             (
-                world.Truth.Open(new PeerId(1, 666), 0, 0, world.Now).Code,
-                world.Truth.Open(new PeerId(1, 666), 0, 0, world.Now).Text
+                world.Truth.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Code,
+                world.Truth.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Text
             )
         );
         var other = world.Open(2);
-        Assert.Equal(RefusalCode.Overloaded, world.Truth.Open(new PeerId(1, 3), 0, 0, world.Now).Code);
+        Assert.Equal(RefusalCode.Overloaded, world.Truth.Sessions.Open(new PeerId(1, 3), 0, 0, world.Now).Code);
         Assert.Equal(2, world.Truth.Db.Table(world.Game.Items).Count);
-        world.Truth.Disconnected(session, world.Now);
+        world.Truth.Sessions.Disconnected(session, world.Now);
         world.Now += 500;
         world.Truth.Tick(world.Now);
-        Assert.True(world.Truth.Open(new PeerId(1, 1), session, 0, world.Now).Resumed);
-        world.Truth.Disconnected(session, world.Now);
+        Assert.True(world.Truth.Sessions.Open(new PeerId(1, 1), session, 0, world.Now).Resumed);
+        world.Truth.Sessions.Disconnected(session, world.Now);
         world.Now += 1000;
         world.Truth.Tick(world.Now);
         world.Persist();
-        Assert.Equal(1, world.Truth.SessionCount);
+        Assert.Equal(1, world.Truth.Sessions.Count);
         Assert.Null(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
         // After a restart the other one's connection is gone too, and its time runs.
         var again = world.Restart();
@@ -348,15 +348,15 @@ public sealed class TruthTests
         var world = new World();
         var first = world.Open(1);
         world.Persist();
-        world.Truth.Disconnected(first, world.Now);
+        world.Truth.Sessions.Disconnected(first, world.Now);
         var second = world.Open(1);
         Assert.NotEqual(first, second);
-        Assert.Null(world.Truth.PeerOf(first));
+        Assert.Null(world.Truth.Sessions.PeerOf(first));
         world.Act(first, 1, "put-item", World.Item(1, 1));
         Assert.Equal(RefusalCode.Unauthenticated, world.Output.Results.Last().Code);
-        Assert.False(world.Truth.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
+        Assert.False(world.Truth.Sessions.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
         world.Persist();
-        Assert.Equal(2, world.Truth.SessionCount);
+        Assert.Equal(2, world.Truth.Sessions.Count);
         world.Now += world.Options.ResumeWithinMs + 1;
         world.Truth.Tick(world.Now);
         world.Persist();
@@ -381,17 +381,17 @@ public sealed class TruthTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Truth.End(session, world.Now);
-        world.Truth.End(session, world.Now);
-        world.Truth.End(12345, world.Now);
+        world.Truth.Sessions.End(session, world.Now);
+        world.Truth.Sessions.End(session, world.Now);
+        world.Truth.Sessions.End(12345, world.Now);
         Assert.Null(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
         var transaction = world.Truth.Transaction;
         world.Persist();
         world.Now += world.Options.ResumeWithinMs + 1;
         world.Truth.Tick(world.Now);
-        Assert.Equal((transaction, 0), (world.Truth.Transaction, world.Truth.SessionCount));
+        Assert.Equal((transaction, 0), (world.Truth.Transaction, world.Truth.Sessions.Count));
         var again = world.Restart();
-        Assert.Equal(0, again.Truth.SessionCount);
+        Assert.Equal(0, again.Truth.Sessions.Count);
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
 
@@ -401,17 +401,17 @@ public sealed class TruthTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Truth.End(session, world.Now);
+        world.Truth.Sessions.End(session, world.Now);
         var refused = world.Open(1);
-        world.Truth.Failed(world.Truth.TakeGroup()!, "full");
+        world.Truth.Journal.Failed(world.Truth.Journal.TakeGroup()!, "full");
         Assert.NotNull(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
-        Assert.Null(world.Truth.PeerOf(refused));
-        var opening = world.Truth.Open(new PeerId(1, 1), session, 0, world.Now);
+        Assert.Null(world.Truth.Sessions.PeerOf(refused));
+        var opening = world.Truth.Sessions.Open(new PeerId(1, 1), session, 0, world.Now);
         Assert.False(opening.SameSession);
         world.Truth.Tick(world.Now);
         world.Persist();
-        Assert.Equal(1, world.Truth.SessionCount);
-        Assert.Equal(new PeerId(1, 1), world.Truth.PeerOf(opening.Session));
+        Assert.Equal(1, world.Truth.Sessions.Count);
+        Assert.Equal(new PeerId(1, 1), world.Truth.Sessions.PeerOf(opening.Session));
         Assert.NotNull(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
@@ -445,8 +445,8 @@ public sealed class TruthTests
                     world.Act(session, ++request, "take-item", new TakeItem { Id = id });
                     model.Remove(id);
                     break;
-                case 4 when random.Chance(1, 4) && world.Truth.TakeGroup() is { } group:
-                    world.Truth.Failed(group, "full");
+                case 4 when random.Chance(1, 4) && world.Truth.Journal.TakeGroup() is { } group:
+                    world.Truth.Journal.Failed(group, "full");
                     model = new SortedDictionary<ulong, int>(durable);
                     request = 1_000_000u + (uint)i * 10;
                     break;

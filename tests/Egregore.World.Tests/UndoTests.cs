@@ -126,7 +126,7 @@ public sealed class UndoTests
         }
 
         public void RunLoop(ReducerDefinition loop, long dueMs) =>
-            TryRun(new(loop, loop.ReadArguments(loop.EveryMs > 0 ? Truth.NoArguments : [])!, default));
+            TryRun(new(loop, loop.ReadArguments(loop.EveryMs > 0 ? ReducerDefinition.NoArguments : [])!, default));
 
         public void RunHook(ReducerCall call, PeerId player)
         {
@@ -146,7 +146,10 @@ public sealed class UndoTests
             {
                 var reducer = reducers[random.Next(reducers.Length)];
                 // The engine's own reducers need arguments that only the server can make.
-                if (reducer.ReadArguments(reducer.Arguments is null ? [] : Truth.NoArguments) is not { } arguments)
+                if (
+                    reducer.ReadArguments(reducer.Arguments is null ? [] : ReducerDefinition.NoArguments)
+                    is not { } arguments
+                )
                     continue;
                 foreach (var property in arguments.GetType().GetProperties().Where(property => property.CanWrite))
                 {

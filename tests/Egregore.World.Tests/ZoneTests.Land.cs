@@ -37,11 +37,11 @@ public sealed partial class ZoneTests
         for (var key = 1; key <= 5_000; key++)
             parent.Mint(key, x: key % 16);
 
-        Assert.False(parent.Truth.GiveLand(Quadrant, Sight, bytesMax: 500_000, 0));
+        Assert.False(parent.Truth.Zone!.Regions.Give(Quadrant, Sight, bytesMax: 500_000, 0));
         Assert.Equal(RefusalCode.None, parent.Mint(5_001, x: 0));
-        Assert.True(parent.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(parent.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         Assert.Equal(RefusalCode.Rejected, parent.Mint(5_002, x: 0));
-        Assert.Empty(parent.Truth.RegionHandoffs);
+        Assert.Empty(parent.Truth.Zone!.Regions.Handoffs);
         parent.Restart();
         parent.SendTo(child);
 
@@ -52,18 +52,18 @@ public sealed partial class ZoneTests
     public void A_key_that_is_used_on_both_sides_costs_no_row()
     {
         var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
-        parent.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0);
+        parent.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0);
         parent.SendTo(child);
         parent.Mint(7, x: -1);
         child.Mint(7, x: 1);
 
-        parent.Truth.Mirror(child.Truth.Watch(default, Sight).Take([])!, Quadrant, 0);
-        Assert.True(child.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
+        parent.Truth.Zone!.Borders.Apply(child.Truth.Zone!.Borders.Watch(default, Sight).Take([])!, Quadrant, 0);
+        Assert.True(child.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         child.SendTo(parent);
         parent.SendTo(child);
 
         Assert.Equal((-1, 1), (parent.Coins.Find(7)!.X, child.Coins.Find(7)!.X));
-        Assert.Equal([new Ownership(Quadrant, 3)], child.Truth.Ownerships);
+        Assert.Equal([new Ownership(Quadrant, 3)], child.Truth.Zone!.Regions.Ownerships);
     }
 
     [Fact]
@@ -71,8 +71,8 @@ public sealed partial class ZoneTests
     {
         var zone = new OneZone(default);
         zone.Mint(1, x: 0);
-        var dueMs = zone.Truth.NextCallMs!.Value;
-        zone.Truth.LagMs = 500;
+        var dueMs = zone.Truth.Scheduler.NextDueMs!.Value;
+        zone.Truth.Simulation.LagMs = 500;
 
         zone.Truth.Tick(dueMs + 499);
         Assert.Equal(0, zone.Coins.Find(1)!.Kind);
@@ -97,10 +97,10 @@ public sealed partial class ZoneTests
             default,
             0
         );
-        Assert.True(newer.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(newer.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         newer.Restart();
 
-        Assert.Equal(isTaken, older.Truth.AcceptRegion(newer.Truth.RegionHandoffs.Single(), 0));
+        Assert.Equal(isTaken, older.Truth.Zone!.Regions.Accept(newer.Truth.Zone!.Regions.Handoffs.Single(), 0));
         var upgraded = new OneZone(Quadrant, LitCoinGame());
         newer.SendTo(upgraded);
         Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
@@ -134,18 +134,18 @@ public sealed partial class ZoneTests
         public void Restart()
         {
             Persist();
-            Truth.RequestSnapshot();
-            Truth.TakeSnapshot()!.WriteAll(Store);
-            Truth = Open(Truth.Map.Here);
+            Truth.Journal.RequestSnapshot();
+            Truth.Journal.TakeSnapshot()!.WriteAll(Store);
+            Truth = Open(Truth.Zone!.Map.Here);
         }
 
         public void SendTo(OneZone other)
         {
             Persist();
-            Assert.True(other.Truth.AcceptRegion(Truth.RegionHandoffs.Single(), 0));
+            Assert.True(other.Truth.Zone!.Regions.Accept(Truth.Zone!.Regions.Handoffs.Single(), 0));
             other.Persist();
-            Truth.Hear(other.Truth.Ownerships, 0);
-            Assert.False(Truth.IsRegionInTransit);
+            Truth.Zone!.Regions.ApplyOwnerships(other.Truth.Zone!.Regions.Ownerships, 0);
+            Assert.False(Truth.Zone!.Regions.IsInTransit);
         }
 
         private Truth Open(ZoneId at)
@@ -157,10 +157,10 @@ public sealed partial class ZoneTests
 
         private void Persist()
         {
-            if (Truth.TakeGroup() is not { } group)
+            if (Truth.Journal.TakeGroup() is not { } group)
                 return;
             Store.Append(group.Number, group.Bytes.Span);
-            Truth.Persisted(group);
+            Truth.Journal.Persisted(group);
         }
     }
 }

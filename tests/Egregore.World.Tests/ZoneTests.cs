@@ -226,9 +226,9 @@ public sealed partial class ZoneTests
             {
                 coins += Own(zone).Length;
                 Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
-                Assert.False(zone.Truth.IsRegionInTransit);
+                Assert.False(zone.Truth.Zone!.Regions.IsInTransit);
                 // What lies beyond the borders is seen as it is there, and nothing else is kept.
-                zone.Truth.ForgetFarRows(Sight, _now);
+                zone.Truth.Zone!.Regions.ForgetFarRows(Sight, _now);
                 var there = _zones
                     .SelectMany(Own)
                     .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= Sight);
@@ -269,18 +269,18 @@ public sealed partial class ZoneTests
                 // Few quadrants, so that each changes hands often. They meet at the border of the first two squares.
                 case < 2 when zone.At is { Depth: < 2, X: < 2 }:
                     var quadrant = zone.At.Quadrant(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
-                    zone.Truth.GiveLand(quadrant, Sight, RegionBytesMax, _now);
+                    zone.Truth.Zone!.Regions.Give(quadrant, Sight, RegionBytesMax, _now);
                     break;
                 case 2:
-                    zone.Truth.GiveLand(zone.At, Sight, RegionBytesMax, _now);
+                    zone.Truth.Zone!.Regions.Give(zone.At, Sight, RegionBytesMax, _now);
                     break;
                 // A handoff that was believed lost comes after all.
                 case 3 when _sent.Count > 0:
                     var late = _sent[_random.Next(_sent.Count)];
-                    Assert.True(Find(late.Ownership.Holder).Truth.AcceptRegion(late, _now));
+                    Assert.True(Find(late.Ownership.Holder).Truth.Zone!.Regions.Accept(late, _now));
                     break;
                 case 4:
-                    zone.Truth.ForgetFarRows(Sight, _now);
+                    zone.Truth.Zone!.Regions.ForgetFarRows(Sight, _now);
                     break;
                 case < 12:
                     SendLand(zone, loses: true);
@@ -292,14 +292,14 @@ public sealed partial class ZoneTests
 
         private void SendLand(Zone zone, bool loses)
         {
-            foreach (var handoff in zone.Truth.RegionHandoffs.ToArray())
+            foreach (var handoff in zone.Truth.Zone!.Regions.Handoffs.ToArray())
             {
                 _sent.Add(handoff);
                 if (loses && _random.Next(3) == 0)
                     continue;
                 var next = Find(handoff.Ownership.Holder);
-                Assert.True(next.Truth.AcceptRegion(handoff, _now));
-                zone.Truth.Hear(next.Truth.Ownerships, _now);
+                Assert.True(next.Truth.Zone!.Regions.Accept(handoff, _now));
+                zone.Truth.Zone!.Regions.ApplyOwnerships(next.Truth.Zone!.Regions.Ownerships, _now);
             }
         }
 
@@ -307,7 +307,7 @@ public sealed partial class ZoneTests
             [.. zone.Truth.Db.Table(_game.Coins).Rows.Where(coin => zone.Map.Of(new Cell(coin.X, coin.Z)) == zone.At)];
 
         private static bool IsHome(Zone zone, PeerId player) =>
-            zone.Truth.WhereIs(player) is { } place ? place.Zone.Length == 0 : zone.At == default;
+            zone.Truth.Zone!.Players.WhereIs(player) is { } place ? place.Zone.Length == 0 : zone.At == default;
 
         /// <summary>Starts a zone's host, after a crash if it ran before.</summary>
         private void Start(Zone zone)
@@ -317,7 +317,7 @@ public sealed partial class ZoneTests
             var options = new TruthOptions { RandomSecret = BitConverter.GetBytes(_random.NextUInt64()) };
             zone.Truth = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Truth;
             zone.Truth.EnterZone(zone.At, _splits, _now);
-            zone.Truth.Drawn = (_, next) =>
+            zone.Truth.Zone!.Redirect = (_, next) =>
             {
                 zone.Drawn.Add(next);
                 return true;
@@ -348,21 +348,21 @@ public sealed partial class ZoneTests
 
         private static void Persist(Zone zone, bool fails)
         {
-            if (zone.Truth.TakeGroup() is { } group)
+            if (zone.Truth.Journal.TakeGroup() is { } group)
             {
                 if (fails)
                 {
-                    zone.Truth.Failed(group, "full");
+                    zone.Truth.Journal.Failed(group, "full");
                     // What neighbours told may be gone with it.
                     zone.Asked.Clear();
                 }
                 else
                 {
                     zone.Store.Append(group.Number, group.Bytes.Span);
-                    zone.Truth.Persisted(group);
+                    zone.Truth.Journal.Persisted(group);
                 }
             }
-            zone.Truth.Flush();
+            zone.Truth.Replicator.Flush();
         }
 
         private void Act(Client client, bool onlyAgain = false)
@@ -395,9 +395,9 @@ public sealed partial class ZoneTests
                             }.ToArray(),
                         };
             }
-            client.Zone.Truth.Submit(client.Session, client.Waiting.ToArray(), _now);
+            client.Zone.Truth.Calls.Submit(client.Session, client.Waiting.ToArray(), _now);
             foreach (var next in client.Zone.Drawn.ToArray())
-                client.Zone.Truth.Depart(client.Peer, next, _now);
+                client.Zone.Truth.Zone!.Players.Depart(client.Peer, next, _now);
             client.Zone.Drawn.Clear();
             Read(client);
         }
@@ -426,14 +426,14 @@ public sealed partial class ZoneTests
                 client.Waiting = null;
             }
             client.Zone.Output.Sent.RemoveAll(message => message.Session == client.Session);
-            if (client.IsLive && client.Zone.Truth.PeerOf(client.Session) is null)
+            if (client.IsLive && client.Zone.Truth.Sessions.PeerOf(client.Session) is null)
                 client.IsLive = false;
         }
 
         /// <summary>Follows the player from zone to zone, as a server leads its client.</summary>
         private bool Connect(Client client)
         {
-            var place = client.Zone.Truth.WhereIs(client.Peer);
+            var place = client.Zone.Truth.Zone!.Players.WhereIs(client.Peer);
             if (place is { Handoff.Length: > 0 })
                 return false;
             if (place is null ? client.Zone.At != default : place.Value.Zone.Length > 0)
@@ -442,7 +442,7 @@ public sealed partial class ZoneTests
                 client.Crossings++;
                 return false;
             }
-            var opening = client.Zone.Truth.Open(client.Peer, client.Session, 0, _now);
+            var opening = client.Zone.Truth.Sessions.Open(client.Peer, client.Session, 0, _now);
             if (opening.Code != RefusalCode.None)
                 return false;
             if (!opening.SameSession)
@@ -462,37 +462,40 @@ public sealed partial class ZoneTests
                 return;
             var to = client.Zone.Map.Of(AnyCell());
             if (to != client.Zone.At)
-                client.Zone.Truth.Depart(client.Peer, to, _now);
+                client.Zone.Truth.Zone!.Players.Depart(client.Peer, to, _now);
         }
 
         /// <summary>Brings durable handoffs to the next zone; some get lost, and some answers.</summary>
         private void Deliver(Zone zone, bool loses = true)
         {
-            foreach (var player in zone.Truth.OnTheWay.ToArray())
+            foreach (var player in zone.Truth.Zone!.Players.InTransit.ToArray())
             {
-                var place = zone.Truth.WhereIs(player)!.Value;
+                var place = zone.Truth.Zone!.Players.WhereIs(player)!.Value;
                 // What is not durable may still be undone.
                 if (zone.Truth.DurableTransaction < zone.Truth.Transaction || (loses && _random.Next(3) == 0))
                     continue;
                 var next = Find(place.Zone);
                 // The zone is full for a moment, and then another copy of the handoff comes.
                 if (loses && _random.Next(5) == 0)
-                    next.Truth.TurnAway(player, place.Number, zone.At, _now);
-                var outcome = next.Truth.Arrive(place.Handoff, place.Number, _now);
+                    next.Truth.Zone!.Players.Reject(player, place.Number, zone.At, _now);
+                var outcome = next.Truth.Zone!.Players.Arrive(place.Handoff, place.Number, _now);
                 if (outcome.Code == RefusalCode.Rejected)
                 {
                     Persist(next, fails: false);
                     if (!loses || _random.Next(2) == 0)
-                        Assert.Equal(RefusalCode.None, zone.Truth.Arrive(place.Handoff, place.Number + 1, _now).Code);
+                        Assert.Equal(
+                            RefusalCode.None,
+                            zone.Truth.Zone!.Players.Arrive(place.Handoff, place.Number + 1, _now).Code
+                        );
                     _turnedAway++;
                     continue;
                 }
                 Assert.Equal(RefusalCode.None, outcome.Code);
                 Persist(next, loses && _random.Next(10) == 0);
                 Persist(next, fails: false);
-                var isThere = next.Truth.WhereIs(player) is { } there && there.Number >= place.Number;
+                var isThere = next.Truth.Zone!.Players.WhereIs(player) is { } there && there.Number >= place.Number;
                 if (isThere && next.Truth.DurableTransaction >= outcome.Transaction && !(loses && _random.Next(3) == 0))
-                    zone.Truth.Delivered(player, place.Number, _now);
+                    zone.Truth.Zone!.Players.Delivered(player, place.Number, _now);
             }
         }
 
@@ -508,16 +511,16 @@ public sealed partial class ZoneTests
                 .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
             foreach (var zone in near.Distinct().Select(Find).ToArray())
             {
-                zone.Truth.Hear(next.Truth.Ownerships, _now);
+                zone.Truth.Zone!.Regions.ApplyOwnerships(next.Truth.Zone!.Regions.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
-                    zone.Watches.Add(next, watch = zone.Truth.Watch(next.At, Sight));
+                    zone.Watches.Add(next, watch = zone.Truth.Zone!.Borders.Watch(next.At, Sight));
                 // A new neighbour needs everything.
                 if (next.Asked.Add(zone))
                     watch.Restart();
                 // News is under way until the next time, while land may change hands.
                 if (next.Coming.Remove(zone, out var earlier))
-                    next.Truth.Mirror(earlier, zone.At, _now);
-                next.Truth.Hear(zone.Truth.Ownerships, _now);
+                    next.Truth.Zone!.Borders.Apply(earlier, zone.At, _now);
+                next.Truth.Zone!.Regions.ApplyOwnerships(zone.Truth.Zone!.Regions.Ownerships, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
                 if (watch.Take(players) is not { } news)
                     continue;
@@ -532,7 +535,7 @@ public sealed partial class ZoneTests
         {
             public required ZoneId At { get; init; }
 
-            public ZoneMap Map => Truth.Map;
+            public ZoneMap Map => Truth.Zone!.Map;
 
             public long AskedVersion { get; set; }
 

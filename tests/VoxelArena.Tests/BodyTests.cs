@@ -54,7 +54,7 @@ public sealed class BodyTests : IDisposable
         Assert.Equal("There is no room to throw.", _world.Throw(0, 127));
         _world.Stand(_world.Feet with { X = 65_500 * Block });
         Assert.Equal("That is outside of the world.", _world.Throw(0, 0));
-        _world.Truth.States.Remove(BodyWorld.Ann);
+        _world.Truth.Simulation.Avatars.Remove(BodyWorld.Ann);
         Assert.Equal("You are not here yet.", _world.Throw(0, 0));
         Assert.Equal(7, _world.Bodies.Count);
     }

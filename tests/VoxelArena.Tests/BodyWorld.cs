@@ -24,7 +24,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     public BodyWorld()
     {
         Truth = WorldRecovery.Open(WorldDefinition.Of(Game, Options), _journal, this, new TruthOptions()).Truth;
-        _session = Truth.Open(Ann, 0, 0, Now).Session;
+        _session = Truth.Sessions.Open(Ann, 0, 0, Now).Session;
         Stand(Feet);
     }
 
@@ -50,7 +50,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
     /// <summary>Truth has Ann there now.</summary>
-    public void Stand(in MoveState body) => Truth.States.Set(Ann, Bytes(body));
+    public void Stand(in MoveState body) => Truth.Simulation.Avatars.Set(Ann, Bytes(body));
 
     public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
 
@@ -113,16 +113,16 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
             }
         );
         _cache.Connected(sameSession: false, resumed: false);
-        Truth.Subscribe(_session, subscribe.ToArray());
+        Truth.Replicator.Subscribe(_session, subscribe.ToArray());
         Persist();
-        Truth.Flush();
+        Truth.Replicator.Flush();
     }
 
     /// <summary>What truth did goes to the cache, with its answer to a request.</summary>
     public void Answer(uint request)
     {
         Persist();
-        Truth.Flush();
+        Truth.Replicator.Flush();
         _cache!.Receive(
             Kind.ActionResult,
             new ActionResult { Request = request, Transaction = Truth.Transaction }.ToArray()
@@ -150,9 +150,9 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
 
     private void Persist()
     {
-        if (Truth.TakeGroup() is not { } group)
+        if (Truth.Journal.TakeGroup() is not { } group)
             return;
         _journal.Append(group.Number, group.Bytes.Span);
-        Truth.Persisted(group);
+        Truth.Journal.Persisted(group);
     }
 }

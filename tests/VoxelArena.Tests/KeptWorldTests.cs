@@ -81,7 +81,7 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
 
         // The sweep that the earlier version has scheduled.
         world.Tick(world.WorldTimeMs + 60_000);
-        var group = world.TakeGroup()!;
+        var group = world.Journal.TakeGroup()!;
         store.Append(group.Number, group.Bytes.Span);
 
         var report = JournalReplay.Run(_arena, store);

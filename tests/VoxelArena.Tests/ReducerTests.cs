@@ -20,7 +20,7 @@ public sealed class ReducerTests : ITruthOutput
     public ReducerTests()
     {
         _truth = new Truth(WorldDefinition.Of(_game, new WorldOptions { Seed = 7 }), new TruthOptions(), this);
-        _truth.Open(Ann, 0, 0, _now);
+        _truth.Sessions.Open(Ann, 0, 0, _now);
         Stand(Ann, Spawn(Ann));
     }
 
@@ -83,7 +83,7 @@ public sealed class ReducerTests : ITruthOutput
         Stand(Bob, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Place(at));
         Assert.Equal("Somebody stands there.", Place(new BlockAt(2, 21, 0)));
-        _truth.States.Remove(Bob);
+        _truth.Simulation.Avatars.Remove(Bob);
         Assert.Equal("", Place(new BlockAt(2, 21, 0)));
     }
 
@@ -94,7 +94,7 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal("That is too far away.", Dig(new BlockAt(1, 20, 1)));
         Stand(Ann, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Dig(new BlockAt(1, 20, 1)));
-        _truth.States.Remove(Ann);
+        _truth.Simulation.Avatars.Remove(Ann);
         Assert.Equal("You are not here yet.", Dig(new BlockAt(2, 20, 1)));
     }
 
@@ -145,13 +145,13 @@ public sealed class ReducerTests : ITruthOutput
     [Fact]
     public void A_player_who_left_comes_back_under_the_same_name_to_the_same_place()
     {
-        var session = _truth.Open(Bob, 0, 0, _now).Session;
+        var session = _truth.Sessions.Open(Bob, 0, 0, _now).Session;
         _truth.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
         _truth.Run(Calls.PlayerMoved(Bob, 500_000, 90_000, -3), default, _now);
-        _truth.Disconnected(session, _now);
+        _truth.Sessions.Disconnected(session, _now);
         _truth.Tick(_now += 120_000);
         Assert.False(Player(Bob).Online);
-        _truth.Open(Bob, 0, 0, _now);
+        _truth.Sessions.Open(Bob, 0, 0, _now);
         var bob = Player(Bob);
         Assert.Equal(
             (true, "Bob", 0x00FF00u, 500_000, 90_000, -3),
@@ -191,7 +191,7 @@ public sealed class ReducerTests : ITruthOutput
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);
-        _truth.States.Set(peer, state);
+        _truth.Simulation.Avatars.Set(peer, state);
     }
 
     /// <summary>The body after it has held some buttons for a second.</summary>

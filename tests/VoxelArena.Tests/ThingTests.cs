@@ -15,7 +15,7 @@ public sealed class ThingTests : IDisposable
 
     public ThingTests()
     {
-        _world.Truth.Open(Bob, 0, 0, _world.Now);
+        _world.Truth.Sessions.Open(Bob, 0, 0, _world.Now);
         Stand(Bob, _world.Feet);
     }
 
@@ -167,6 +167,6 @@ public sealed class ThingTests : IDisposable
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);
-        _world.Truth.States.Set(player, state);
+        _world.Truth.Simulation.Avatars.Set(player, state);
     }
 }

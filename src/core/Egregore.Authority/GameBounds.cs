@@ -1,6 +1,7 @@
 using Egregore.Authority.Interest;
 using Egregore.World;
 using Egregore.World.Interest;
+using Egregore.World.Zones;
 using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Authority;
@@ -49,8 +50,8 @@ internal static class GameBounds
 
     private static string? ProblemOf(WorldDefinition definition)
     {
-        if (definition.ZoneCells is not 0 and < Truth.ZoneCellsMin)
-            return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {Truth.ZoneCellsMin}";
+        if (definition.ZoneCells is not 0 and < ZonePartition.SideCellsMin)
+            return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {ZonePartition.SideCellsMin}";
         var bytes = definition.Motion is { } rules ? UncompressedStates.Of(rules).LookBytes : 0;
         return bytes > InterestOptions.LookBytesMax
             ? $"its motion's state and input take {bytes} bytes; the limit is {InterestOptions.LookBytesMax}"

@@ -45,7 +45,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                world.ModuleFailed(name, nameof(IsIdle), e);
+                world.Log.ModuleFailed(name, nameof(IsIdle), e);
                 return false;
             }
         }
@@ -60,18 +60,6 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         (host._part, host._hasBudget) = (part, StepMeter.IsWoven(part.GetType()));
         return host;
     }
-
-    public void Poll(long nowMs) => Guard(nameof(Poll), nowMs, static (part, nowMs) => part.Poll(nowMs));
-
-    public void Tick(long nowMs) => Guard(nameof(Tick), nowMs, static (part, nowMs) => part.Tick(nowMs));
-
-    public void BeforeCommit(long nowMs) =>
-        Guard(nameof(BeforeCommit), nowMs, static (part, nowMs) => part.BeforeCommit(nowMs));
-
-    public void PlayerLeft(PeerId player) =>
-        Guard(nameof(PlayerLeft), player, static (part, player) => part.PlayerLeft(player));
-
-    public void Stop() => Guard(nameof(Stop), 0, static (part, _) => part.Stop());
 
     /// <summary>The caller handles exceptions, together with those of serialization.</summary>
     public object? Report(long nowMs)
@@ -91,7 +79,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            world.ModuleFailed(name, nameof(WorldModule.Receive), e);
+            world.Log.ModuleFailed(name, nameof(WorldModule.Receive), e);
             return false;
         }
     }
@@ -100,7 +88,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     {
         var outcome = Truth.Run(call, sender: default, world.NowMs);
         // A call from Report or PlayerLeft must not wait for a resting world's next tick to be stored.
-        world.Wake();
+        world.Loop.Wake();
         return outcome;
     }
 
@@ -117,7 +105,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         if (world.Sessions.Find(player) is not { Connection: { } connection } session)
             return false;
         var before = connection.BytesQueued;
-        var isSent = world.Send(
+        var isSent = world.Sender.Send(
             session,
             Kind.Module,
             new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray()
@@ -131,7 +119,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.FindBody(player)?.LastState;
 
-    public void Wake() => world.Wake();
+    public void Wake() => world.Loop.Wake();
 
     ReadOnlyMemory<byte> IServerKey.PublicKey => services.Trust.PublicKey;
 
@@ -148,19 +136,19 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
             )
         );
 
-    bool INpcWorld.IsStopping => world.IsFinishing;
+    bool INpcWorld.IsStopping => world.Loop.IsFinishing;
 
     INpcBody INpcWorld.Add(PeerId id, string name, Position? at, ReadOnlySpan<byte> state) =>
         world.Crowd!.AddNpc(id, name, at, state);
 
     ulong INpcWorld.NextSecret() => world.Random.NextUInt64();
 
-    void INpcWorld.Fail(string what, Exception exception) => world.ModuleFailed(name, what, exception);
+    void INpcWorld.Fail(string what, Exception exception) => world.Log.ModuleFailed(name, what, exception);
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
     private StepScope BeginScope() => _hasBudget ? Truth.Db.Meter.Begin() : default;
 
-    private void Guard<T>(string member, T argument, Action<WorldModule, T> call)
+    public void Guard<T>(string member, T argument, Action<WorldModule, T> call)
     {
         try
         {
@@ -169,7 +157,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            world.ModuleFailed(name, member, e);
+            world.Log.ModuleFailed(name, member, e);
         }
     }
 }

@@ -1,9 +1,11 @@
-using System.Diagnostics;
+using Egregore.Authority.Effects;
+using Egregore.Authority.Identity;
 using Egregore.Authority.Links;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
@@ -15,153 +17,109 @@ namespace Egregore.Authority;
 
 /// <summary>
 /// The authoritative server of one world, without I/O: the main world, a room, a zone, or a world in a test. Its host
-/// supplies the clock, randomness, schedulers, the journal and connections.
+/// supplies the clock, randomness, schedulers, the journal and connections. This class creates the parts, and decides
+/// the order in which they run. Unless a part says otherwise, only the world's loop may use it.
 /// </summary>
 /// <remarks>
 /// Connections hand their messages to <see cref="Router"/>, which queues commands for the loop. Commands wake the
 /// loop and run at once, except that in a game with a motion, inputs and calls wait for their tick. Each tick steps the
 /// simulation, runs the modules, and sends each session its deltas and snapshots in one write.
 /// </remarks>
-internal sealed partial class WorldAuthority : ITruthWork, IDisposable
+internal sealed class WorldAuthority : ITruthWork, IDisposable
 {
-    // How far back a walker may find itself after a crash.
-    private const int KeepSeconds = 10;
-
-    /// <summary>After so much time on commands, the loop ticks, and other worlds on its thread run.</summary>
-    private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
+    /// <summary>How far back a player may find itself after a crash.</summary>
+    public const int StorePositionsSeconds = 10;
 
     private readonly AuthorityOptions _options;
-    private readonly ILogger _log;
     private readonly TimeProvider _time;
-    private readonly RandomSource _random;
-    private readonly Truth _truth;
-    private readonly long _awayFromMs;
-    private readonly SessionTable _sessions;
-    private readonly CommandQueue _commands;
-    private readonly AddressBudgets _budgets;
-    private readonly Conduct _conduct;
+    private readonly CommandQueue _queue;
     private readonly RelayMonitor _relays;
-    private readonly TruthHost _host;
-    private readonly MotionHost? _crowd;
-    private readonly ModuleHost[] _modules = [];
-    private readonly RoomSeats? _seats;
     private readonly RoomPace? _pace;
-    private readonly List<Session> _unflushed = [];
-
-    // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
-    private readonly Queue<(Connection Connection, Greeting Greeting)> _onTheWay = [];
-    private TokenBucket _rejectionLines = new(1, 10, 0);
-    private TokenBucket _failureLines = new(1, 1, 0);
-    private long _mispredictionLineMs;
-    private int _rejectionsUnlogged;
+    private readonly SharedLink? _shared;
+    private readonly bool _opensOnDemand;
     private long _tick;
     private long _tickBefore;
-    private long _receivedMs;
     private bool _isResting;
 
     // The tick's rows were not durable when it sent its deltas.
     private bool _sendsAfterCommit;
 
-    /// <summary>Recovers the world from its journal. It runs after <see cref="Start"/>.</summary>
+    /// <summary>Recovers the world from its journal. It runs once its <see cref="Loop"/> is started.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
         var motion = setup.Definition.Motion is IMotion moving and not Still ? moving : null;
+        (Game, Random, _time, _relays) = (setup.Game, services.Random, services.Time, services.Relays);
         var options = _options = setup.Options with
         {
             TickRateHz = motion?.TickRateHz ?? setup.Options.TickRateHz,
-            ResumeSeconds = setup.Game.GraceSeconds ?? setup.Options.ResumeSeconds,
+            ResumeSeconds = Game.GraceSeconds ?? setup.Options.ResumeSeconds,
         };
         SendRateHz = Math.Min(setup.Options.TickRateHz, options.TickRateHz);
+        SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : Game.SpectatorsMax;
         _opensOnDemand = setup.ReachableSinceMs is not null;
-        SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : setup.Game.SpectatorsMax;
-        (Game, _isMatch, _handlesDrops) = (setup.Game, setup.Room?.IsMatch == true, setup.Game.HandlesDrops);
-        _log = setup.Log;
-        _time = services.Time;
-        _random = services.Random;
-        _conduct = services.Conduct;
-        (_accounts, _accountRules) = (services.Accounts, setup.Game.AccountRules);
-        _serverKey = _accounts is null ? default : services.Trust.PublicKey;
-        _sessions = new SessionTable(options);
-        _relays = services.Relays;
-        Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
-        _budgets = services.Budgets;
-        _commands = new CommandQueue(options.CommandsMax, _budgets);
-        _truth = Recover(setup, services.Random);
-        _truth.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
-        _truth.BeforeGroup = () => Array.ForEach(_modules, module => module.BeforeCommit(NowMs));
-        _awayFromMs = _truth.WorldTimeMs;
-        _room = new RoomState(setup.Game, _truth, isZone: ZoneId.TryParse(options.World, out var id) && id != default);
-        Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat, _time);
+        Log = new WorldLog(setup.Log, _time);
+        Sessions = new SessionTable(options);
+        Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
+        Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
+        Modules = new ModuleSet(Log);
+        _queue = new CommandQueue(options.CommandsMax, services.Budgets);
+        Truth = Recover(setup, out _shared);
+        Truth.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
+        Truth.Journal.BeforeGroup = () => Modules.BeforeCommit(NowMs);
+        var zone = ZoneId.TryParse(Name, out var named) ? named : default;
+        Room = new RoomState(Game, Truth, isZone: zone != default);
+        Chat = new ChatHost(options, Sessions, Truth, Game.FiltersChat, _time);
         if (setup.Room is { } room)
         {
-            var idleSeconds = Game.RoomIdleSeconds;
-            _seats = new RoomSeats(options, _sessions, _truth, room, _room, idleSeconds, services.Visits, OnRuleFailed);
-            _pace = new RoomPace(idleSeconds, options, _sessions, services.Slots);
+            Seats = new RoomSeats(options, Sessions, Truth, room, Room, Game.RoomIdleSeconds, services.Visits, Log);
+            _pace = new RoomPace(Game.RoomIdleSeconds, options, Sessions, services.Slots);
         }
 
+        Status = new RoomStatus(Truth, Room, Sessions, _pace, Game.HandlesCreate);
+        Accounts = new AccountSync(this, services.Accounts);
+        Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
+        Departures = new Departures(this, options);
+        Commands = new CommandRunner(this, _queue, services.Budgets, _time);
+        Requests = new HostRequests(this, options.CommandsMax);
         if (setup.ReachableSinceMs is { } sinceMs)
-            _truth.AwaitResume(sinceMs);
+            Truth.Sessions.AwaitResume(sinceMs);
 
-        Definition = _truth.Definition;
-        StartGameServices(services);
+        var gameLog = new GameLogWriter(options, services.Game.Log, _time);
+        gameLog.Attach(Truth.Context, Sessions);
+        if (Definition.FindReducer(EffectCalls.Reducer) is not null)
+            Effects = new EffectHost(this, options.Effects, services, gameLog, setup.Log);
         if (Definition.Motion is IMotion rules)
         {
-            _crowd = new MotionHost(this, setup.Game, rules, options, (uint)services.Random.Next(int.MaxValue));
-            Moderation = new Moderation(_truth, _sessions, _conduct, _crowd);
-            _truth.Context.Kicked = Moderation.Kick;
+            Crowd = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
+            Moderation = new Moderation(Truth, Sessions, services.Conduct, Crowd);
+            Truth.Context.Kicked = Moderation.Kick;
         }
 
-        _host = new TruthHost(
-            _truth,
-            setup.Store,
-            this,
-            new TruthHostOptions
-            {
-                TickRateHz = options.TickRateHz,
-                FollowsMotion = motion is not null,
-                // A bounded journal has to be compacted before it is full.
-                SnapshotEveryBytes =
-                    options.JournalBytesMax == 0
-                        ? options.SnapshotEveryBytes
-                        : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
-            },
-            _time,
-            setup.Schedulers
-        );
-        _commands.Woken = _host.Wake;
+        var loopOptions = new TruthHostOptions
+        {
+            TickRateHz = options.TickRateHz,
+            FollowsMotion = motion is not null,
+            // A bounded journal has to be compacted before it is full.
+            SnapshotEveryBytes =
+                options.JournalBytesMax == 0
+                    ? options.SnapshotEveryBytes
+                    : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
+        };
+        Loop = new TruthHost(Truth, setup.Store, this, loopOptions, _time, setup.Schedulers);
+        Health = new WorldHealth(Name, Loop, Truth.Context, Log, _time);
+        _queue.Woken = Loop.Wake;
         try
         {
-            if (setup.Room is null && Definition.ZoneCells > 0 && _crowd is not null)
-            {
-                var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
-                Zone = new ZoneHost(
-                    _truth,
-                    zone,
-                    _crowd,
-                    _sessions,
-                    services,
-                    setup.Game.ZoneCellsMin,
-                    options,
-                    _host.Wake,
-                    SendOn,
-                    _log,
-                    NowMs
-                );
-            }
-
-            Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Ghosts);
-            foreach (var module in setup.Game.ActiveModules)
-            {
-                if (ModuleHost.Create(module, this, services) is { } created)
-                    _modules = [.. _modules, created];
-            }
-
+            if (setup.Room is null && Definition.ZoneCells > 0 && Crowd is not null)
+                Zone = new ZoneHost(this, zone, options, services, setup.Log);
+            Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts);
+            Modules.Start(this, services);
             if (setup.HostReports is { } hostReports)
             {
-                Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs =>
-                    Reports(hostReports, nowMs)
+                Statistics = new WorldStatistics(this, options, services.Conduct, nowMs =>
+                    Modules.Reports(hostReports, Sessions.Count, nowMs)
                 );
             }
 
@@ -171,271 +129,87 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         catch
         {
             // The journal writer has joined its scheduler, which other worlds may share.
-            StopModules();
-            _host.Dispose();
+            Modules.Stop();
+            Loop.Dispose();
             throw;
         }
     }
 
-    public WorldDefinition Definition { get; }
+    /// <summary>Reports what ended the loop against its will. With the main world's, the process ends.</summary>
+    public event Action<Exception>? Faulted;
 
-    /// <summary>How often a second it sends deltas and snapshots.</summary>
-    public int SendRateHz { get; }
+    public bool HasFaulted { get; private set; }
+
+    public Game Game { get; }
+
+    public WorldDefinition Definition => Truth.Definition;
 
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => _options.World;
 
+    /// <summary>How often a second it sends deltas and snapshots.</summary>
+    public int SendRateHz { get; }
+
+    public int SpectatorsMax { get; }
+
+    public RandomSource Random { get; }
+
+    public WorldLog Log { get; }
+
+    public Truth Truth { get; }
+
+    public TruthHost Loop { get; }
+
+    public WorldHealth Health { get; }
+
     /// <summary>Receives the connections of this world's players.</summary>
     public MessageRouter Router { get; }
 
-    public SessionTable Sessions => _sessions;
+    public CommandRunner Commands { get; }
+
+    public HostRequests Requests { get; }
+
+    public SessionTable Sessions { get; }
+
+    public Admission Admission { get; }
+
+    public Departures Departures { get; }
+
+    public SessionSender Sender { get; }
+
+    public AccountSync Accounts { get; }
+
+    public RoomState Room { get; }
+
+    public RoomStatus Status { get; }
 
     public ChatHost Chat { get; }
 
     public LinkHost Links { get; }
 
-    /// <summary>For the world's loop only.</summary>
-    public Truth Truth => _truth;
+    public ModuleSet Modules { get; }
 
-    /// <summary>Null if the game has no motion. For the world's loop only.</summary>
-    public MotionHost? Crowd => _crowd;
+    /// <summary>Null for the main world and for zones.</summary>
+    public RoomSeats? Seats { get; }
 
-    /// <summary>Null if the game has no motion. For the world's loop only.</summary>
+    /// <summary>Null if the game has no effects.</summary>
+    public EffectHost? Effects { get; }
+
+    /// <summary>Null if the game has no motion.</summary>
+    public MotionHost? Crowd { get; }
+
+    /// <summary>Null if the game has no motion.</summary>
     public Moderation? Moderation { get; }
 
-    /// <summary>Null: the world is whole.</summary>
+    /// <summary>Null if the world is not divided into zones.</summary>
     public ZoneHost? Zone { get; }
 
-    /// <summary>Null for a room's world: reports are of the main one.</summary>
+    /// <summary>Null for a room: only the main world is reported.</summary>
     public WorldStatistics? Statistics { get; }
-
-    /// <summary>What ended the loop against its will; with the main world's, the process ends.</summary>
-    public event Action<Exception>? Faulted;
-
-    /// <summary>Whether that has happened.</summary>
-    public bool HasFaulted { get; private set; }
 
     public LoadStep Step => Zone?.Load.Shedder.Step ?? LoadStep.Normal;
 
-    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
-
-    public void Start() => _host.Start();
-
-    /// <summary>Asks for an iteration of the loop. Any thread.</summary>
-    public void Wake() => _host.Wake();
-
-    /// <summary>Lets the loop end: sessions are told, the journal takes what is left.</summary>
-    public void BeginStop() => _host.BeginStop();
-
-    /// <summary>Ends the loop and waits for it.</summary>
-    public void Stop() => _host.Stop();
-
-    public void Dispose() => _host.Dispose();
-
-    private Truth Recover(WorldSetup setup, RandomSource random)
-    {
-        var options = new TruthOptions
-        {
-            SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
-            // Clients subscribe to every table. A subscription that is being changed counts twice.
-            SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
-            ResumeWithinMs = _options.ResumeSeconds * 1000L,
-            // Loops run in the server's ticks, so the time between two of these is not a delay.
-            LoopCatchUpMsMax = Math.Max(new TruthOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
-            RandomSecret = random.NextBytes(32),
-        };
-        var world = OpenJournal(setup, options);
-        if (world.Damage is { } damage)
-            LogDamage(_log, damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
-        foreach (var step in world.Schema.Preview())
-            LogSchema(_log, Name, step);
-        world.Truth.Db.Meter.Clock = _time;
-        world.Truth.BoundViews(setup.Game.ViewCells);
-        return world.Truth;
-    }
-
-    public void Take(long nowMs)
-    {
-        if (!IsSlow)
-            RunTicks(nowMs);
-        Zone?.Take(nowMs);
-        for (var left = _onTheWay.Count; left > 0 && _onTheWay.TryDequeue(out var hello); left--)
-            Open(hello.Connection, hello.Greeting);
-        RunCommands(nowMs);
-        if (!IsSlow)
-            RunTicks(nowMs);
-        foreach (var module in _modules)
-            module.Poll(nowMs);
-        RunRequests();
-        RemoveKicked(nowMs);
-        if (!_host.IsFinishing)
-            return;
-        _effects?.Settle(nowMs);
-        RunTicks(nowMs);
-        StorePositions();
-    }
-
-    /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
-    private void RunTicks(long nowMs) => _crowd?.Ticks.RunUntil(Math.Min(nowMs, _commands.OldestMs ?? nowMs), IsSlow);
-
-    /// <summary>Charges an address for the loop's time since a timestamp, and returns that in milliseconds.</summary>
-    private double ChargeLoopTime(string address, long started)
-    {
-        var ms = Math.Min(_time.GetElapsedTime(started).TotalMilliseconds, AddressBudgets.CommandMsMax);
-        _budgets.ChargeLoopTime(address, ms);
-        return ms;
-    }
-
-    private void RunCommands(long nowMs)
-    {
-        var totalMs = 0.0;
-        while (_commands.TryTake(out var command, takesAll: _host.IsFinishing))
-        {
-            var started = _time.GetTimestamp();
-            try
-            {
-                Run(command, nowMs);
-            }
-            finally
-            {
-                command.Return();
-            }
-
-            totalMs += ChargeLoopTime(command.Connection.Address, started);
-            if (totalMs >= CommandsMsMax && !_host.IsFinishing)
-            {
-                _host.Wake();
-                return;
-            }
-        }
-    }
-
-    private void Run(in Command command, long nowMs)
-    {
-        _receivedMs = command.ReceivedMs;
-        if (_pace is not null && IsPlay(command))
-            OnPlay(command.Session, nowMs);
-        switch (command.Type)
-        {
-            case CommandType.Hello:
-                Open(command.Connection, command.Greeting!);
-                break;
-            case CommandType.Closed:
-                Detach(command.Connection);
-                break;
-            case CommandType.Message
-                when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
-                RestoreAccount(session, nowMs);
-                MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
-                break;
-            case CommandType.Inputs when command.Session?.Connection == command.Connection:
-                _crowd!.Ticks.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
-                break;
-            case CommandType.Excess when command.Session?.Connection == command.Connection:
-                MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
-                break;
-        }
-
-        // A kicked player's next call must not run.
-        RemoveKicked(nowMs);
-    }
-
-    private void StorePositions()
-    {
-        foreach (var session in _sessions.All)
-            _crowd?.Store(session);
-    }
-
-    public void Committed(GroupCommit commit)
-    {
-        ServerMeter.CommitMs.Record(commit.Elapsed.TotalMilliseconds);
-        using var activity = ServerMeter.Activities.StartActivity(
-            "journal.commit",
-            ActivityKind.Internal,
-            default(ActivityContext),
-            startTime: commit.StartedAt
-        );
-        activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
-        SettleCalls(commit.Failure is null ? null : TruthHost.CannotStore);
-        if (_sendsAfterCommit)
-            _truth.Flush();
-        _sendsAfterCommit = false;
-        if (commit.Failure is null)
-            return;
-        if (_failureLines.TryTake(1, NowMs))
-            LogJournal(_log, commit.Failure);
-        // A join that was undone with the group has no session behind its connection.
-        foreach (var session in _sessions.All)
-        {
-            if (session is { Connection: not null, IsMoving: false } && _truth.PeerOf(session.Id) is null)
-            {
-                EndNow(
-                    session,
-                    RefusalCode.StorageUnavailable,
-                    TruthHost.CannotStore,
-                    CloseStatus.TryAgainLater,
-                    NowMs
-                );
-            }
-        }
-    }
-
-    public void Tick(long tick, long nowMs)
-    {
-        var started = _time.GetTimestamp();
-        (_tickBefore, _tick) = (_tick, tick);
-        // Journal writes and clients' messages wake a slow room, too, and must not run its game.
-        var runsGame = !IsSlow || IsTurn(_options.TickRateHz) || NextDeadlineMs() <= nowMs;
-        if (runsGame)
-        {
-            RunTicks(nowMs);
-            _crowd?.Update(nowMs);
-            _truth.Tick(nowMs);
-        }
-
-        _effects?.Tick(nowMs);
-        foreach (var module in runsGame ? _modules : [])
-            module.Tick(nowMs);
-        Zone?.Tick(nowMs);
-        Moderation?.Tick(nowMs);
-        _shared?.Leaderboards?.Tick(nowMs);
-        var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
-        var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
-        if (sends)
-        {
-            _truth.Flush();
-            // Calls run in the tick, so their outcomes would otherwise wait for the next one.
-            _sendsAfterCommit = _crowd?.Ticks.HasTicks == true && _truth.DurableTransaction < _truth.Transaction;
-        }
-
-        SendBacklogs(nowMs);
-        if (sends)
-            _crowd?.Broadcast(nowMs);
-        _crowd?.Ticks.Report(nowMs);
-        RemoveKicked(nowMs);
-        if (sends)
-            CloseIfEnded(nowMs);
-        foreach (var session in _sessions.All)
-            session.Flush();
-        _unflushed.Clear();
-        if (IsTurn(Math.Max(1, _options.TickRateHz / 4)))
-            Sweep(nowMs);
-        if (IsTurn(KeepSeconds * _options.TickRateHz))
-            StorePositions();
-
-        var elapsed = _time.GetElapsedTime(started).TotalMilliseconds;
-        ServerMeter.TickMs.Record(elapsed);
-        Statistics?.TickDone(elapsed);
-        if (!IsTurn(_options.TickRateHz))
-            return;
-        _relays.Tick(_log, nowMs);
-        Zone?.Measure(_host.TakeLoadPercent(), nowMs);
-        _pace?.Update(_host.TakeLoadPercent(), nowMs);
-        Refresh();
-    }
-
-    /// <summary>Whether what happens once in so many ticks is to happen in this one. Some are skipped.</summary>
-    private bool IsTurn(int every) => _tick / every != _tickBefore / every;
+    public long NowMs => _time.NowMs();
 
     /// <summary>
     /// A world in which nothing moves wakes up twice a second, and for what its rules have planned. A slow room wakes
@@ -445,71 +219,121 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         get
         {
-            var isBusy = _backlogged.Count > 0 || _commands.HasPostponed || _effects is { IsBusy: true };
+            var isBusy = Sender.HasBacklog || _queue.HasPostponed || Effects is { IsBusy: true };
             if (IsSlow && !isBusy)
-                return RestUntil(_options.TickRateHz, NextDeadlineMs(), NowMs);
+                return RestUntil(_options.TickRateHz, NextDeadlineMs());
             _isResting =
                 !isBusy
-                && _crowd is { IsBusy: false }
-                && Array.TrueForAll(_modules, static module => module.IsIdle)
+                && Crowd is { IsBusy: false }
+                && Modules.AreIdle
                 && Zone is not { IsBusy: true }
                 && Step < LoadStep.FewerUpdates;
-            return _isResting ? RestUntil(Math.Max(1, _options.TickRateHz / 2), _truth.NextCallMs, NowMs) : 0;
+            return _isResting ? RestUntil(Math.Max(1, _options.TickRateHz / 2), Truth.Scheduler.NextDueMs) : 0;
         }
     }
 
-    /// <summary>The ticks before the next multiple of a period, or before a call if that is due earlier.</summary>
-    private int RestUntil(int periodTicks, long? callMs, long nowMs)
+    private bool IsSlow => _pace is { IsSlow: true };
+
+    public void Dispose() => Loop.Dispose();
+
+    /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
+    public void RunTicks(long nowMs) => Crowd?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow);
+
+    public void StorePositions()
     {
-        var toFrame = periodTicks - 1 - (_tick % periodTicks);
-        var toCallMs = Math.Min(1_000, (callMs ?? long.MaxValue) - nowMs);
-        var toCall = (toCallMs * _options.TickRateHz / 1_000) - 1;
-        return (int)Math.Max(0, Math.Min(toFrame, toCall));
+        foreach (var session in Sessions.All)
+            Crowd?.Store(session);
     }
 
-    /// <summary>Queues a message, which leaves at the end of this iteration of the loop.</summary>
-    public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    void ITruthWork.Take(long nowMs)
     {
-        if (!session.Send(kind, payload))
-            return false;
-        if (_unflushed.Count < _options.SessionsMax + SpectatorsMax)
-            _unflushed.Add(session);
-        return true;
+        if (!IsSlow)
+            RunTicks(nowMs);
+        Zone?.Take(nowMs);
+        Admission.RetryWaiting();
+        Commands.RunQueued(nowMs);
+        if (!IsSlow)
+            RunTicks(nowMs);
+        Modules.Poll(nowMs);
+        Requests.RunQueued();
+        Departures.RemoveKicked(nowMs);
+        if (!Loop.IsFinishing)
+            return;
+        Effects?.Settle(nowMs);
+        RunTicks(nowMs);
+        StorePositions();
+    }
+
+    void ITruthWork.Tick(long tick, long nowMs)
+    {
+        var started = _time.GetTimestamp();
+        (_tickBefore, _tick) = (_tick, tick);
+        // Journal writes and clients' messages wake a slow room, too, and must not run its game.
+        var runsGame = !IsSlow || IsDue(_options.TickRateHz) || NextDeadlineMs() <= nowMs;
+        if (runsGame)
+        {
+            RunTicks(nowMs);
+            Crowd?.Update(nowMs);
+            Truth.Tick(nowMs);
+        }
+
+        Effects?.Tick(nowMs);
+        if (runsGame)
+            Modules.Tick(nowMs);
+        Zone?.Tick(nowMs);
+        Moderation?.Tick(nowMs);
+        _shared?.Leaderboards?.Tick(nowMs);
+        SendUpdates(nowMs);
+        if (IsDue(Math.Max(1, _options.TickRateHz / 4)))
+        {
+            Accounts.Refresh(nowMs);
+            Departures.Sweep(nowMs);
+            Admission.RenewTurnLogins(nowMs);
+        }
+
+        if (IsDue(StorePositionsSeconds * _options.TickRateHz))
+            StorePositions();
+
+        var elapsed = _time.GetElapsedTime(started).TotalMilliseconds;
+        ServerMeter.TickMs.Record(elapsed);
+        Statistics?.TickDone(elapsed);
+        if (!IsDue(_options.TickRateHz))
+            return;
+        _relays.Tick(Log.Logger, nowMs);
+        Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
+        _pace?.Update(Loop.TakeLoadPercent(), nowMs);
+        Refresh();
+    }
+
+    void ITruthWork.Committed(GroupCommit commit)
+    {
+        ServerMeter.Committed(commit);
+        Requests.Settle(commit.Failure is null ? null : TruthHost.CannotStore);
+        if (_sendsAfterCommit)
+            Truth.Replicator.Flush();
+        _sendsAfterCommit = false;
+        if (commit.Failure is null)
+            return;
+        Log.JournalFailed(commit.Failure);
+        Departures.EndUndoneJoins();
     }
 
     /// <summary>Answers do not wait for the tick.</summary>
-    public void EndTurn()
+    void ITruthWork.EndTurn()
     {
         Zone?.Settle(NowMs);
-        _seats?.Update(NowMs);
-        _commands.WakesAlways = IsSlow || _isResting;
+        Seats?.Update(NowMs);
+        _queue.WakesAlways = IsSlow || _isResting;
         if (_opensOnDemand)
-            PublishTimes(NowMs);
-        foreach (var session in _unflushed)
-            session.Flush();
-        _unflushed.Clear();
+            Status.Publish(NowMs);
+        Sender.FlushQueued();
     }
 
-    public void Stopped()
+    void ITruthWork.Stopped()
     {
         Refresh();
-        PublishTimes(NowMs);
+        Status.Publish(NowMs);
         ShutDown("the server is going down");
-    }
-
-    private void ShutDown(string why)
-    {
-        Zone?.Stop();
-        _seats?.Stop();
-        _effects?.Stop();
-        _hasStopped = true;
-        SettleCalls(why);
-        FailRequests();
-        foreach (var connection in _sessions.Connections)
-            connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
-        StopModules();
-        _truth.AbandonPostponed();
-        _shared?.Stop();
     }
 
     void ITruthWork.Faulted(Exception exception)
@@ -517,76 +341,138 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         // The journal holds what was acknowledged, and players reconnect to the next host of the world.
         HasFaulted = true;
         if (exception is JournalStoreException { IsTaken: true })
-            LogTaken(_log, _options.World, exception.Message);
+            Log.LogTaken(Name, exception.Message);
         else
-            LogFault(_log, exception);
+            Log.LogFault(exception);
         ShutDown("the world goes on elsewhere");
         Faulted?.Invoke(exception);
     }
 
-    private void Refresh() =>
-        Statistics?.Refresh(_truth, _sessions, _crowd, Zone?.Load.Zones ?? [], _commands.Count, _relays.Percent, NowMs);
+    /// <summary>Opens the journal, and links the world to the shared tables if the game has any.</summary>
+    private Truth Recover(WorldSetup setup, out SharedLink? link)
+    {
+        var options = new TruthOptions
+        {
+            SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
+            // Clients subscribe to every table. A subscription that is being changed counts twice.
+            SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
+            ResumeWithinMs = _options.ResumeSeconds * 1000L,
+            // Loops run in the server's ticks, so the time between two of these is not a delay.
+            LoopCatchUpMsMax = Math.Max(new TruthOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
+            RandomSecret = Random.NextBytes(32),
+        };
+        var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(null);
+        link =
+            setup.Shared is var (shared, name) && SharedData.IsUsedBy(setup.Definition)
+                ? new SharedLink(shared, world.Truth, name, setup.Store, _options.Shared)
+                : null;
+        if (world.Damage is { } damage)
+            Log.LogDamage(damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
+        foreach (var step in world.Schema.Preview())
+            Log.LogSchema(Name, step);
+        world.Truth.Db.Meter.Clock = _time;
+        world.Truth.Replicator.BoundViews(Game.ViewCells);
+        return world.Truth;
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "{Damage} The world continues from its last good transaction, "
-            + "{Transaction}; the damaged file is kept as {Aside}"
-    )]
-    private static partial void LogDamage(ILogger log, string damage, ulong transaction, string aside);
+        RecoveredWorld Open(RecoveryOptions? recovery) =>
+            WorldRecovery.Open(setup.Definition, setup.Store, new Output(this), options, recovery);
+    }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "schema of {World}: {Step}")]
-    private static partial void LogSchema(ILogger log, string world, string step);
+    private void StartRoom(long nowMs)
+    {
+        Status.Start(isRoom: Seats is not null, nowMs);
+        if (SpectatorsMax > 0)
+            Truth.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
+        Admission.RebuildRows(nowMs);
+        // A restart has dropped everybody.
+        Departures.ReportPresence(nowMs);
+        Seats?.Update(nowMs);
+        Status.Publish(nowMs);
+    }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Rule} failed")]
-    private static partial void LogRule(ILogger log, string rule, Exception exception);
+    private void SendUpdates(long nowMs)
+    {
+        var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
+        var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
+        if (sends)
+        {
+            Truth.Replicator.Flush();
+            // Calls run in the tick, so their outcomes would otherwise wait for the next one.
+            _sendsAfterCommit = Crowd?.Ticks.HasTicks == true && Truth.DurableTransaction < Truth.Transaction;
+        }
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "player {Player} is being corrected all the time. Either its inputs keep arriving late (its round "
-            + "trip is {RttMs} ms), or the motion's step is not deterministic, or the client is modified"
-    )]
-    private static partial void LogMispredicts(ILogger log, PeerId player, int rttMs);
+        Sender.SendBacklogs(nowMs);
+        if (sends)
+            Crowd?.Broadcast(nowMs);
+        Crowd?.Ticks.Report(nowMs);
+        Departures.RemoveKicked(nowMs);
+        if (sends)
+            Departures.EndAllIfClosed(nowMs);
+        Sender.FlushAll(Sessions);
+    }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
-    private static partial void LogJournal(ILogger log, string failure);
+    /// <summary>Whether something that happens once in so many ticks is due. Ticks may have been skipped.</summary>
+    private bool IsDue(int everyTicks) => _tick / everyTicks != _tickBefore / everyTicks;
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "world {World}: {Why}")]
-    private static partial void LogTaken(ILogger log, string world, string why);
+    /// <summary>The ticks before the next multiple of a period, or before a call if that is due earlier.</summary>
+    private int RestUntil(int periodTicks, long? callMs)
+    {
+        var toFrame = periodTicks - 1 - (_tick % periodTicks);
+        var toCallMs = Math.Min(1_000, (callMs ?? long.MaxValue) - NowMs);
+        var toCall = (toCallMs * _options.TickRateHz / 1_000) - 1;
+        return (int)Math.Max(0, Math.Min(toFrame, toCall));
+    }
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "the world's loop ended")]
-    private static partial void LogFault(ILogger log, Exception exception);
+    /// <summary>When the next scheduled call is due or a grace period ends. A slow room does both on time.</summary>
+    private long NextDeadlineMs()
+    {
+        var atMs = Truth.Simulation.Timers.NextCallMs ?? long.MaxValue;
+        foreach (var session in Truth.Sessions.All)
+        {
+            if (session is { HasEnded: false, DisconnectedMs: { } sinceMs })
+                atMs = Math.Min(atMs, sinceMs + (_options.ResumeSeconds * 1_000L));
+        }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "reducer {Reducer} failed; its transaction left no trace")]
-    private static partial void LogReducer(ILogger log, string reducer, Exception exception);
+        return atMs;
+    }
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "reducer {Reducer} was rejected, and all that it wrote or scheduled is undone: {Reason} "
-            + "({Unlogged} earlier rejections were not logged)"
-    )]
-    private static partial void LogRejected(ILogger log, string reducer, string reason, int unlogged);
+    private void ShutDown(string why)
+    {
+        Zone?.Stop();
+        Seats?.Stop();
+        Effects?.Stop();
+        Requests.Stop(why);
+        foreach (var connection in Sessions.Connections)
+            connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
+        Modules.Stop();
+        Truth.Scheduler.AbandonPostponed();
+        _shared?.Stop();
+    }
 
-    private sealed class TruthOutput(WorldAuthority host) : ITruthOutput
+    private void Refresh() => Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);
+
+    private sealed class Output(WorldAuthority world) : ITruthOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
-            if (host._sessions.Find(session) is { } found && !host.TryDefer(found, kind, payload))
-                host.Send(found, kind, payload);
+            if (world.Sessions.Find(session) is { } found)
+                world.Sender.SendOrDefer(found, kind, payload);
         }
 
         public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
         {
-            if (host._sessions.Find(session) is { } found)
-                host.Moderation?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
+            if (world.Sessions.Find(session) is { } found)
+                world.Moderation?.Noted(found, hitAfterMs, couldKnow, world.NowMs);
         }
 
-        public void ReducerRejected(string reducer, string reason) => host.OnRejected(reducer, reason);
+        public void ReducerRejected(string reducer, string reason) => world.Log.ReducerRejected(reducer, reason);
 
-        public void CallLost(string reducer, PeerId sender, string reason) => host.OnLost(reducer, sender, reason);
+        public void CallLost(string reducer, PeerId sender, string reason) =>
+            world.Log.CallLost(reducer, sender, reason);
 
-        public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
+        public void ReducerFailed(string reducer, Exception exception) => world.Log.LogReducer(reducer, exception);
 
         public void VisibilityFailed(string table, Exception exception) =>
-            host.OnRuleFailed($"the visibility method of the table {table}", exception, host.NowMs);
+            world.Log.RuleFailed($"the visibility method of the table {table}", exception);
     }
 }

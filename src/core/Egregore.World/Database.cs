@@ -29,8 +29,7 @@ public sealed partial class Database
     private readonly List<RowChange> _log = [];
     private TransactionLimits _limits;
     private ReducerContext? _reading;
-    private bool _logging;
-    private bool _writable;
+    private bool _isInTransaction;
 
     /// <summary>Told of each row that a reducer writes or replaces; throws where it may not.</summary>
     internal Action<Table, object>? Guard { get; set; }
@@ -187,8 +186,7 @@ public sealed partial class Database
     {
         _limits = limits;
         _log.Clear();
-        _logging = true;
-        _writable = true;
+        _isInTransaction = true;
     }
 
     /// <summary>Raises the open transaction's limit by changes that the engine makes, and has bounded itself.</summary>
@@ -198,22 +196,13 @@ public sealed partial class Database
     /// <summary>
     /// Ends the transaction and keeps its writes; <see cref="Changes"/> holds them until the next one begins.
     /// </summary>
-    internal void Commit()
-    {
-        _logging = false;
-        _writable = false;
-    }
+    internal void Commit() => _isInTransaction = false;
 
     /// <summary>Ends the transaction and undoes its writes.</summary>
     internal void Rollback()
     {
-        _logging = false;
-        _writable = false;
-        for (var i = _log.Count - 1; i >= 0; i--)
-        {
-            var change = _log[i];
-            change.Table.Undo(change);
-        }
+        _isInTransaction = false;
+        Undo(_log);
         _log.Clear();
     }
 
@@ -230,9 +219,9 @@ public sealed partial class Database
         _log.RemoveAll(static change => change.Table.Definition.IsDurable);
     }
 
-    internal static void Undo(ReadOnlySpan<RowChange> changes)
+    internal static void Undo(List<RowChange> changes)
     {
-        for (var i = changes.Length - 1; i >= 0; i--)
+        for (var i = changes.Count - 1; i >= 0; i--)
         {
             changes[i].Table.Undo(changes[i]);
         }
@@ -240,7 +229,7 @@ public sealed partial class Database
 
     internal void CheckWrite(Table table, int sizeBytes)
     {
-        if (!_writable)
+        if (!_isInTransaction)
         {
             throw new InvalidOperationException($"Table {table.Definition.Name} is written by reducers only.");
         }
@@ -259,7 +248,7 @@ public sealed partial class Database
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Log(in RowChange change)
     {
-        if (_logging)
+        if (_isInTransaction)
         {
             _log.Add(change);
         }

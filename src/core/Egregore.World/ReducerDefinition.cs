@@ -44,6 +44,9 @@ public abstract class ReducerDefinition
     /// <summary>The definition of the effect that this reducer starts; null for other reducers.</summary>
     internal object? Effect { get; set; }
 
+    /// <summary>The arguments of a loop: a FlatBuffer with no fields.</summary>
+    internal static ReadOnlySpan<byte> NoArguments => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
+
     internal byte[] NameUtf8 { get; }
 
     /// <summary>The bounds within which its arguments are read.</summary>

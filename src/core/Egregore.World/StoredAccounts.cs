@@ -58,7 +58,7 @@ internal static class StoredAccounts
     public static void Evict(Truth truth, Func<PeerId, bool> isHere, long nowMs)
     {
         var rows = RowsOf(truth.Db);
-        if (rows.Count > truth.SessionCount + AbsentMax && Oldest(rows, isHere) is { } oldest)
+        if (rows.Count > truth.Sessions.Count + AbsentMax && Oldest(rows, isHere) is { } oldest)
             Keep(truth, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
     }
 

@@ -122,24 +122,6 @@ public sealed class WorldDefinition
         return builder.Build(name, version);
     }
 
-    /// <summary>
-    /// The same game with other rules of movement, as a changed client has them: to see what becomes of cheats.
-    /// </summary>
-    public WorldDefinition With(IMotionRules motion) =>
-        new(Name, Version, AllTables, Reducers, Scheduled, motion, Options)
-        {
-            Queries = Queries,
-            Events = Events,
-            ZoneCells = ZoneCells,
-            SmoothDelayMs = SmoothDelayMs,
-            HidesPositions = HidesPositions,
-            Triggers = Triggers,
-            Budget = Budget,
-            RemovedTables = RemovedTables,
-            Modules = Modules,
-            Moved = Moved,
-        };
-
     /// <summary>With the tables that only truth has.</summary>
     internal WorldDefinition ForTruth()
     {

@@ -59,7 +59,7 @@ public static class WorldRecovery
     public static RecoveredWorld Open(
         WorldDefinition definition,
         IJournalStore store,
-        ITruthOutput output,
+        ITruthOutput? output = null,
         TruthOptions? options = null,
         RecoveryOptions? recovery = null
     )
@@ -75,7 +75,7 @@ public static class WorldRecovery
             throw loading.Plan.ToException("its world");
         }
         var aside = loading.Damage is null ? null : store.SetAside();
-        var truth = new Truth(loading.Target.Db, options, output, loading.State());
+        var truth = new Truth(loading.Target, loading.Position, options, output);
         if (loading.Damage is not null || loading.Snapshot == 0)
         {
             WriteSnapshot(truth, store);
@@ -85,7 +85,7 @@ public static class WorldRecovery
             try
             {
                 // The next version is compared with this one, also after a harmless change.
-                truth.AppendEmptyGroup(store);
+                AppendEmptyGroup(truth.Journal, store);
                 WriteSnapshot(truth, store, keepsReserve: !loading.NeedsMigration);
             }
             catch (JournalStoreException exception) when (exception.Full && loading.Plan.IsEmpty)
@@ -96,10 +96,31 @@ public static class WorldRecovery
         return new RecoveredWorld(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
     }
 
+    /// <summary>
+    /// Stores a transaction without changes, so that the next snapshot gets an unused number. A snapshot must not
+    /// overwrite the one that the world was opened from: a crash, or a part left over, would damage both.
+    /// </summary>
+    /// <exception cref="JournalStoreException">The store refused; the transaction is undone.</exception>
+    private static void AppendEmptyGroup(JournalQueue journal, IJournalStore store)
+    {
+        journal.Probe();
+        var group = journal.TakeGroup()!;
+        try
+        {
+            store.Append(group.Number, group.Bytes.Span);
+        }
+        catch (JournalStoreException exception)
+        {
+            journal.Failed(group, exception.Message);
+            throw;
+        }
+        journal.Persisted(group);
+    }
+
     private static void WriteSnapshot(Truth truth, IJournalStore store, bool keepsReserve = true)
     {
-        truth.RequestSnapshot();
-        var snapshot = truth.TakeSnapshot()!;
+        truth.Journal.RequestSnapshot();
+        var snapshot = truth.Journal.TakeSnapshot()!;
         snapshot.KeepsReserve = keepsReserve;
         snapshot.WriteAll(store);
     }
@@ -112,10 +133,6 @@ public static class WorldRecovery
         RecoveryOptions recovery
     )
     {
-        private byte[] _head = new byte[JournalFormat.HashBytes];
-        private ulong _nextGroup = 1;
-        private ulong _transaction;
-        private long _worldTimeMs;
         private bool _stopped;
 
         // The first header that could be read. If the rest of its snapshot is damaged, it still describes later groups.
@@ -147,16 +164,8 @@ public static class WorldRecovery
         /// <summary>Called when the snapshot is loaded.</summary>
         public Action<SnapshotTarget>? Loaded { get; init; }
 
-        public RecoveredState State() =>
-            new()
-            {
-                Transaction = _transaction,
-                WorldTimeMs = _worldTimeMs,
-                NextGroup = _nextGroup,
-                Head = _head,
-                Kept = Target.Kept,
-                Sessions = [.. Target.Sessions],
-            };
+        /// <summary>How far the journal has been read.</summary>
+        public JournalPosition Position { get; } = new();
 
         /// <summary>Reads on after a refusal, so that the plan lists everything that has to change.</summary>
         public void Run()
@@ -198,15 +207,18 @@ public static class WorldRecovery
         private void AppendPending()
         {
             // A journal that has lost groups has nothing for these records to follow.
-            if (Damage is not null || recovery.Pending.Count == 0 || recovery.Pending[0].Group > _nextGroup + 1)
+            if (Damage is not null || recovery.Pending.Count == 0 || recovery.Pending[0].Group > Position.NextGroup + 1)
             {
                 return;
             }
             var group = new JournalGroup();
-            group.AddAfter(_transaction, [.. recovery.Pending.SelectMany(pending => pending.Records.ToArray())]);
+            group.AddAfter(
+                Position.Transaction,
+                [.. recovery.Pending.SelectMany(pending => pending.Records.ToArray())]
+            );
             if (!group.IsEmpty)
             {
-                group.Complete(_nextGroup, _head);
+                group.Complete(Position.NextGroup, Position.Head);
                 store.Append(group.Number, group.Bytes.Span);
                 ApplyGroup(new StoredGroup(group.Number, group.Bytes));
             }
@@ -216,7 +228,7 @@ public static class WorldRecovery
         {
             try
             {
-                foreach (var stored in store.ReadGroups(_nextGroup))
+                foreach (var stored in store.ReadGroups(Position.NextGroup))
                 {
                     ApplyGroup(stored);
                     if (_stopped)
@@ -227,7 +239,7 @@ public static class WorldRecovery
             }
             catch (JournalStoreException exception) when (exception.Damaged)
             {
-                Damage = new JournalDamage(_nextGroup, _transaction + 1, -1, exception.Message);
+                Damage = new JournalDamage(Position.NextGroup, Position.Transaction + 1, -1, exception.Message);
             }
         }
 
@@ -281,10 +293,10 @@ public static class WorldRecovery
                     Header = header;
                     Target = target!;
                     Snapshot = number;
-                    _nextGroup = header!.Number;
-                    _transaction = header.Transaction;
-                    _worldTimeMs = header.WorldTimeMs;
-                    _head = [.. header.Head];
+                    Position.NextGroup = header!.Number;
+                    Position.Transaction = header.Transaction;
+                    Position.WorldTimeMs = header.WorldTimeMs;
+                    Position.Head = [.. header.Head];
                     return;
                 }
                 Damage ??= new JournalDamage(number, 0, -1, $"snapshot {number}: {wrong}");
@@ -302,26 +314,25 @@ public static class WorldRecovery
 
         private void ApplyGroup(in StoredGroup stored)
         {
-            if (stored.Group != _nextGroup)
+            if (stored.Group != Position.NextGroup)
             {
-                Stop(
-                    new JournalDamage(
-                        _nextGroup,
-                        _transaction + 1,
-                        -1,
-                        $"the group is missing; the next one there is {stored.Group}"
-                    )
-                );
+                var reason = $"the group is missing; the next one there is {stored.Group}";
+                Stop(new JournalDamage(Position.NextGroup, Position.Transaction + 1, -1, reason));
                 return;
             }
-            var reader = new GroupReader(stored.Bytes.Span, _nextGroup, _transaction + 1, _head);
+            var reader = new GroupReader(
+                stored.Bytes.Span,
+                Position.NextGroup,
+                Position.Transaction + 1,
+                Position.Head
+            );
             while (reader.MoveNext())
             {
                 var record = reader.Current;
                 Visitor?.Invoke(record);
                 Target.Apply(record);
-                _transaction = record.Transaction;
-                _worldTimeMs = record.WorldTimeMs;
+                Position.Transaction = record.Transaction;
+                Position.WorldTimeMs = record.WorldTimeMs;
                 Transactions++;
             }
             if (reader.Damage is not null)
@@ -329,8 +340,8 @@ public static class WorldRecovery
                 Stop(reader.Damage);
                 return;
             }
-            _head = reader.Head.ToArray();
-            _nextGroup++;
+            Position.Head = reader.Head.ToArray();
+            Position.NextGroup++;
         }
 
         private void Stop(JournalDamage damage)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
@@ -155,7 +156,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         var stopping = Task.Delay(Timeout.Infinite, _app.Lifetime.ApplicationStopping);
         var stopped = Task.Run(() => _app.WaitForShutdownAsync(cancellationToken), CancellationToken.None);
         await Task.WhenAny(stopped, stopping);
-        while (await Task.WhenAny(stopped, Task.Delay(WorldAuthority.StuckMs, CancellationToken.None)) != stopped)
+        while (await Task.WhenAny(stopped, Task.Delay(WorldHealth.StuckMs, CancellationToken.None)) != stopped)
         {
             if (watchdog.Check() is not { } problem)
                 continue;

@@ -64,7 +64,8 @@ public sealed partial class EgregoreWorlds
     {
         var world = _calls.Find(room, writes: true);
         var bytes = world.Game.EncodeOptions(options);
-        return Accepted("OnCreate", await WorldCalls.AwaitAsync(done => world.Create(bytes, done))).Transaction != 0;
+        return Accepted("OnCreate", await WorldCalls.AwaitAsync(done => world.Requests.Create(bytes, done))).Transaction
+            != 0;
     }
 
     /// <summary>Saves a room, on any node, as a plain file. It has all hidden and private rows.</summary>

@@ -68,9 +68,6 @@ public sealed class SqliteJournalStore : IJournalStore
     }
 
     /// <inheritdoc/>
-    public long SizeBytes => Length(_path) + Length(_path + "-wal");
-
-    /// <inheritdoc/>
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
     {
         var connection = Connection();

@@ -31,7 +31,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         if (_motion is null || index.SolidCount == 0)
             return;
         var units = Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax));
-        foreach (var avatar in truth.States.All)
+        foreach (var avatar in truth.Simulation.Avatars.All)
         {
             if (avatar.IsPresent && _motion.BoxOf(avatar.State) is var box && index.IsNear(box, units))
                 _near.Add(new Player(avatar.Id, box, _motion.WishOf(avatar.State)));

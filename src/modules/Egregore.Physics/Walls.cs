@@ -16,7 +16,7 @@ internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions op
     {
         if (truth.Db.IsLocal is not null && IsForeign(new Cell(x >> 4, (options.IsFlat ? y : z) >> 4)))
             return true;
-        var step = new StepContext(truth.Db, default, truth.WorldTimeMs + truth.LagMs);
+        var step = new StepContext(truth.Db, default, truth.HostTimeMs);
         if (module.IsSolid is { } rule)
             return rule(step, x, y, z);
         if (module.Map is { } map)
@@ -42,7 +42,7 @@ internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions op
 
     private bool IsForeign(Cell cell)
     {
-        var map = truth.Map;
+        var map = truth.Zone!.Map;
         if (_last is not { } last || last.Cell != cell || last.Version != map.Version)
             _last = last = (cell, map.Version, map.Of(cell) != map.Here);
         return last.IsForeign;

@@ -58,7 +58,8 @@ public abstract partial class Game
         world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>
         {
             var create = ctx.Db.Definition.FindReducer(CreateName)!;
-            var bytes = wish.Options.IsEmpty && OptionsRecord is not null ? Truth.NoArguments : wish.Options.Span;
+            var bytes =
+                wish.Options.IsEmpty && OptionsRecord is not null ? ReducerDefinition.NoArguments : wish.Options.Span;
             var options = create.ReadArguments(bytes) ?? throw ctx.Reject($"These are not the room options of {Name}.");
             if (create.Validate(options) is { } problem)
                 throw ctx.Reject(problem);

@@ -107,7 +107,7 @@ public static class Sanctions
     internal static void Announce(Truth truth, PeerId player, Sanction sanction, long nowMs)
     {
         var notice = new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason };
-        truth.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
+        truth.Scheduler.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
     }
 
     private static string TextOf(KeptBan ban, long nowMs) =>

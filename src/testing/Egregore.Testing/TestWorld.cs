@@ -198,7 +198,7 @@ public partial class TestWorld
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public Position? PositionOf(PeerId player, string? room = null) =>
-        World(room).Truth.States.Find(player) is { IsEmpty: false } state
+        World(room).Truth.Simulation.Avatars.Find(player) is { IsEmpty: false } state
             ? World(room).Definition.Motion!.Position(state)
             : null;
 
@@ -210,7 +210,7 @@ public partial class TestWorld
     public void Call(ReducerCall call, string? room = null)
     {
         var pending = new TestCall(this, call);
-        World(room).Call(call, outcome => pending.Settle(outcome.Code, outcome.Text));
+        World(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text));
         pending.Wait();
     }
 
@@ -222,7 +222,7 @@ public partial class TestWorld
     public TValue Call<TValue>(ReducerCall<TValue> call, string? room = null)
     {
         var pending = new TestCall<TValue>(this, call);
-        World(room).Call(call, outcome => pending.Settle(outcome.Code, outcome.Text, outcome.Value));
+        World(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text, outcome.Value));
         return pending.Wait();
     }
 

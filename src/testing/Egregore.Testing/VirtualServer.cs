@@ -88,7 +88,8 @@ internal sealed partial class VirtualServer : IZoneTransport
     public string Node => "";
 
     /// <summary>The worlds that a real server would start again by itself, to finish their effects.</summary>
-    public string[] WorldsWithEffects => [.. _worlds.Where(one => one.Value.HasPendingEffects).Select(one => one.Key)];
+    public string[] WorldsWithEffects =>
+        [.. _worlds.Where(one => one.Value.Effects?.HasPending == true).Select(one => one.Key)];
 
     /// <summary>Opens a world if it does not run yet.</summary>
     /// <param name="name">Of a room or a zone; empty for the main world.</param>
@@ -119,7 +120,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         };
         _worlds[name] = world = new WorldAuthority(setup, Services);
         world.Faulted += _test.Fail;
-        world.Start();
+        world.Loop.Start();
         return world;
     }
 
@@ -148,7 +149,7 @@ internal sealed partial class VirtualServer : IZoneTransport
     public void Stop()
     {
         foreach (var world in _worlds.Values)
-            world.BeginStop();
+            world.Loop.BeginStop();
         foreach (var world in _worlds.Values)
             world.Dispose();
         Shared?.Dispose();

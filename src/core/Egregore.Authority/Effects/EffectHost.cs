@@ -2,6 +2,7 @@ using Egregore.Authority.Telemetry;
 using Egregore.Effects;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Zones;
 
 namespace Egregore.Authority.Effects;
 
@@ -40,7 +41,7 @@ internal sealed partial class EffectHost
         (_world, _options, _services, _gameLog, _log) = (world, options, services, gameLog, log);
         foreach (var call in Outbox.Calls(world.Truth.Db).Rows)
             OnCallChanged(null, call);
-        world.Truth.CallChanged = OnCallChanged;
+        world.Truth.Replicator.CallChanged = OnCallChanged;
     }
 
     /// <summary>Whether an effect runs, or waits for its next attempt. Any thread.</summary>
@@ -230,7 +231,8 @@ internal sealed partial class EffectHost
         var effect = attempt.Entry.Effect;
         step ??= attempt.Definition?.OnFailure is null && !attempt.IsTask ? EffectStep.Keep : EffectStep.Fail;
         error = GameLogWriter.Clean(error, ErrorLengthMax);
-        var room = _world.IsMain ? "" : $" --room {_world.Name}";
+        var isMain = _world.Seats is null && !ZoneId.TryParse(_world.Name, out _);
+        var room = isMain ? "" : $" --room {_world.Name}";
         var next =
             step == EffectStep.Fail
                 ? "The game's OnFailure method runs"

@@ -1,3 +1,4 @@
+using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -24,6 +25,26 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
         });
     }
 
+    /// <summary>The game's name of one of the engine's reducers; null for other reducers.</summary>
+    public static string? HookOf(string? reducer) =>
+        reducer switch
+        {
+            WorldBuilder.ConnectName => "OnJoin",
+            WorldBuilder.DisconnectName => "OnLeave",
+            Game.CreateName => "OnCreate",
+            Game.ChatName => "OnChat",
+            Presence.DropName => "OnDrop",
+            Presence.ReturnName => "OnReturn",
+            _ => null,
+        };
+
+    /// <summary>Makes this the log of a world's reducers.</summary>
+    public void Attach(ReducerContext context, SessionTable sessions) =>
+        context.Log = new GameLog(
+            (level, text) =>
+                Write(level, context.Running?.Name, context.Sender, sessions.FindBody(context.Sender)?.Name, text)
+        );
+
     /// <param name="level">The line's level.</param>
     /// <param name="source">The reducer or effect.</param>
     /// <param name="player">The sender.</param>
@@ -43,16 +64,7 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
             player.IsNone ? "none"
             : string.IsNullOrEmpty(name) ? player.ToString()
             : $"{player} ({name})";
-        source = source switch
-        {
-            WorldBuilder.ConnectName => "OnJoin",
-            WorldBuilder.DisconnectName => "OnLeave",
-            Game.CreateName => "OnCreate",
-            Game.ChatName => "OnChat",
-            Presence.DropName => "OnDrop",
-            Presence.ReturnName => "OnReturn",
-            _ => source,
-        };
+        source = HookOf(source) ?? source;
         text = Clean(text, LengthMax);
         LogLine(log, logLevel, options.World, who, source, text);
     }
@@ -62,7 +74,7 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
     {
         lock (_gate)
         {
-            if (!_lines.TryTake(1, time.GetUtcNow().ToUnixTimeMilliseconds()))
+            if (!_lines.TryTake(1, time.NowMs()))
             {
                 _dropped++;
                 return false;

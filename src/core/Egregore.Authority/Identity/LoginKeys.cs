@@ -27,7 +27,7 @@ internal sealed class LoginKeys(TimeProvider time, RandomSource random)
     /// <param name="lifetimeMs">How long such a value lasts.</param>
     public IEnumerable<byte[]> Accepted(long lifetimeMs)
     {
-        var oldestMs = time.GetUtcNow().ToUnixTimeMilliseconds() - lifetimeMs;
+        var oldestMs = time.NowMs() - lifetimeMs;
         foreach (var key in _keys)
         {
             yield return key.Secret;

@@ -19,15 +19,6 @@ internal sealed class ReplayCache(int capacity)
         Full,
     }
 
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-                return _used.Count;
-        }
-    }
-
     /// <summary>
     /// Marks a 16-byte value as used. Values must come with the same time to live, so that they expire in the order
     /// they come.

@@ -57,7 +57,7 @@ internal sealed class Tickets(
 
     private static ReadOnlySpan<byte> Domain => "egregore ticket 1\n"u8;
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => time.NowMs();
 
     /// <summary>A challenge for the holder of this key, as base64url text.</summary>
     public string Challenge(ReadOnlySpan<byte> publicKey)

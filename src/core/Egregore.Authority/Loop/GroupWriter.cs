@@ -94,7 +94,7 @@ internal sealed class GroupWriter : IDisposable
 
     private void Turn()
     {
-        Volatile.Write(ref _writingSinceMs, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        Volatile.Write(ref _writingSinceMs, _time.NowMs());
         if (Interlocked.Exchange(ref _handed, null) is { } group)
         {
             Persist(group);

@@ -22,7 +22,6 @@ internal sealed class TruthHost : IDisposable
     private readonly TruthHostOptions _options;
     private readonly TimeProvider _time;
     private readonly GroupWriter _writer;
-    private readonly TickClock _clock;
     private readonly IDisposable? _own;
     private readonly IScheduledLoop _seat;
     private long _snapshotDueBytes;
@@ -41,35 +40,28 @@ internal sealed class TruthHost : IDisposable
         Truth truth,
         IJournalStore store,
         ITruthWork work,
-        TruthHostOptions? options,
+        TruthHostOptions options,
         TimeProvider time,
         Schedulers schedulers
     )
     {
-        _options = options ?? new TruthHostOptions();
+        _options = options;
         ArgumentOutOfRangeException.ThrowIfLessThan(_options.TickRateHz, 1, nameof(options));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(_options.TickRateHz, 1_000, nameof(options));
         _truth = truth;
         _work = work;
         _time = time;
         _snapshotDueBytes = _options.SnapshotEveryBytes;
-        _clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
+        Clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
         _own = schedulers.Owned;
-        _seat = schedulers.World.Add(Turn, () => IsFinishing ? Timeout.Infinite : _clock.WaitMs);
+        _seat = schedulers.World.Add(Turn, () => IsFinishing ? Timeout.Infinite : Clock.WaitMs);
         _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);
     }
 
     /// <summary>What was measured so far. From any thread.</summary>
     public TruthHostStatistics Statistics => _writer.Statistics;
 
-    /// <summary>The last tick begun.</summary>
-    public long Tick => _clock.Tick;
-
-    /// <summary>Ticks skipped since start; not those in which there was nothing to do.</summary>
-    public long SkippedTicks => _clock.Skipped;
-
-    /// <summary>As <see cref="TickClock.LateMs"/>.</summary>
-    internal double TickLateMs => _clock.LateMs;
+    public TickClock Clock { get; }
 
     /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. Truth's thread only.</summary>
     internal int TakeLoadPercent() => _seat.TakeLoadPercent();
@@ -83,7 +75,6 @@ internal sealed class TruthHost : IDisposable
     /// <summary>Whether the last work is being taken, or has been. Truth's thread only.</summary>
     internal bool IsFinishing { get; private set; }
 
-    /// <summary>Begins.</summary>
     public void Start()
     {
         _isStarted = true;
@@ -121,7 +112,7 @@ internal sealed class TruthHost : IDisposable
 
     private void Turn()
     {
-        Volatile.Write(ref _turnSinceMs, Now());
+        Volatile.Write(ref _turnSinceMs, _time.NowMs());
         try
         {
             if (_stop)
@@ -129,19 +120,19 @@ internal sealed class TruthHost : IDisposable
                 Finish();
                 return;
             }
-            _work.Take(Now());
+            _work.Take(_time.NowMs());
             TurnJournal();
-            if (_clock.IsDue)
+            if (Clock.IsDue)
             {
-                _work.Tick(_clock.Next(), Now());
+                _work.Tick(Clock.Next(), _time.NowMs());
                 // What the tick has written is stored now, so that the next tick can publish it.
                 TurnJournal();
-                _clock.Rest = _work.RestTicks;
+                Clock.Rest = _work.RestTicks;
             }
             else
             {
                 // Something happened: the next tick publishes it.
-                _clock.Rest = 0;
+                Clock.Rest = 0;
             }
             _work.EndTurn();
         }
@@ -169,14 +160,14 @@ internal sealed class TruthHost : IDisposable
         if (!IsFinishing)
         {
             IsFinishing = true;
-            _work.Take(Now());
+            _work.Take(_time.NowMs());
         }
         TurnJournal();
         if (!_writer.IsIdle)
         {
             return;
         }
-        _truth.Flush();
+        _truth.Replicator.Flush();
         _work.Stopped();
         _seat.Leave();
     }
@@ -195,16 +186,16 @@ internal sealed class TruthHost : IDisposable
             }
             Settle(outcome.Group, outcome.Commit);
         }
-        if (_writer.IsIdle && _truth.TakeGroup() is { } group)
+        if (_writer.IsIdle && _truth.Journal.TakeGroup() is { } group)
         {
             _writer.Write(group);
         }
         if (_snapshotDueBytes <= 0)
         {
             _snapshotDueBytes = _options.SnapshotEveryBytes;
-            _truth.RequestSnapshot();
+            _truth.Journal.RequestSnapshot();
         }
-        if (!_writer.IsSnapshotting && _truth.TakeSnapshot() is { } snapshot)
+        if (!_writer.IsSnapshotting && _truth.Journal.TakeSnapshot() is { } snapshot)
         {
             _writer.Write(snapshot);
         }
@@ -215,14 +206,12 @@ internal sealed class TruthHost : IDisposable
         if (commit.Failure is null)
         {
             _snapshotDueBytes -= group.Bytes.Length;
-            _truth.Persisted(group);
+            _truth.Journal.Persisted(group);
         }
         else
         {
-            _truth.Failed(group, CannotStore);
+            _truth.Journal.Failed(group, CannotStore);
         }
         _work.Committed(commit);
     }
-
-    private long Now() => _time.GetUtcNow().ToUnixTimeMilliseconds();
 }

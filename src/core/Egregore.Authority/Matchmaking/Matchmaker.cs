@@ -41,7 +41,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private bool _isRunning;
     private bool _needsVacancies;
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => time.NowMs();
 
     /// <summary>Begins a search by the rules that the main world's <c>OnMatch</c> returns, or continues one.</summary>
     public void Search(MatchRequest request, PeerId device, WorldAuthority main, MatchWait wait)
@@ -59,7 +59,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         var call = new ReducerCall(Game.MatchName, new MatchWish { Options = request.Options }.ToArray());
-        main.CallAs(device, call, outcome =>
+        main.Accounts.CallAs(device, call, outcome =>
         {
             if (
                 outcome.Code == RefusalCode.None

@@ -30,7 +30,7 @@ internal sealed partial class MotionHost
                 && Introduce(session) is { } neighbour
             )
             {
-                _world.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
+                _world.Sender.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
             }
         }
     }

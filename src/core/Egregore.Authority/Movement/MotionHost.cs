@@ -202,7 +202,7 @@ internal sealed partial class MotionHost
     {
         using var scope = _world.Truth.Db.Meter.Begin();
         var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
-        _world.Truth.States.Set(player, old?.Avatar?.State ?? _state);
+        _world.Truth.Simulation.Avatars.Set(player, old?.Avatar?.State ?? _state);
         return storedMs;
     }
 
@@ -466,7 +466,7 @@ internal sealed partial class MotionHost
         // A bug of the game must neither stop the world nor reveal a player.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            _world.OnRuleFailed("the visibility rule", e, _world.NowMs);
+            _world.Log.RuleFailed("the visibility rule", e);
             return false;
         }
         finally

@@ -32,9 +32,9 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody,
         world.Crowd!.Look(session, units, countMax, seen);
 
     public CallOutcome Call(ReducerCall call) =>
-        world.ClosedBecause is { } reason
+        world.Room.ClosedBecause is { } reason
             ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
-            : world.Truth.RunAsPlayer(call, session.Peer, world.NowMs);
+            : world.Truth.Calls.RunAsPlayer(call, session.Peer, world.NowMs);
 
     public void Remove() => world.Crowd!.RemoveNpc(session);
 }

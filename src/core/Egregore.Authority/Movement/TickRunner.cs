@@ -58,7 +58,7 @@ internal sealed class TickRunner
         _clock = new MotionClock(motion.TickRateHz);
         _simulation.Tick = _clock.TickAt(world.NowMs);
         _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world.Sessions, _simulation);
-        _simulation.StepFailed = exception => world.OnRuleFailed("the motion's step", exception, world.NowMs);
+        _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
         _runCalls = RunCalls;
     }
 
@@ -197,8 +197,8 @@ internal sealed class TickRunner
         CollectChanges(hasStepped: false);
         while (_simulation.Tick < due)
         {
-            _world.Truth.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
-            _simulation.Step(_simulation.Tick + 1, _world.Truth, _runCalls);
+            _world.Truth.Scheduler.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
+            _simulation.Step(_simulation.Tick + 1, _world.Truth.Scheduler, _runCalls);
             CollectChanges(hasStepped: true);
         }
     }
@@ -248,7 +248,7 @@ internal sealed class TickRunner
         if (nowMs - inputs.CorrectedMs > 4 * CorrectionIntervalMs)
             inputs.WrongSinceMs = nowMs;
         else if (nowMs - inputs.WrongSinceMs > MispredictsMs)
-            _world.OnMispredicts(session, nowMs);
+            _world.Log.Mispredicts(session.Peer, session.RttMs, nowMs);
         (inputs.NeedsCorrection, inputs.CorrectedMs) = (false, nowMs);
         Corrections++;
         session.Corrections++;
@@ -273,7 +273,7 @@ internal sealed class TickRunner
                 avatar,
                 next,
                 next == tick ? input : released,
-                next > owed.QuietUntilTick ? _world.Truth : null
+                next > owed.QuietUntilTick ? _world.Truth.Scheduler : null
             );
             if (avatar.Changes.HasFlag(AvatarChanges.Edited))
                 EndCatchUp(session);
@@ -337,7 +337,7 @@ internal sealed class TickRunner
         if (runs)
         {
             _rewind.Begin(call.Session, call.Request);
-            _world.RunHeldCall(call.Session, call.Request, call.IsExcess);
+            _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
             _rewind.End();
         }
 

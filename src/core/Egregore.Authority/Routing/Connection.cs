@@ -113,6 +113,13 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
         return false;
     }
 
+    /// <summary>Counts a refusal, and ends the connection with it.</summary>
+    public void Refuse(RefusalCode code, string text, CloseStatus status = CloseStatus.Policy)
+    {
+        ServerMeter.Refused(code);
+        Close(code, text, status);
+    }
+
     /// <summary>Hands the queued messages to the transport.</summary>
     public abstract void Flush();
 

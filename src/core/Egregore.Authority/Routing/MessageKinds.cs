@@ -98,13 +98,15 @@ internal static class MessageKinds
         new(Kind.Action, "action")
         {
             Budget = Budget.Calls,
-            OnLoop = WorldAuthority.OnCall,
-            OnExcess = WorldAuthority.OnExcessCall,
+            OnLoop = (world, session, payload, nowMs) =>
+                world.Commands.OnCall(session, payload, isExcess: false, nowMs),
+            OnExcess = (world, session, payload, nowMs) =>
+                world.Commands.OnCall(session, payload, isExcess: true, nowMs),
             IsForSpectators = true,
         },
         new(Kind.Subscribe, "subscription")
         {
-            OnLoop = WorldAuthority.OnSubscribe,
+            OnLoop = (world, session, payload, _) => world.Commands.OnSubscribe(session, payload),
             Urgency = Urgency.NowWhileJoining,
             IsForSpectators = true,
         },
@@ -114,7 +116,7 @@ internal static class MessageKinds
                 ModuleMessageView.TryRead(payload, out var message) == VerifyError.None
                 && message.Body.Length <= ProtocolLimits.ModuleBytesMax,
             Budget = Budget.Calls,
-            OnLoop = WorldAuthority.OnModuleMessage,
+            OnLoop = (world, session, payload, nowMs) => world.Commands.OnModuleMessage(session, payload, nowMs),
         },
         new(Kind.Chat, "chat message")
         {
@@ -134,7 +136,7 @@ internal static class MessageKinds
         {
             IsValid = (session, payload) =>
                 PeerLeaveView.TryRead(payload, out var leave) == VerifyError.None && leave.Peer == session.Peer,
-            OnLoop = WorldAuthority.OnLeave,
+            OnLoop = (world, session, payload, nowMs) => world.Departures.OnLeave(session, payload, nowMs),
             IsForSpectators = true,
         },
         new(Kind.Camera, "camera position")

@@ -91,7 +91,7 @@ internal sealed class ChatHost(
     private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
     {
         var said = new ChatText { Text = Encoding.UTF8.GetString(text) };
-        var outcome = truth.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
+        var outcome = truth.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
         if (outcome.Code != RefusalCode.None)
             Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
         return outcome.Value.Span;

@@ -1,5 +1,6 @@
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -21,7 +22,7 @@ namespace Egregore.Authority.Sessions;
 /// <param name="state">What the game has decided about it.</param>
 /// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
 /// <param name="visits">Counts the rooms of this server that each address visits.</param>
-/// <param name="onRuleFailed">Logs an exception of the game's listing method.</param>
+/// <param name="log">Takes an exception of the game's listing method.</param>
 internal sealed class RoomSeats(
     AuthorityOptions options,
     SessionTable sessions,
@@ -30,7 +31,7 @@ internal sealed class RoomSeats(
     RoomState state,
     int? idleSeconds,
     AddressSlots visits,
-    Action<string, Exception, long> onRuleFailed
+    WorldLog log
 )
 {
     /// <summary>The public rooms that one address can visit at once.</summary>
@@ -177,7 +178,7 @@ internal sealed class RoomSeats(
         _published = sessions.All;
         _recovered =
         [
-            .. truth.Sessions.Where(one =>
+            .. truth.Sessions.All.Where(one =>
                 !one.HasEnded && sessions.Find(one.Peer) is null && !state.IsSpectator(one.Peer)
             ),
         ];
@@ -247,7 +248,7 @@ internal sealed class RoomSeats(
         // A bug of the game must not stop the room.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            onRuleFailed("the room's listing method", e, nowMs);
+            log.RuleFailed("the room's listing method", e);
         }
 
         // A room that is not listed yet appears with its first player's rows.

@@ -25,7 +25,7 @@ internal sealed class RoomState
     {
         (_game, _truth, _rows) = (game, truth, truth.Db.Table<KeptRoom, int>());
         _needsCreation = !isZone && game.HandlesCreate;
-        truth.RunsLoops = () => IsCreated && ClosedBecause is null;
+        truth.Scheduler.RunsLoops = () => IsCreated && ClosedBecause is null;
     }
 
     public bool IsCreated => !_needsCreation || _rows.Find(0) is { IsCreated: true };
@@ -54,8 +54,8 @@ internal sealed class RoomState
             return new CallOutcome(RefusalCode.None, "", 0);
         var reducer = _truth.Definition.FindReducer(Game.CreateName)!;
         if (options.IsEmpty && reducer.Arguments is not null)
-            options = Truth.NoArguments.ToArray();
-        var bytesMax = new TruthOptions().ArgumentBytesMax;
+            options = ReducerDefinition.NoArguments.ToArray();
+        var bytesMax = _truth.Options.ArgumentBytesMax;
         var problem =
             options.Length > bytesMax ? $"A room's options take at most {bytesMax} bytes."
             : reducer.ReadArguments(options.Span) is { } read ? reducer.Validate(read)

@@ -39,7 +39,7 @@ internal sealed class SaveImage
             foreach (var part in SnapshotJob.Split(file.Image))
                 store.WriteSnapshotPart(1, index++, part.Span);
             store.CompleteSnapshot(1, 1, 1);
-            return new SaveImage(file, WorldRecovery.Open(definition, store, new Silence()).Truth);
+            return new SaveImage(file, WorldRecovery.Open(definition, store).Truth);
         }
         catch (JournalStoreException e)
         {
@@ -53,7 +53,7 @@ internal sealed class SaveImage
     {
         var (db, scheduled) = (_truth.Db, _truth.Definition.Scheduled);
         var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
-        SnapshotJob.OfRows(db.Definition, images, _truth.Kept, _truth.Transaction, nowMs).WriteAll(journal);
+        SnapshotJob.OfRows(db.Definition, images, _truth.Journal.Kept, _truth.Transaction, nowMs).WriteAll(journal);
         var calls = db.Table(scheduled)
             .Rows.Select(call => new SavedCall
             {
@@ -68,12 +68,5 @@ internal sealed class SaveImage
             DeviceHigh = device.High,
             DeviceLow = device.Low,
         };
-    }
-
-    private sealed class Silence : ITruthOutput
-    {
-        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
-
-        public void ReducerFailed(string reducer, Exception exception) { }
     }
 }

@@ -89,7 +89,7 @@ internal sealed class LeaderboardHost(SharedData shared, Truth truth, SharedMirr
             return false;
         try
         {
-            truth.WriteDerived(() => _due.ForEach(view => Refresh(view, nowMs)));
+            truth.Write(() => _due.ForEach(view => Refresh(view, nowMs)));
             return true;
         }
         finally
@@ -101,7 +101,7 @@ internal sealed class LeaderboardHost(SharedData shared, Truth truth, SharedMirr
     private void Refresh(LeaderboardView view, long nowMs)
     {
         var viewer = LeaderboardViews.ViewerOf(view);
-        if (!mirror.Has(viewer) && truth.FindSession(viewer) is null)
+        if (!mirror.Has(viewer) && truth.Sessions.Find(viewer) is null)
         {
             _views.ApplyRow(view.Id, null);
             return;

@@ -46,7 +46,7 @@ internal sealed partial class SharedData
             using var reservation = (_store as IClusterJournal)?.Reserve(pausesWriters);
             try
             {
-                return WorldRecovery.Open(_definition, _store, new NoOutput());
+                return WorldRecovery.Open(_definition, _store);
             }
             catch (JournalStoreException exception) when (exception.IsTaken && !pausesWriters)
             {
@@ -200,13 +200,5 @@ internal sealed partial class SharedData
             (_problem, _hasEnded) = (reason, true);
         LogFailure(_log, reason + "; this node stops");
         Ended?.Invoke();
-    }
-
-    /// <summary>The shared journal has no sessions and no reducers.</summary>
-    public sealed class NoOutput : ITruthOutput
-    {
-        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
-
-        public void ReducerFailed(string reducer, Exception exception) { }
     }
 }

@@ -82,7 +82,7 @@ internal sealed partial class SharedData : IDisposable
 
     private ulong NextTransaction => _transaction + 1;
 
-    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => _time.NowMs();
 
     /// <summary>The definition of the shared journal, in which exactly the shared tables are durable.</summary>
     public static WorldDefinition Define(Game game, ulong seed = 0) =>
@@ -116,12 +116,12 @@ internal sealed partial class SharedData : IDisposable
                 LogSchema(_log, step);
             var truth = world.Truth;
             (_nextGroup, _transaction, _timeMs, _kept) = (
-                truth.NextGroup,
+                truth.Journal.NextGroup,
                 truth.Transaction,
                 truth.WorldTimeMs,
-                truth.Kept
+                truth.Journal.Kept
             );
-            truth.Head.CopyTo(_head);
+            truth.Journal.Head.CopyTo(_head);
             _bytesSinceSnapshot = world.Transactions * GroupBytesEstimate;
             _db = truth.Db;
             _db.SharedRowsMax = _options.Shared.RowsMax;

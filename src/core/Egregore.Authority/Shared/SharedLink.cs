@@ -98,11 +98,11 @@ internal sealed class SharedLink : ISharedTables
     {
         if (_fatal is not null)
             return;
-        if (_failedGroup == _truth.NextGroup)
+        if (_failedGroup == _truth.Journal.NextGroup)
             throw new SharedTablesException(SharedData.CannotStore, mayRetry: false);
         var records = writing is null
-            ? _shared.Pack(_name, _truth.NextGroup, open.UnsharedRecords.ToArray())
-            : _shared.Pack(_name, _truth.NextGroup + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
+            ? _shared.Pack(_name, _truth.Journal.NextGroup, open.UnsharedRecords.ToArray())
+            : _shared.Pack(_name, _truth.Journal.NextGroup + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
         try
         {
             if (!_shared.TryCommit(records, _store, _truth.WorldTimeMs))
@@ -149,8 +149,8 @@ internal sealed class SharedLink : ISharedTables
             throw _fatal;
         Settle();
         Mirror.Update();
-        if (_failedGroup == _truth.NextGroup && _truth.WorldTimeMs >= _probeAtMs)
-            _truth.ProbeJournal();
+        if (_failedGroup == _truth.Journal.NextGroup && _truth.WorldTimeMs >= _probeAtMs)
+            _truth.Journal.Probe();
     }
 
     public void Undo()
@@ -169,7 +169,7 @@ internal sealed class SharedLink : ISharedTables
             };
         }
 
-        (_failedGroup, _probeAtMs) = (_truth.NextGroup, _truth.WorldTimeMs + ProbeEveryMs);
+        (_failedGroup, _probeAtMs) = (_truth.Journal.NextGroup, _truth.WorldTimeMs + ProbeEveryMs);
         Mirror.Reload();
         Leaderboards?.Reload();
     }

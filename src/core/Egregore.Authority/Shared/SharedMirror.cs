@@ -30,10 +30,10 @@ internal sealed class SharedMirror
     public void Update()
     {
         _present.Clear();
-        foreach (var session in _truth.Sessions)
+        foreach (var session in _truth.Sessions.All)
             _present.Add(session.Peer);
         if (_applied is not { Next: null } || !_present.SetEquals(_players))
-            _truth.WriteDerived(_apply);
+            _truth.Write(_apply);
     }
 
     /// <summary>The world has undone transactions, which may have changed the mirror.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Egregore.Authority.Loop;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
@@ -167,6 +168,19 @@ internal static class ServerMeter
     {
         Refusals.Add(1, Codes[(int)code]);
         Interlocked.Increment(ref RefusalCounts[(int)code]);
+    }
+
+    /// <summary>Records a commit's duration, also as a trace span.</summary>
+    public static void Committed(GroupCommit commit)
+    {
+        CommitMs.Record(commit.Elapsed.TotalMilliseconds);
+        using var activity = Activities.StartActivity(
+            "journal.commit",
+            ActivityKind.Internal,
+            default(ActivityContext),
+            startTime: commit.StartedAt
+        );
+        activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
     }
 
     /// <summary>Lets the gauges show this world; the last one of a process wins.</summary>

@@ -1,10 +1,8 @@
 using System.Text.Json;
-using Egregore.Authority.Loop;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Authority.Telemetry;
 
@@ -18,7 +16,7 @@ internal sealed class WorldStatistics
     /// <summary>Reports that are whole after somebody asked for one.</summary>
     private const int LooksPerAsking = 10;
 
-    private readonly TruthHost _host;
+    private readonly WorldAuthority _authority;
     private readonly WorldInfo _world;
     private readonly Func<long, IReadOnlyDictionary<string, JsonElement>> _modules;
     private readonly Conduct _conduct;
@@ -39,16 +37,14 @@ internal sealed class WorldStatistics
     private long _actionsBefore;
 
     public WorldStatistics(
+        WorldAuthority authority,
         AuthorityOptions options,
-        WorldDefinition game,
-        TruthHost host,
         Conduct conduct,
         Func<long, IReadOnlyDictionary<string, JsonElement>> modules
     )
     {
-        _modules = modules;
-        _conduct = conduct;
-        _host = host;
+        (_authority, _conduct, _modules) = (authority, conduct, modules);
+        var game = authority.Definition;
         _world = new WorldInfo(
             options.World,
             MessageRouter.GameId(game),
@@ -91,31 +87,24 @@ internal sealed class WorldStatistics
     public void TickDone(double milliseconds)
     {
         _ticks++;
-        _tickLateMsMax = Math.Max(_tickLateMsMax, _host.TickLateMs);
+        _tickLateMsMax = Math.Max(_tickLateMsMax, _authority.Loop.Clock.LateMs);
         _tickMsSum += milliseconds;
         _tickMsMax = Math.Max(_tickMsMax, milliseconds);
     }
 
-    public void Refresh(
-        Truth truth,
-        SessionTable sessions,
-        MotionHost? crowd,
-        IReadOnlyList<ZoneInfo> zones,
-        int commands,
-        int relayedPercent,
-        long nowMs
-    )
+    public void Refresh(int commands, int relayedPercent, long nowMs)
     {
+        var (loop, truth, sessions, crowd) = (_authority.Loop, _authority.Truth, _authority.Sessions, _authority.Crowd);
         _startMs = _startMs == 0 ? nowMs : _startMs;
-        var journal = _host.Statistics;
+        var journal = loop.Statistics;
         Count(sessions);
         var seconds = Math.Max(0.001, (nowMs - _lastMs) / 1000.0);
         var stats = new WorldStats(
             nowMs,
             (nowMs - _startMs) / 1000.0,
-            _host.Tick,
-            (_host.Tick - _lastTick) / seconds,
-            _host.SkippedTicks,
+            loop.Clock.Tick,
+            (loop.Clock.Tick - _lastTick) / seconds,
+            loop.Clock.Skipped,
             _ticks == 0 ? 0 : _tickMsSum / _ticks,
             _tickMsMax,
             _tickLateMsMax,
@@ -158,12 +147,12 @@ internal sealed class WorldStatistics
             isLookedAt ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
             isLookedAt ? _modules(nowMs) : _latest!.Modules,
             _conduct.Incidents,
-            zones
+            _authority.Zone?.Load.Zones ?? []
         );
         _totalBefore = _total;
         _actionsBefore = Actions;
         _lastMs = nowMs;
-        _lastTick = _host.Tick;
+        _lastTick = loop.Clock.Tick;
         _ticks = 0;
         _tickMsSum = 0;
         _tickMsMax = 0;

@@ -15,7 +15,7 @@ internal sealed partial class ZoneHost
         {
             if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
             {
-                _truth.Unwatch(neighbour.Watch);
+                _partition.Borders.Unwatch(neighbour.Watch);
                 neighbour.Watch = null;
             }
 
@@ -32,13 +32,13 @@ internal sealed partial class ZoneHost
             neighbour.WatchedMs = nowMs;
             if (message.Begins)
                 neighbour.Watch?.Restart();
-            neighbour.Watch ??= _truth.Watch(from, _sight);
+            neighbour.Watch ??= _partition.Borders.Watch(from, _sight);
         }
 
         if (message.Approaches || message.Handoff is not null || message.Land is not null)
             Ask(from, nowMs);
         if (message.News is { } news)
-            _truth.Mirror(Read(news), from, nowMs);
+            _partition.Borders.Apply(Read(news), from, nowMs);
         if (message.Crowd is { } crowd)
             Ghosts.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
         foreach (var peer in message.Gone)
@@ -65,10 +65,10 @@ internal sealed partial class ZoneHost
     /// <summary>Asks to be told of the neighbours that players here can see.</summary>
     private void Look(long nowMs)
     {
-        if (_truth.Counters.Undone != _undone || _map.Version != _mapVersion)
+        if (_truth.Journal.Undone != _undone || _map.Version != _mapVersion)
         {
             // What neighbours told may be gone with what the journal could not keep, or was left out by an old map.
-            (_undone, _mapVersion) = (_truth.Counters.Undone, _map.Version);
+            (_undone, _mapVersion) = (_truth.Journal.Undone, _map.Version);
             foreach (var neighbour in _neighbours.Values)
                 neighbour.AskedMs = NeverMs;
             Resume();
@@ -141,7 +141,7 @@ internal sealed partial class ZoneHost
 
     private bool IsGone(ZonePlayer player) =>
         !player.IsThere
-        && (_truth.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
+        && (_partition.Players.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
         && _sessions.Find(Read(player.Peer)) is not { IsMoving: true };
 
     private static PeerId Read(ZonePeer peer) => new(peer.High, peer.Low);

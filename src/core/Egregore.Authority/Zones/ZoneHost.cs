@@ -39,8 +39,8 @@ internal sealed partial class ZoneHost
     private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
 
     private readonly Truth _truth;
+    private readonly ZonePartition _partition;
     private readonly ZoneMap _map;
-    private readonly ZoneId _zone;
     private readonly MotionHost _crowd;
     private readonly SessionTable _sessions;
     private readonly AuthorityServices _services;
@@ -67,40 +67,34 @@ internal sealed partial class ZoneHost
     private long _tickedMs;
 
     public ZoneHost(
-        Truth truth,
+        WorldAuthority world,
         ZoneId zone,
-        MotionHost crowd,
-        SessionTable sessions,
-        AuthorityServices services,
-        int sideCellsMin,
         AuthorityOptions options,
-        Action wake,
-        Action<Session, Handoff> moved,
-        ILogger log,
-        long nowMs
+        AuthorityServices services,
+        ILogger log
     )
     {
+        var (truth, sideCellsMin, nowMs) = (world.Truth, world.Game.ZoneCellsMin, world.NowMs);
         _truth = truth;
         if (sideCellsMin != 0 && SplitProblem(truth, sideCellsMin) is { } problem)
             throw new EgregoreEnvironmentException($"The zones of {truth.Definition.Name} cannot split: {problem}.");
-        truth.EnterZone(zone, sideCellsMin > 0, nowMs);
-        _map = truth.Map;
-        _zone = zone;
-        _crowd = crowd;
-        _sessions = sessions;
+        _partition = truth.EnterZone(zone, sideCellsMin > 0, nowMs);
+        _map = _partition.Map;
+        _crowd = world.Crowd!;
+        _sessions = world.Sessions;
         _services = services;
         _sight = options.BorderCells;
         _sessionsMax = options.SessionsMax;
         _startedMs = nowMs;
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
-        _wake = wake;
-        _moved = moved;
+        _wake = world.Loop.Wake;
+        _moved = world.Departures.HandOff;
         _log = log;
-        Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = wake };
-        _mail = new ZoneMessenger(truth, services.Zones, wake);
-        _land = new ZoneRegions(truth, _mail, sessions, options, sideCellsMin, log);
+        Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = _wake };
+        _mail = new ZoneMessenger(truth.Definition, _partition, services.Zones, _wake);
+        _land = new ZoneRegions(truth, _partition, _mail, _sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
-        truth.Drawn = (session, other) =>
+        _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
         Resume();
     }
@@ -112,7 +106,8 @@ internal sealed partial class ZoneHost
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays || _truth.IsRegionInTransit;
+    public bool IsBusy =>
+        _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays || _partition.Regions.IsInTransit;
 
     /// <summary>
     /// Where a player who wants to come in has to go, as a WebSocket's path; null: here. False: it is on its way,
@@ -120,18 +115,18 @@ internal sealed partial class ZoneHost
     /// </summary>
     public bool TryFind(PeerId peer, out string? path)
     {
-        var place = _truth.WhereIs(peer);
+        var place = _partition.Players.WhereIs(peer);
         path = place switch
         {
             // Everybody begins in the main world, and is known there.
-            null => _zone == default ? null : "/ws",
+            null => _map.Here == default ? null : "/ws",
             { Zone: "" } => null,
             { Zone: var zone } => PathOf(zone),
         };
         if (place is { Handoff.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
             return false;
         // A player who was away when this zone was merged follows it now.
-        return path is not null || _map.IsZone(_zone) || Stays(peer) || !Depart(peer, _zone.Parent, _nowMs);
+        return path is not null || _map.IsZone(_map.Here) || Stays(peer) || !Depart(peer, _map.Here.Parent, _nowMs);
     }
 
     /// <summary>Sends a player who joins to the zone in which the game writes for it; false: it stays.</summary>
@@ -145,10 +140,10 @@ internal sealed partial class ZoneHost
     public bool Leaves(Session session) =>
         session.IsMoving
         || (
-            _truth.CellOf(session.LastState) is { } cell
-            && _map.Outside(_zone, cell) > OverCells
+            _partition.CellOf(session.LastState) is { } cell
+            && _map.Outside(_map.Here, cell) > OverCells
             && !Stays(session.Peer)
-            && !(_truth.AwaitsAction(session.Id) && _nowMs - session.OpenedMs < AwaitActionMs)
+            && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitActionMs)
             && Begin(session, _map.Of(cell))
         );
 
@@ -189,7 +184,7 @@ internal sealed partial class ZoneHost
         for (var i = _arrivals.Count - 1; i >= 0; i--)
         {
             var arrival = _arrivals[i];
-            var isNoted = _truth.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
+            var isNoted = _partition.Players.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
             if (isNoted && _truth.DurableTransaction < arrival.Transaction)
                 continue;
             _arrivals.RemoveAt(i);
@@ -205,10 +200,13 @@ internal sealed partial class ZoneHost
         {
             if (departure.Sending || nowMs < departure.RetryAtMs || _truth.DurableTransaction < departure.Transaction)
                 continue;
-            if (_truth.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
+            if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
             {
                 // Players who came before their land would be sent back.
-                if (!_truth.IsRegionInTransit || !_truth.RegionReceivers.Any(zone => zone.ToString() == place.Zone))
+                if (
+                    !_partition.Regions.IsInTransit
+                    || !_partition.Regions.Receivers.Any(zone => zone.ToString() == place.Zone)
+                )
                     Send(peer, departure, place);
                 continue;
             }
@@ -224,7 +222,7 @@ internal sealed partial class ZoneHost
     public void Tick(long nowMs)
     {
         Load.Shedder.Pass(nowMs - _tickedMs);
-        (_truth.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
+        (_truth.Simulation.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
             if (!Leaves(session))
@@ -251,7 +249,7 @@ internal sealed partial class ZoneHost
         // A zone that has just started is not calm because its players have not found it yet.
         var players =
             nowMs - _startedMs < ReconnectMs
-                ? _truth.SessionCount
+                ? _truth.Sessions.Count
                 : _sessions.All.Count(one => one.Connection is not null);
         Load.Measure(threadPercent, players, nowMs);
     }
@@ -274,16 +272,19 @@ internal sealed partial class ZoneHost
 
     private static string? SplitProblem(Truth truth, int sideCellsMin) =>
         sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
-        // Each zone keeps the names and accounts of the players who come to it.
-        : truth.TablesThatStay.FirstOrDefault(table =>
-            table is not (StoredNames.TableName or StoredAccounts.TableName or Rooms.TableName or Rooms.LockTableName)
-        )
-            is { } table
-            ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
+        : truth.Definition.Tables.FirstOrDefault(table => StaysBehind(truth.Db, table)) is { } table
+            ? $"the rows of {table.Name} have neither a cell nor a player, so a merge would leave them behind"
         : null;
 
+    // Each zone keeps the names and accounts of the players who come to it.
+    private static bool StaysBehind(Database db, TableDefinition table) =>
+        !table.IsDerived
+        && !db.Find(table.Name)!.Travels
+        && table.Name
+            is not (StoredNames.TableName or StoredAccounts.TableName or Rooms.TableName or Rooms.LockTableName);
+
     /// <summary>Where a player is seen; null: it has no connection, or no place yet.</summary>
-    private Cell? CellOf(Session session) => session.Handle == 0 ? null : _truth.CellOf(session.LastState);
+    private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
 
     private bool Stays(PeerId peer) => _stays.ContainsKey(peer);
 
@@ -296,7 +297,7 @@ internal sealed partial class ZoneHost
         if (
             nowMs - session.Announced.AtMs < AnnounceEveryMs
             || CellOf(session) is not { } cell
-            || _map.Outside(_zone, cell) == 0
+            || _map.Outside(_map.Here, cell) == 0
         )
         {
             return;
@@ -350,7 +351,7 @@ internal sealed partial class ZoneHost
             _crowd.Store(session);
         }
 
-        var transaction = _truth.Depart(peer, next, nowMs);
+        var transaction = _partition.Players.Depart(peer, next, nowMs);
         if (transaction == 0)
         {
             _stays[peer] = nowMs + StayMs;
@@ -360,18 +361,18 @@ internal sealed partial class ZoneHost
 
         if (session is not null)
             session.IsMoving = true;
-        _departures[peer] = new Departure(session, _truth.WhereIs(peer)!.Value.Number, transaction);
+        _departures[peer] = new Departure(session, _partition.Players.WhereIs(peer)!.Value.Number, transaction);
         return true;
     }
 
     /// <summary>The client connects again, and says again what was not answered.</summary>
-    private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_zone.ToString()) });
+    private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
 
     /// <summary>Resumes the handoffs that the next zone may not have received yet.</summary>
     private void Resume()
     {
-        foreach (var peer in _truth.OnTheWay.Where(peer => !_departures.ContainsKey(peer)).ToArray())
-            _departures.Add(peer, new Departure(null, _truth.WhereIs(peer)!.Value.Number, 0));
+        foreach (var peer in _partition.Players.InTransit.Where(peer => !_departures.ContainsKey(peer)).ToArray())
+            _departures.Add(peer, new Departure(null, _partition.Players.WhereIs(peer)!.Value.Number, 0));
     }
 
     private void Send(PeerId peer, Departure departure, Whereabouts place)
@@ -404,21 +405,25 @@ internal sealed partial class ZoneHost
     {
         if (reply.Refusal.Length == 0)
         {
-            _truth.Delivered(peer, departure.Number, nowMs);
+            _partition.Players.Delivered(peer, departure.Number, nowMs);
         }
         else
         {
-            var back = _truth.Arrive(_truth.WhereIs(peer)!.Value.Handoff, departure.Number + 1, nowMs);
+            var back = _partition.Players.Arrive(
+                _partition.Players.WhereIs(peer)!.Value.Handoff,
+                departure.Number + 1,
+                nowMs
+            );
             if (back.Code != RefusalCode.None)
             {
                 // It is refused there again, and may fit in here by then.
-                SendLater(peer, departure, _zone, back.Text, nowMs);
+                SendLater(peer, departure, _map.Here, back.Text, nowMs);
                 return;
             }
 
             LogStays(_log, peer, reply.Refusal);
             _stays[peer] = nowMs + StayMs;
-            next = _zone;
+            next = _map.Here;
         }
 
         // The player may have come back and left again while this reply was on its way.
@@ -426,7 +431,7 @@ internal sealed partial class ZoneHost
             _departures.Remove(peer);
         if (departure.Session is not { } session)
             return;
-        if (next != _zone)
+        if (next != _map.Here)
             Ghosts.SeeOff(session, next, _crowd, nowMs);
         var handoff = new Handoff { Path = PathOf(next.ToString()) };
         _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
@@ -443,7 +448,7 @@ internal sealed partial class ZoneHost
             return;
         }
 
-        _truth.Hear(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
+        _partition.Regions.ApplyOwnerships(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
         // During a rolling upgrade, one of the two zones may have migrated its rows.
         var fits = _mail.Fits(message);
         HearNeighbour(from, fits ? message : message with { News = null }, nowMs);
@@ -462,7 +467,9 @@ internal sealed partial class ZoneHost
     /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
     private bool Merges(int roomPercent) =>
         roomPercent > 0
-        && (Load.Shedder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Shedder.LoadPercent < roomPercent))
+        && (
+            Load.Shedder.FitsInto(roomPercent) || (_truth.Sessions.Count == 0 && Load.Shedder.LoadPercent < roomPercent)
+        )
         && _land.TryReturn();
 
     private void Take(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
@@ -470,12 +477,12 @@ internal sealed partial class ZoneHost
         var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
         // A handoff that was taken before is never refused: its player would be in both zones.
         var outcome =
-            (fits && _sessions.Count < _sessionsMax) || _truth.WhereIs(peer)?.Number >= handoff.Number
-                ? _truth.Arrive(handoff.Bytes, handoff.Number, nowMs)
+            (fits && _sessions.Count < _sessionsMax) || _partition.Players.WhereIs(peer)?.Number >= handoff.Number
+                ? _partition.Players.Arrive(handoff.Bytes, handoff.Number, nowMs)
             : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
             : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
         var isTaken = outcome.Code == RefusalCode.None;
-        var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, handoff.Number, from, nowMs);
+        var transaction = isTaken ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer

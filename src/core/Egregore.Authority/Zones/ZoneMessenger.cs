@@ -12,16 +12,21 @@ namespace Egregore.Authority.Zones;
 /// speak with each other learn of splits and merges.
 /// </summary>
 /// <remarks>Belongs to the world's loop, where replies are handled as well.</remarks>
-internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Action wake)
+internal sealed class ZoneMessenger(
+    WorldDefinition game,
+    ZonePartition partition,
+    IZoneTransport transport,
+    Action wake
+)
 {
     /// <summary>A handoff that was not confirmed is sent again after so long.</summary>
     public const int RetryMs = 500;
 
     private readonly ConcurrentQueue<Action<long>> _waiting = new();
-    private readonly SchemaDigest _schemas = SchemaDigest.ForZone(truth.Definition);
-    private readonly ImmutableArray<ulong> _tables = SchemaDigest.OfZone(truth.Definition, hasCalls: false);
+    private readonly SchemaDigest _schemas = SchemaDigest.ForZone(game);
+    private readonly ImmutableArray<ulong> _tables = SchemaDigest.OfZone(game, hasCalls: false);
 
-    public ImmutableArray<ZoneOwnership> Ownerships => [.. truth.Ownerships.Select(Write)];
+    public ImmutableArray<ZoneOwnership> Ownerships => [.. partition.Regions.Ownerships.Select(Write)];
 
     public static ZoneOwnership Write(Ownership ownership) =>
         new(ownership.Quadrant.X, ownership.Quadrant.Z, ownership.Quadrant.Depth, ownership.Number);
@@ -52,7 +57,7 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
     /// <summary>Sends a message; one of the two actions follows, with the time.</summary>
     public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
     {
-        var here = truth.Map.Here;
+        var here = partition.Map.Here;
         var own = message with
         {
             FromX = here.X,
@@ -61,7 +66,7 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
             Ownerships = Ownerships,
             Schemas = message switch
             {
-                { Land: not null } => SchemaDigest.OfZone(truth.Definition, hasCalls: true),
+                { Land: not null } => SchemaDigest.OfZone(game, hasCalls: true),
                 { Handoff: not null } or { News: not null } => _tables,
                 _ => [],
             },
@@ -76,7 +81,7 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
                 return;
             }
 
-            truth.Hear(reply!.Ownerships.Select(Read), nowMs);
+            partition.Regions.ApplyOwnerships(reply!.Ownerships.Select(Read), nowMs);
             done(reply, nowMs);
         }
     }

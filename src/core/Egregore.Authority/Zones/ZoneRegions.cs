@@ -12,6 +12,7 @@ namespace Egregore.Authority.Zones;
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed partial class ZoneRegions(
     Truth truth,
+    ZonePartition zone,
     ZoneMessenger mail,
     SessionTable sessions,
     AuthorityOptions options,
@@ -25,42 +26,39 @@ internal sealed partial class ZoneRegions(
     /// <summary>Land that was too large, or that came back at once, is not packed again for so long.</summary>
     private const int StayMs = 60_000;
 
+    private readonly ZoneMap _map = zone.Map;
     private readonly List<(ulong Transaction, PendingReply Done)> _receipts = [];
     private readonly Dictionary<ZoneId, long> _staysUntilMs = [];
     private bool _isSending;
     private bool _isRecalling;
-    private bool _hasFarRows = truth.Ownerships.Count > 0;
+    private bool _hasFarRows = zone.Regions.Ownerships.Count > 0;
     private long _retryAtMs;
     private long _nowMs;
 
     public bool TrySplit() =>
-        sideCellsMin > 0 && !truth.IsRegionInTransit && truth.Map.QuadrantsToSplit(Players, sideCellsMin).Any(TryGive);
+        sideCellsMin > 0 && !zone.Regions.IsInTransit && _map.QuadrantsToSplit(Players, sideCellsMin).Any(TryGive);
 
     public void Merge(int roomPercent)
     {
-        if (!_isRecalling && !truth.IsRegionInTransit)
-            Recall(new Queue<ZoneId>(truth.Map.SplitOff), roomPercent);
+        if (!_isRecalling && !zone.Regions.IsInTransit)
+            Recall(new Queue<ZoneId>(_map.SplitOff), roomPercent);
     }
 
     /// <summary>Gives this zone's land back to its parent, unless a quarter of it is still split off.</summary>
-    public bool TryReturn() => truth.Map.IsZone(truth.Map.Here) && !truth.Map.SplitOff.Any() && TryGive(truth.Map.Here);
+    public bool TryReturn() => _map.IsZone(_map.Here) && !_map.SplitOff.Any() && TryGive(_map.Here);
 
     /// <summary>Takes land; the reply waits until the journal has it.</summary>
     public void Take(ZoneRegionHandoff handoff, bool fits, PendingReply done, long nowMs)
     {
-        var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), truth.Map.Version);
-        if (!fits || !truth.AcceptRegion(new RegionHandoff(ownership, handoff.Rows), nowMs))
+        var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), _map.Version);
+        if (!fits || !zone.Regions.Accept(new RegionHandoff(ownership, handoff.Rows), nowMs))
         {
             done.Send(new ZoneReply { Refusal = "its journal or its version of the game does not fit" });
             return;
         }
 
         _receipts.Add((truth.Transaction, done));
-        if (
-            version != truth.Map.Version
-            && ownership.Quadrant != truth.Map.Here
-            && truth.Map.IsZone(ownership.Quadrant)
-        )
+        if (version != _map.Version && ownership.Quadrant != _map.Here && _map.IsZone(ownership.Quadrant))
         {
             _staysUntilMs[ownership.Quadrant] = nowMs + StayMs;
             LogStays(log, ownership.Quadrant, "one of its rows has the key of a row in its parent");
@@ -79,9 +77,9 @@ internal sealed partial class ZoneRegions(
             _receipts.RemoveAt(0);
         }
 
-        if (truth.IsRegionInTransit && !_isSending && nowMs >= _retryAtMs)
+        if (zone.Regions.IsInTransit && !_isSending && nowMs >= _retryAtMs)
         {
-            foreach (var handoff in truth.RegionHandoffs.Take(1).ToArray())
+            foreach (var handoff in zone.Regions.Handoffs.Take(1).ToArray())
                 Send(handoff);
         }
     }
@@ -89,16 +87,16 @@ internal sealed partial class ZoneRegions(
     /// <summary>Deletes the copies of land that was given away, once its players have followed it.</summary>
     public void Tidy(long nowMs)
     {
-        if (!_hasFarRows || truth.IsRegionInTransit || Players.Any(cell => truth.Map.Outside(truth.Map.Here, cell) > 2))
+        if (!_hasFarRows || zone.Regions.IsInTransit || Players.Any(cell => _map.Outside(_map.Here, cell) > 2))
             return;
         _hasFarRows = false;
-        truth.ForgetFarRows(options.BorderCells, nowMs);
+        zone.Regions.ForgetFarRows(options.BorderCells, nowMs);
     }
 
     public void Stop() => _receipts.ForEach(receipt => receipt.Done.Cancel());
 
     private IEnumerable<Cell> Players =>
-        sessions.All.Where(one => one.Connection is not null).Select(one => truth.CellOf(one.LastState)).OfType<Cell>();
+        sessions.All.Where(one => one.Connection is not null).Select(one => zone.CellOf(one.LastState)).OfType<Cell>();
 
     private bool Stays(ZoneId quadrant) => _nowMs < _staysUntilMs.GetValueOrDefault(quadrant);
 
@@ -106,7 +104,7 @@ internal sealed partial class ZoneRegions(
     {
         if (Stays(quadrant))
             return false;
-        if (!truth.GiveLand(quadrant, options.BorderCells, options.RegionBytesMax, _nowMs))
+        if (!zone.Regions.Give(quadrant, options.BorderCells, options.RegionBytesMax, _nowMs))
         {
             _staysUntilMs[quadrant] = _nowMs + StayMs;
             LogStays(log, quadrant, "its rows take more than RegionBytesMax");
@@ -114,7 +112,7 @@ internal sealed partial class ZoneRegions(
         }
 
         _hasFarRows = true;
-        var isMerge = quadrant == truth.Map.Here;
+        var isMerge = quadrant == _map.Here;
         (isMerge ? ServerMeter.ZoneMerges : ServerMeter.ZoneSplits).Add(1);
         LogMoves(log, quadrant, isMerge ? "merges into" : "splits from", quadrant.Parent);
         return true;

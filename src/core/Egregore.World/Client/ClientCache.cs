@@ -44,8 +44,8 @@ public sealed class ClientCache
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        var transaction = new TransactionLimits(_options.RowChangesMax, _options.RowSizeBytesMax);
-        Simulation = new Simulation(new Database(definition), new(transaction, _options.StatesAskedMax))
+        var transaction = new TransactionLimits(TruthOptions.RowChangesDefault, TruthOptions.RowSizeBytesDefault);
+        Simulation = new Simulation(new Database(definition), new(transaction, TruthOptions.StatesAskedDefault))
         {
             IsPrediction = true,
         };
@@ -628,7 +628,7 @@ public sealed class ClientCache
     {
         for (var i = _pending.Count - 1; i >= 0; i--)
         {
-            Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_pending[i].Changes));
+            Database.Undo(_pending[i].Changes);
             _pending[i].Changes.Clear();
         }
     }

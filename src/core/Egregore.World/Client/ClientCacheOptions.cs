@@ -20,13 +20,4 @@ public sealed record ClientCacheOptions
 
     /// <summary>Bytes of a batch that comes in several messages. Default 512 MiB.</summary>
     public int BatchBytesMax { get; init; } = 512 * 1024 * 1024;
-
-    /// <summary>Row changes of one predicted action. Default 4,096.</summary>
-    public int RowChangesMax { get; init; } = TruthOptions.RowChangesDefault;
-
-    /// <summary>Players whose movement state one predicted action may ask for. Default 256.</summary>
-    public int StatesAskedMax { get; init; } = TruthOptions.StatesAskedDefault;
-
-    /// <summary>Longest row that a predicted action writes, in bytes. Default 16,384.</summary>
-    public int RowSizeBytesMax { get; init; } = TruthOptions.RowSizeBytesDefault;
 }

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Feeds;
 
-/// <summary>All feeds of a truth: takes durable changes, and once a flush sends each session one batch.</summary>
+/// <summary>The feeds of all tables. It takes durable changes, and sends each session one batch a flush.</summary>
 internal sealed class Publisher
 {
     /// <summary>
@@ -16,7 +16,6 @@ internal sealed class Publisher
     private readonly ITruthOutput _output;
     private readonly TableFeed[] _feeds;
     private readonly Dictionary<string, TableFeed> _byName = new(StringComparer.Ordinal);
-    private readonly List<SessionFeed> _sessions = [];
     private readonly Queue<(ulong Transaction, RowChange Change)> _recent = new();
     private readonly BlockArena _arena;
     private byte[] _message = new byte[4 * 1024];
@@ -39,7 +38,7 @@ internal sealed class Publisher
         }
     }
 
-    public List<SessionFeed> Sessions => _sessions;
+    public List<SessionFeed> Sessions { get; } = [];
 
     /// <summary>The server time of the last change to a smoothed field since the last flush; 0 if none.</summary>
     public long SmoothTimeMs { get; set; }
@@ -51,11 +50,9 @@ internal sealed class Publisher
 
     public TableFeed? Find(string table) => _byName.GetValueOrDefault(table);
 
-    public void Add(SessionFeed session) => _sessions.Add(session);
-
     public void Remove(SessionFeed session)
     {
-        _sessions.Remove(session);
+        Sessions.Remove(session);
         session.Pending.Clear();
         foreach (var subscription in session.Subscriptions)
         {
@@ -91,15 +88,6 @@ internal sealed class Publisher
         }
     }
 
-    /// <summary>Executed transactions were rolled back: no session waits for them any longer.</summary>
-    public void Undone()
-    {
-        foreach (var session in _sessions)
-        {
-            session.OpenedAt = 0;
-        }
-    }
-
     /// <summary>
     /// A subscription begins, moves (a filter for an id that is there) or ends (null) with the next flush that the
     /// session's budget allows.
@@ -119,13 +107,6 @@ internal sealed class Publisher
         }
     }
 
-    /// <summary>The connection is back, and the client's cache holds everything up to a transaction.</summary>
-    public static void Resume(SessionFeed session, ulong lastTransaction)
-    {
-        session.Connected = true;
-        session.ResumeFrom = lastTransaction;
-    }
-
     public void Flush(ulong transaction, IReadOnlyList<RowChange> inFlight, long nowMs)
     {
         var context = new FlushContext(_arena, inFlight);
@@ -138,9 +119,9 @@ internal sealed class Publisher
             }
             feed.EndBatch();
         }
-        for (var i = 0; i < _sessions.Count; i++)
+        for (var i = 0; i < Sessions.Count; i++)
         {
-            var session = _sessions[i];
+            var session = Sessions[i];
             if (!session.Connected)
             {
                 session.Blocks.Clear();
@@ -168,10 +149,10 @@ internal sealed class Publisher
         }
         SmoothTimeMs = 0;
         EndBatches();
-        for (var i = 0; i < _sessions.Count; i++)
+        for (var i = 0; i < Sessions.Count; i++)
         {
-            FollowView(context, _sessions[i], transaction, nowMs);
-            ApplySubscribes(context, _sessions[i], transaction, nowMs);
+            FollowView(context, Sessions[i], transaction, nowMs);
+            ApplySubscribes(context, Sessions[i], transaction, nowMs);
         }
         _arena.Clear();
     }

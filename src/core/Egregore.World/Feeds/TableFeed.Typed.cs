@@ -41,22 +41,24 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
     public override void Record(in RowChange change) =>
         _batch.Add(_table.Typed.Key((TRow)(change.After ?? change.Before)!), (TRow?)change.Before, (TRow?)change.After);
 
-    public override object? ParseFilter(in SubscribeRequest request, out string reason)
+    public override object? ParseFilter(in SubscribeView request, out string reason)
     {
         reason = "";
-        if (request.IsArea)
+        if (request.Area)
         {
             reason = _table.Cells is null ? $"table {Definition.Name} has no cells" : "";
-            return _table.Cells is null ? null : FilterOf(CellRange.Around(request.Center, request.Radius));
+            var center = new Cell(request.CellX, request.CellZ);
+            return _table.Cells is null ? null : FilterOf(CellRange.Around(center, request.Radius));
         }
-        if (request.Index.Length == 0)
+        var name = request.Index;
+        if (name.Length == 0)
         {
             return new AllFilter<TRow, TKey>(_table);
         }
         for (var i = 0; i < _table.Indexes.Length; i++)
         {
             var index = _table.Indexes[i];
-            if (index.Name == request.Index)
+            if (index.Name == name)
             {
                 var filter = index.Filter(request.Key, i);
                 reason = filter is null ? $"the key's bytes are none of index {index.Name}" : "";

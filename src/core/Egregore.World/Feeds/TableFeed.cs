@@ -1,3 +1,5 @@
+using Egregore.Wire;
+
 namespace Egregore.World.Feeds;
 
 /// <summary>
@@ -50,7 +52,7 @@ internal abstract class TableFeed
     public abstract void Record(in RowChange change);
 
     /// <summary>The filter that a Subscribe asks for; null with a reason when it cannot be.</summary>
-    public abstract object? ParseFilter(in SubscribeRequest request, out string reason);
+    public abstract object? ParseFilter(in SubscribeView request, out string reason);
 
     /// <summary>The filter for the rows in some cells. The table must have cells.</summary>
     public abstract object FilterOf(CellRange cells);
@@ -96,18 +98,4 @@ internal abstract class TableFeed
 
     /// <summary>A session is gone.</summary>
     public abstract void Forget(SessionFeed session);
-}
-
-/// <summary>A Subscribe's fields, verified.</summary>
-internal readonly ref struct SubscribeRequest
-{
-    public required string Index { get; init; }
-
-    public required ReadOnlySpan<byte> Key { get; init; }
-
-    public required bool IsArea { get; init; }
-
-    public required Cell Center { get; init; }
-
-    public required int Radius { get; init; }
 }

@@ -12,9 +12,6 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJournalStore : IDisposable
 {
-    /// <summary>Bytes that the journal and its snapshots take.</summary>
-    long SizeBytes { get; }
-
     /// <summary>
     /// Appends a group; on return it survives a power cut. Numbers rise by one; a group left over from a failed append
     /// of the same number is replaced.

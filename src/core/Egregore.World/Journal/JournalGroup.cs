@@ -6,9 +6,8 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Transactions that become durable together. Truth fills one while another is being written; both are reused, so a
-/// group is read only between <see cref="Truth.TakeGroup"/> and <see cref="Truth.Persisted"/> or
-/// <see cref="Truth.Failed"/>.
+/// Transactions that become durable together. Groups are reused, so read one only between
+/// <see cref="JournalQueue.TakeGroup"/> and <see cref="JournalQueue.Persisted"/> or <see cref="JournalQueue.Failed"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalGroup

@@ -62,7 +62,7 @@ internal sealed class SnapshotTarget
     {
         if (!_sessions.TryGetValue(id, out var session))
         {
-            session = new SessionState(id, peer, new Feeds.SessionFeed(id, peer));
+            session = new SessionState(id, peer);
             _sessions.Add(id, session);
         }
         return session;
@@ -135,24 +135,18 @@ internal sealed class SnapshotTarget
                     ResultsPerSessionMax
                 );
                 break;
-            default:
-                break;
         }
     }
 }
 
-/// <summary>What a truth begins with.</summary>
-internal sealed class RecoveredState
+/// <summary>The end of the last good transaction in a journal.</summary>
+internal sealed class JournalPosition
 {
-    public ulong Transaction { get; init; }
+    public ulong Transaction { get; set; }
 
-    public long WorldTimeMs { get; init; }
+    public long WorldTimeMs { get; set; }
 
-    public ulong NextGroup { get; init; } = 1;
+    public ulong NextGroup { get; set; } = 1;
 
-    public byte[] Head { get; init; } = new byte[JournalFormat.HashBytes];
-
-    public KeptTables Kept { get; init; } = new();
-
-    public IReadOnlyList<SessionState> Sessions { get; init; } = [];
+    public byte[] Head { get; set; } = new byte[JournalFormat.HashBytes];
 }

@@ -29,9 +29,6 @@ internal interface IObstacles
     /// on every machine that has the rows.
     /// </summary>
     int Sweep(long timeMs, in Extent player, int axis, int distance);
-
-    /// <summary>Whether a body may have been within so many units of a player in the last second.</summary>
-    bool IsNear(in Extent player, int units);
 }
 
 /// <summary>What the physics module adds to the definition of a table whose rows are rigid bodies.</summary>

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Egregore.World;
 
 /// <summary>
@@ -50,7 +48,7 @@ internal sealed class UndoLog(Simulation simulation, int ticksMax)
         if (index < 0)
             return false;
         for (var i = _entries.Count - 1; i >= index; i--)
-            Database.Undo(CollectionsMarshal.AsSpan(_entries[i].Rows));
+            Database.Undo(_entries[i].Rows);
 
         var before = _entries[index];
         _entries.RemoveRange(index, _entries.Count - index);

@@ -8,14 +8,15 @@ namespace Egregore.World.Zones;
 /// Collects what a neighbour has to know of a zone: the rows near the border, and the players there with theirs. First
 /// all of it, a part at a time, and then what changes.
 /// </summary>
-/// <remarks>Truth's thread only.</remarks>
+/// <remarks>The world's thread only.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BorderWatch
 {
     private const int NewsBytesMax = 256 * 1024;
     private const int CellsAtOnceMax = 256;
 
-    private readonly Truth _truth;
+    private readonly Database _db;
+    private readonly PlayerHandoffs _players;
     private readonly ZoneMap _map;
     private readonly ZoneId _neighbour;
     private readonly int _cells;
@@ -25,12 +26,9 @@ public sealed class BorderWatch
     private readonly PartWriter _changes = new();
     private long _mapVersion;
 
-    internal BorderWatch(Truth truth, ZoneId neighbour, int cells)
+    internal BorderWatch(Database db, ZoneMap map, PlayerHandoffs players, ZoneId neighbour, int cells)
     {
-        _truth = truth;
-        _map = truth.Map;
-        _neighbour = neighbour;
-        _cells = cells;
+        (_db, _map, _players, _neighbour, _cells) = (db, map, players, neighbour, cells);
         Restart();
     }
 
@@ -65,7 +63,7 @@ public sealed class BorderWatch
         while (cells.Count < CellsAtOnceMax && rows.Length < NewsBytesMax && _untold.TryDequeue(out var cell))
         {
             cells.Add(cell);
-            foreach (var table in _truth.Db.Tables)
+            foreach (var table in _db.Tables)
             {
                 Write(rows, table.RowsIn(cell).Select(row => (table, row)));
             }
@@ -79,8 +77,8 @@ public sealed class BorderWatch
         foreach (var player in players.Where(player => !_told.ContainsKey(player) || _changed.Contains(player)))
         {
             var own = new PartWriter();
-            Write(own, _truth.RowsOf(player));
-            _told[player] = _truth.WhereIs(player)?.Number ?? 0;
+            Write(own, _players.RowsOf(player));
+            _told[player] = _players.WhereIs(player)?.Number ?? 0;
             news.Add(new BorderPlayer(player, _told[player], true, own.Written));
         }
         _changed.Clear();

@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 
@@ -27,7 +28,7 @@ internal static class HealthApi
             // Another node runs the main world; this one takes players of others.
             : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
-            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldAuthority.StuckMs
+            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHealth.StuckMs
                 ? "the world's loop stands still"
             : "ok";
         return status == "ok"

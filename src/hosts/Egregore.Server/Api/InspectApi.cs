@@ -76,7 +76,7 @@ internal static class InspectApi
         inspect
             .MapGet("/modules/all", async (string? room, MainWorld main, GameRooms rooms) =>
                 Find(room, main, rooms) is { } world
-                    ? Results.Ok(await world.ReadAsync(_ => world.ModuleReports(world.NowMs)))
+                    ? Results.Ok(await world.ReadAsync(_ => world.Modules.Reports([], 0, world.NowMs)))
                     : Missing("Nobody is in that room.")
             )
             .WithSummary("The reports of the modules in the server's world, or in a room");
@@ -130,7 +130,7 @@ internal static class InspectApi
     private static IEnumerable<object> RowsOf(WorldAuthority world, Columns table, string? viewer) =>
         viewer is null ? world.Truth.Db.Find(table.Info.Name)!.Objects
         : PeerId.TryParse(viewer, out var player) && world.Sessions.Find(player) is { } session
-            ? world.Truth.RowsSeenBy(session.Id, table.Info.Name)
+            ? world.Truth.Replicator.RowsSeenBy(session.Id, table.Info.Name)
         : [];
 
     private static ProblemHttpResult Missing(string text) =>

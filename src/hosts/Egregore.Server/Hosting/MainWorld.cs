@@ -27,13 +27,13 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
             if (_world is not null)
                 return;
             var world = services.GetRequiredService<WorldAuthority>();
-            lifetime.ApplicationStopping.Register(world.BeginStop);
+            lifetime.ApplicationStopping.Register(world.Loop.BeginStop);
             world.Faulted += _ =>
             {
                 Environment.ExitCode = 70;
                 lifetime.StopApplication();
             };
-            world.Start();
+            world.Loop.Start();
             _world = world;
         }
     }
@@ -47,7 +47,7 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
 
     public Task StopAsync(CancellationToken cancellationToken)
     {
-        _world?.Stop();
+        _world?.Loop.Stop();
         return Task.CompletedTask;
     }
 }

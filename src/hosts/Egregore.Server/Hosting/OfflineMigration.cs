@@ -57,7 +57,7 @@ internal sealed class OfflineMigration : IDisposable
         {
             using var own = world.Name is "" ? null : new SqliteJournalStore(world.Journal);
             var recovery = new RecoveryOptions { Pending = [.. pending.Where(one => one.World == world.Name)] };
-            var opened = WorldRecovery.Open(world.Definition, own ?? _main!, new SharedData.NoOutput(), null, recovery);
+            var opened = WorldRecovery.Open(world.Definition, own ?? _main!, recovery: recovery);
             if (world.Name is null)
                 pending = [.. opened.Truth.Db.Table<PendingRecords, ulong>().Rows];
             if (opened.Damage is { } damage)

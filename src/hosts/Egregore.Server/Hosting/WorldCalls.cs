@@ -81,7 +81,7 @@ internal sealed class WorldCalls(
             if (writes)
                 room.MarkUsed();
             if (world is not null)
-                return writes || !world.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
+                return writes || !world.Status.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
         }
 
         throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
@@ -96,5 +96,5 @@ internal sealed class WorldCalls(
     }
 
     private static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call) =>
-        AwaitAsync(done => world.Call(call, done));
+        AwaitAsync(done => world.Requests.Call(call, done));
 }

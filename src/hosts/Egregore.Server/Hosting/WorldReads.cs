@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.World;
 
 namespace Egregore.Server.Hosting;
@@ -11,8 +12,8 @@ internal static class WorldReads
     public static Task<T> ReadAsync<T>(this WorldAuthority world, Func<Truth, T> read)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        world.Post(Read, why => done.SetException(new TimeoutException(why)));
-        return done.Task.WaitAsync(TimeSpan.FromMilliseconds(WorldAuthority.StuckMs));
+        world.Requests.Post(Read, why => done.SetException(new TimeoutException(why)));
+        return done.Task.WaitAsync(TimeSpan.FromMilliseconds(WorldHealth.StuckMs));
 
         void Read()
         {

@@ -1,4 +1,5 @@
 using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Hosting;
@@ -9,10 +10,10 @@ internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvide
     /// <summary>What is wrong with the main world, a room or a zone; null: nothing. Room codes are left out.</summary>
     public string? Check()
     {
-        var problem = main.World?.CheckHealth();
+        var problem = main.World?.Health.Check();
         foreach (var world in rooms.Worlds())
         {
-            if (world.CheckHealth() is { } found)
+            if (world.Health.Check() is { } found)
                 problem ??= $"in a room or zone, {found}";
         }
 
@@ -21,7 +22,7 @@ internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvide
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(WorldAuthority.StuckMs), time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(WorldHealth.StuckMs), time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
             Check();
     }

@@ -83,6 +83,6 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
         if (world != Main)
             rooms.Stop(world);
         else if (IsStopping)
-            main.World?.Stop();
+            main.World?.Loop.Stop();
     }
 }

@@ -209,9 +209,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             if (waker.IsAlone && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
                 AlarmMs = nowMs + WakeRetryMs;
             // Dropped players learn in this time that it is closed, and their attempts do not extend it.
-            _closedMs ??= World is { IsClosed: true } ? nowMs : null;
+            _closedMs ??= World is { Status.IsClosed: true } ? nowMs : null;
             var emptyMs = nowMs - (_closedMs ?? _emptySinceMs);
-            if (World is { WasRefused: true })
+            if (World is { Status.WasRefused: true })
                 sleepAfterMs = 0;
             if (_visitors > 0 || Players > 0 || (IsAwake && Seats?.Reserved > 0) || emptyMs < sleepAfterMs)
                 return false;
@@ -222,7 +222,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 _wasUsed |= world.Sessions.WasUsed;
                 var journal = _awake!.Journal;
                 Stop();
-                if (world.IsBlank)
+                if (world.Status.IsBlank)
                 {
                     // In a cluster, its grain may wake it again at any moment, with a new journal.
                     waker.DeleteBlank(journal);
@@ -232,7 +232,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
                 AlarmMs = waker.WakeTimeOf(world, nowMs);
                 // Its journal stays for as long as it has a failed effect.
-                IsClosed = world.IsClosed && AlarmMs is null;
+                IsClosed = world.Status.IsClosed && AlarmMs is null;
                 Retention = RoomRetention.Of(world);
                 waker.SetAsleep(Name, Retention, AlarmMs);
             }
@@ -267,7 +267,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         _reachableSinceMs = _emptySinceMs = nowMs;
         _wasUsed |= _awake.Sessions.WasUsed;
         Retention = RoomRetention.Of(_awake.World);
-        AlarmMs = _awake.World.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
+        AlarmMs = _awake.World.Status.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
         Stop();
     }
 

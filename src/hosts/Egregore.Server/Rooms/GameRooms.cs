@@ -434,7 +434,7 @@ internal sealed partial class GameRooms(
         lock (_gate)
         {
             foreach (var room in _rooms.Values)
-                room.World?.BeginStop();
+                room.World?.Loop.BeginStop();
         }
     }
 

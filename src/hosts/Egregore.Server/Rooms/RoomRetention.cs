@@ -37,8 +37,8 @@ internal sealed partial class RoomRetention(
     public string? Warning => _warning;
 
     public static Retention Of(WorldAuthority room) =>
-        room.IsKept ? Retention.Kept
-        : room.IsUnplayed ? Retention.Unplayed
+        room.Status.IsKept ? Retention.Kept
+        : room.Status.IsUnplayed ? Retention.Unplayed
         : Retention.Played;
 
     /// <summary>How long an empty room is stored. An unplayed one lasts a day, for its invitations.</summary>

@@ -90,7 +90,7 @@ internal sealed partial class RoomWaker(
                 Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
             };
             var world = new WorldAuthority(setup, services);
-            world.Start();
+            world.Loop.Start();
             return new GameRoom.Awake(world, store);
         }
         catch
@@ -105,12 +105,13 @@ internal sealed partial class RoomWaker(
     /// </summary>
     public long? WakeTimeOf(WorldAuthority room, long nowMs)
     {
-        if (room.HasPendingEffects)
+        if (room.Effects is { HasPending: true })
             return nowMs;
         var hours = GameRooms.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
         // Nobody can abandon a zone, or a room that no player has entered.
-        var isAbandoned = room.VisitedMs != 0 && room.Zone is null && nowMs - room.VisitedMs >= hours * HourMs;
-        return hours == 0 || isAbandoned || room.IsClosed ? room.FailedEffectEndsMs : room.WakeAtMs;
+        var status = room.Status;
+        var isAbandoned = status.VisitedMs != 0 && room.Zone is null && nowMs - status.VisitedMs >= hours * HourMs;
+        return hours == 0 || isAbandoned || status.IsClosed ? room.Effects?.FailedEndsMs : status.WakeAtMs;
     }
 
     /// <summary>Stores when to wake a room, so that another run of the server or another node can.</summary>

@@ -56,18 +56,6 @@ internal sealed class PgJournalStore : IJournalStore
         new(data, world, options, epoch: -1);
 
     /// <inheritdoc/>
-    public long SizeBytes =>
-        Try(() =>
-        {
-            using var command = _data.CreateCommand(
-                "SELECT (SELECT coalesce(sum(octet_length(bytes)), 0) FROM journal_group WHERE world = $1) "
-                    + "+ (SELECT coalesce(sum(octet_length(bytes)), 0) FROM snapshot_part WHERE world = $1)",
-                _world
-            );
-            return (long)command.ExecuteScalar()!;
-        });
-
-    /// <inheritdoc/>
     public void Append(ulong group, ReadOnlySpan<byte> bytes) =>
         Write(
             $"INSERT INTO journal_group SELECT name, $3, $4 {Owned} "

@@ -54,8 +54,6 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
     );
     private volatile bool _isPausing;
 
-    public long SizeBytes => _reader.SizeBytes;
-
     public bool TryAppend(ulong group, ReadOnlySpan<byte> bytes, IJournalStore? world)
     {
         var (name, owner) = world is PgJournalStore own ? (own.World, own.Owner) : ("", Guid.Empty);

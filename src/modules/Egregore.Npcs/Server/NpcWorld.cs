@@ -77,7 +77,7 @@ internal sealed partial class NpcWorld : WorldModule
         _leases = new Leases(this, module, host);
         WatchRows();
         if (_heard.Count > 0)
-            host.Truth.EventsSent += Hear;
+            host.Truth.Replicator.EventsSent += Hear;
     }
 
     public IMotion Motion { get; }

@@ -112,17 +112,17 @@ public sealed class TruthArea : IBenchArea
     {
         var game = new Bank();
         var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Silence());
-        var session = truth.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var session = truth.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
         var buffer = new byte[256];
         var started = Stopwatch.GetTimestamp();
         const uint count = 400_000;
         for (uint i = 1; i <= count; i++)
         {
             var length = Action(i, i % 1000).Write(buffer);
-            truth.Submit(session, buffer.AsSpan(0, length), i);
+            truth.Calls.Submit(session, buffer.AsSpan(0, length), i);
             if (i % 64 == 0)
             {
-                truth.Persisted(truth.TakeGroup()!);
+                truth.Journal.Persisted(truth.Journal.TakeGroup()!);
             }
         }
         return count / Stopwatch.GetElapsedTime(started).TotalSeconds;
@@ -192,7 +192,7 @@ public sealed class TruthArea : IBenchArea
         for (var i = 0; i < count; i++)
         {
             callers[i] = new Caller((ulong)i + 1);
-            sessions[callers[i]] = truth.Open(new PeerId(1, callers[i].Account), 0, 0, 1).Session;
+            sessions[callers[i]] = truth.Sessions.Open(new PeerId(1, callers[i].Account), 0, 0, 1).Session;
             answers.Add(sessions[callers[i]], callers[i]);
         }
         host.Start();
@@ -253,14 +253,14 @@ public sealed class TruthArea : IBenchArea
         {
             while (_posted.TryDequeue(out var posted))
             {
-                truth.Submit(posted.Session, posted.Action, nowMs);
+                truth.Calls.Submit(posted.Session, posted.Action, nowMs);
             }
         }
 
         public void Tick(long tick, long nowMs)
         {
             truth.Tick(nowMs);
-            truth.Flush();
+            truth.Replicator.Flush();
         }
 
         public void EndTurn() { }

@@ -69,8 +69,8 @@ internal static class BudgetCost
         {
             for (var i = 0; i < 16; i++, calls++)
                 truth.Run(call, default, 1);
-            truth.Persisted(truth.TakeGroup()!);
-            truth.Flush();
+            truth.Journal.Persisted(truth.Journal.TakeGroup()!);
+            truth.Replicator.Flush();
         } while (Stopwatch.GetElapsedTime(started).TotalMilliseconds < TurnMs);
         return Stopwatch.GetElapsedTime(started).TotalMicroseconds / calls;
     }

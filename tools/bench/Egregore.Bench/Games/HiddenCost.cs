@@ -79,8 +79,8 @@ internal static partial class HiddenCost
         var sessions = new ulong[players];
         for (var i = 0; i < players; i++)
         {
-            sessions[i] = truth.Open(new PeerId(1, (ulong)i + 1), 0, 0, nowMs).Session;
-            truth.Subscribe(sessions[i], subscribe);
+            sessions[i] = truth.Sessions.Open(new PeerId(1, (ulong)i + 1), 0, 0, nowMs).Session;
+            truth.Replicator.Subscribe(sessions[i], subscribe);
         }
 
         var requests = Enumerable
@@ -101,21 +101,21 @@ internal static partial class HiddenCost
         foreach (var request in requests)
         {
             foreach (var session in sessions)
-                truth.Submit(session, request, nowMs);
+                truth.Calls.Submit(session, request, nowMs);
             Tick();
         }
 
         var calls = requests.Length * players;
         var elapsed = Environment.CpuUsage.TotalTime - before;
-        return truth.Counters.Refused == 0 && output.Deltas >= calls
+        return output.Refusals == 0 && output.Deltas >= calls
             ? elapsed.TotalMicroseconds / calls
-            : throw new InvalidOperationException($"{truth.Counters.Refused} refusals and {output.Deltas} deltas.");
+            : throw new InvalidOperationException($"{output.Refusals} refusals and {output.Deltas} deltas.");
 
         void Tick()
         {
             truth.Tick(nowMs += TickMs);
-            truth.Persisted(truth.TakeGroup()!);
-            truth.Flush();
+            truth.Journal.Persisted(truth.Journal.TakeGroup()!);
+            truth.Replicator.Flush();
         }
     }
 
@@ -125,10 +125,18 @@ internal static partial class HiddenCost
 
         public long Deltas { get; set; }
 
+        public long Refusals { get; private set; }
+
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
             payload.CopyTo(_outbox);
             Deltas += kind == Kind.Delta ? 1 : 0;
+            if (kind == Kind.Refusal || (kind == Kind.ActionResult && !IsAccepted(payload)))
+                Refusals++;
+
+            static bool IsAccepted(ReadOnlySpan<byte> payload) =>
+                ActionResultView.TryRead(payload, out var result) == VerifyError.None
+                && result.Code == RefusalCode.None;
         }
 
         public void ReducerFailed(string reducer, Exception exception) =>

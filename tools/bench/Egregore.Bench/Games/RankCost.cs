@@ -48,7 +48,7 @@ internal static partial class RankCost
         context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes an entry");
 
         using var store = new SqliteJournalStore(Path.Combine(folder, "room.db"));
-        var truth = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store, new SharedData.NoOutput()).Truth;
+        var truth = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store).Truth;
         _ = new SharedLink(shared, truth, "room", store, new SharedOptions());
         List<double> ranks = [],
             commits = [];
@@ -94,9 +94,9 @@ internal static partial class RankCost
             lock (shared.Gate)
                 view = LeaderboardHost.Read(shared, view);
             var rankMs = Stopwatch.GetElapsedTime(committed).TotalMilliseconds;
-            var group = truth.TakeGroup()!;
+            var group = truth.Journal.TakeGroup()!;
             store.Append(group.Number, group.Bytes.Span);
-            truth.Persisted(group);
+            truth.Journal.Persisted(group);
             return write.Code == RefusalCode.None && view.Count == Entries && view.Ranks[view.Own] == rank
                 ? (Stopwatch.GetElapsedTime(began, committed).TotalMilliseconds, rankMs)
                 : throw new InvalidOperationException($"The write ended with {write.Code}, or the ranks differ.");

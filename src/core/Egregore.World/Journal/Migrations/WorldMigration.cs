@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World.Zones;
 
 namespace Egregore.World.Journal;
 
@@ -177,7 +178,7 @@ internal sealed class WorldMigration
                 pieces.Drop(piece);
             }
             ConvertRows(stored.Written.Span, converted, db, options);
-            Truth.KeepPieces(pieces, region.Key, converted.Written);
+            RegionTransfers.StorePieces(pieces, region.Key, converted.Written);
         }
     }
 

@@ -2,9 +2,7 @@ using System.ComponentModel;
 
 namespace Egregore.World;
 
-/// <summary>
-/// Bounds of a truth. Every queue, cache and message has one; over it the caller is refused with a reason.
-/// </summary>
+/// <summary>The bounds of a <see cref="Truth"/>. A caller who exceeds one is refused with a reason.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TruthOptions
 {
@@ -13,14 +11,11 @@ public sealed record TruthOptions
     internal const int RowSizeBytesDefault = 16 * 1024;
     internal const int StatesAskedDefault = 256;
 
-    /// <summary>Longest arguments of an action, in bytes. Default 4,096.</summary>
-    public int ArgumentBytesMax { get; init; } = 4096;
+    /// <summary>Most scheduled calls that wait in the world.</summary>
+    private const int ScheduledMax = 100_000;
 
-    /// <summary>
-    /// Longest return value of a reducer, in bytes as encoded. A session holds up to
-    /// <see cref="ResultsPerSessionMax"/> of them. Default 4,096.
-    /// </summary>
-    public int ReturnValueBytesMax { get; init; } = 4096;
+    /// <summary>Longest arguments of a reducer call, in bytes. Default 4,096.</summary>
+    public int ArgumentBytesMax { get; init; } = 4096;
 
     /// <summary>Most row changes in one transaction. Default 4,096.</summary>
     public int RowChangesMax { get; init; } = RowChangesDefault;
@@ -31,28 +26,10 @@ public sealed record TruthOptions
     /// <summary>Players whose movement state one transaction may ask for. Default 256.</summary>
     public int StatesAskedMax { get; init; } = StatesAskedDefault;
 
-    /// <summary>Most scheduled calls that wait in the world. Default 100,000.</summary>
-    public int ScheduledMax { get; init; } = 100_000;
-
-    /// <summary>Most hooks that wait in memory while the shared tables cannot be stored. Default 10,000.</summary>
-    public int PostponedMax { get; init; } = 10_000;
-
-    /// <summary>Most scheduled calls run from one tick to the next; the rest waits. Default 1,000.</summary>
-    public int ScheduledPerTickMax { get; init; } = 1000;
-
     /// <summary>
     /// How late a run of a game loop may be, in milliseconds. Older runs are skipped, except the newest. Default 250.
     /// </summary>
     public int LoopCatchUpMsMax { get; init; } = 250;
-
-    /// <summary>The encoded size of all events of one transaction, in bytes. Default 32 KiB.</summary>
-    public int EventBytesMax { get; init; } = 32 * 1024;
-
-    /// <summary>
-    /// Bytes in the open group above which actions are refused as overloaded, while the group before it is being
-    /// written. Default 16 MiB.
-    /// </summary>
-    public int GroupBytesMax { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>Sessions in memory, connected or resumable. Default 10,000.</summary>
     public int SessionsMax { get; init; } = 10_000;
@@ -64,9 +41,6 @@ public sealed record TruthOptions
 
     /// <summary>Answers remembered for each session. Default 64.</summary>
     public int ResultsPerSessionMax { get; init; } = 64;
-
-    /// <summary>What a player takes along from one zone to another, in bytes at most. Default 48 KiB.</summary>
-    public int HandoffBytesMax { get; init; } = 48 * 1024;
 
     /// <summary>Subscriptions of a session. Default 64.</summary>
     public int SubscriptionsPerSessionMax { get; init; } = 64;
@@ -97,24 +71,16 @@ public sealed record TruthOptions
     internal SimulationLimits Limits =>
         new(new TransactionLimits(RowChangesMax, RowSizeBytesMax), StatesAskedMax, ScheduledMax, LoopCatchUpMsMax);
 
-    /// <summary>Checks all bounds.</summary>
-    /// <exception cref="ArgumentException">A bound that cannot work; names it.</exception>
-    public void Validate()
+    /// <exception cref="ArgumentException">Names a bound that cannot work.</exception>
+    internal void Validate()
     {
         Check(ArgumentBytesMax, 0, 60 * 1024, nameof(ArgumentBytesMax));
-        Check(ReturnValueBytesMax, 0, 60 * 1024, nameof(ReturnValueBytesMax));
         Check(RowChangesMax, 1, 1_000_000, nameof(RowChangesMax));
         Check(RowSizeBytesMax, 16, 40 * 1024, nameof(RowSizeBytesMax));
         Check(StatesAskedMax, 0, 4096, nameof(StatesAskedMax));
-        Check(ScheduledMax, 0, 10_000_000, nameof(ScheduledMax));
-        Check(PostponedMax, 0, 1_000_000, nameof(PostponedMax));
-        Check(ScheduledPerTickMax, 1, 1_000_000, nameof(ScheduledPerTickMax));
         Check(LoopCatchUpMsMax, 0, 10_000, nameof(LoopCatchUpMsMax));
-        Check(EventBytesMax, 0, 60 * 1024, nameof(EventBytesMax));
-        Check(GroupBytesMax, 64 * 1024, 512 * 1024 * 1024, nameof(GroupBytesMax));
         Check(SessionsMax, 1, 1_000_000, nameof(SessionsMax));
         Check(ResultsPerSessionMax, 1, 65_536, nameof(ResultsPerSessionMax));
-        Check(HandoffBytesMax, 1024, 60 * 1024, nameof(HandoffBytesMax));
         Check(SubscriptionsPerSessionMax, 1, 65_536, nameof(SubscriptionsPerSessionMax));
         Check(RadiusMax, 0, 64, nameof(RadiusMax));
         Check(RecentChangesMax, 0, 16_777_216, nameof(RecentChangesMax));

@@ -3,9 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>
-/// Where truth's messages go; implemented by its host. Called only inside calls of <see cref="Truth"/>, on its thread.
-/// </summary>
+/// <summary>Takes the messages and errors of a <see cref="Truth"/>, on its thread.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITruthOutput
 {

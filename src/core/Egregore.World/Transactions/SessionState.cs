@@ -1,9 +1,10 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>A session as truth keeps it: whose it is, how far its requests got, and its last answers.</summary>
-internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed)
+/// <summary>A session as the journal knows it: its peer, its last request number, and its last answers.</summary>
+internal sealed class SessionState(ulong id, PeerId peer)
 {
     private readonly List<Answer> _answers = [];
     private int _first;
@@ -12,9 +13,9 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
 
     public PeerId Peer { get; } = peer;
 
-    public Feeds.SessionFeed Feed { get; set; } = feed;
+    public Feeds.SessionFeed Feed { get; } = new(id, peer);
 
-    /// <summary>Whether truth still has its subscriptions (not after a restart).</summary>
+    /// <summary>Whether the server has its subscriptions. They do not survive a restart.</summary>
     public bool HasFeed { get; set; }
 
     /// <summary>The largest request number taken.</summary>
@@ -40,10 +41,7 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
     /// <summary>Limits the steps of its calls to one budget a second.</summary>
     public StepThrottle Throttle { get; } = new();
 
-    public int AnswerCount => _answers.Count - _first;
-
-    /// <summary>Answers kept, oldest first.</summary>
-    public ReadOnlySpan<Answer> Answers => System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_answers)[_first..];
+    private int AnswerCount => _answers.Count - _first;
 
     /// <summary>
     /// Its player comes from another zone: the rows of all that was answered come in this transaction.
@@ -65,7 +63,7 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
         part.UInt64(Peer.Low);
         part.UInt32(Request);
         part.UInt32((uint)AnswerCount);
-        foreach (var answer in Answers)
+        foreach (var answer in CollectionsMarshal.AsSpan(_answers)[_first..])
         {
             part.UInt32(answer.Request);
             part.UInt64(answer.Transaction);
@@ -79,7 +77,7 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
     {
         var id = part.UInt64();
         var peer = new PeerId(part.UInt64(), part.UInt64());
-        var session = new SessionState(id, peer, new Feeds.SessionFeed(id, peer)) { Request = part.UInt32() };
+        var session = new SessionState(id, peer) { Request = part.UInt32() };
         var answers = part.UInt32();
         for (uint i = 0; i < answers && !part.Failed; i++)
         {
@@ -91,19 +89,7 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
         return session;
     }
 
-    public bool TryFind(uint request, out Answer answer)
-    {
-        for (var i = _answers.Count - 1; i >= _first; i--)
-        {
-            if (_answers[i].Request == request)
-            {
-                answer = _answers[i];
-                return true;
-            }
-        }
-        answer = default;
-        return false;
-    }
+    public Answer? Find(uint request) => IndexOf(request) is >= 0 and var index ? _answers[index] : null;
 
     public void Remember(in Answer answer, int max)
     {
@@ -120,17 +106,10 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
         }
     }
 
-    /// <summary>Marks an answer as given.</summary>
-    public void Given(uint request)
+    public void MarkGiven(uint request)
     {
-        for (var i = _answers.Count - 1; i >= _first; i--)
-        {
-            if (_answers[i].Request == request)
-            {
-                _answers[i] = _answers[i] with { IsGiven = true };
-                return;
-            }
-        }
+        if (IndexOf(request) is >= 0 and var index)
+            _answers[index] = _answers[index] with { IsGiven = true };
     }
 
     /// <summary>Forgets the newest answer, whose transaction is undone.</summary>
@@ -141,6 +120,14 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
         {
             _answers.RemoveAt(_answers.Count - 1);
         }
+    }
+
+    private int IndexOf(uint request)
+    {
+        var index = _answers.Count - 1;
+        while (index >= _first && _answers[index].Request != request)
+            index--;
+        return index >= _first ? index : -1;
     }
 }
 
@@ -153,8 +140,8 @@ internal readonly record struct Answer(uint Request, ulong Transaction, RefusalC
 
 /// <summary>An answer that waits for its group, or a lifecycle step that its group's failure takes back.</summary>
 internal readonly record struct PendingAnswer(
-    SessionState? Session,
+    SessionState Session,
     Journal.RecordKind Kind,
-    uint PreviousRequest,
-    Answer Answer
+    uint PreviousRequest = 0,
+    Answer Answer = default
 );

@@ -1,0 +1,7 @@
+namespace Egregore.Authority;
+
+internal static class Clocks
+{
+    /// <summary>Milliseconds since the Unix epoch.</summary>
+    public static long NowMs(this TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds();
+}

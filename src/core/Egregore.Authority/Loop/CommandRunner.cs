@@ -1,0 +1,164 @@
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Loop;
+
+/// <summary>
+/// Runs the commands that connections have queued, and charges the time to their addresses. A player who is moving to
+/// another zone gets no answer: its client sends the message again there.
+/// </summary>
+internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, AddressBudgets budgets, TimeProvider time)
+{
+    /// <summary>After so much time on commands, the loop ticks, and other worlds on its thread run.</summary>
+    private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
+
+    private readonly Truth _truth = world.Truth;
+    private long _receivedMs;
+
+    public void RunQueued(long nowMs)
+    {
+        var totalMs = 0.0;
+        while (queue.TryTake(out var command, takesAll: world.Loop.IsFinishing))
+        {
+            var started = time.GetTimestamp();
+            try
+            {
+                Run(command, nowMs);
+            }
+            finally
+            {
+                command.Return();
+            }
+
+            totalMs += ChargeLoopTime(command.Connection.Address, started);
+            if (totalMs >= CommandsMsMax && !world.Loop.IsFinishing)
+            {
+                world.Loop.Wake();
+                return;
+            }
+        }
+    }
+
+    /// <summary>Takes a reducer call. In a game with ticks, it waits for its tick.</summary>
+    public void OnCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
+    {
+        if (world.Crowd is { Ticks.HasTicks: true } && !session.IsSpectator)
+            world.Crowd.Ticks.ReceiveCall(session, payload, isExcess, _receivedMs);
+        else
+            RunCall(session, payload, isExcess, nowMs);
+    }
+
+    /// <summary>Runs or refuses a call whose tick has come.</summary>
+    public void RunHeldCall(Session session, ReadOnlySpan<byte> payload, bool isExcess)
+    {
+        var (started, tickMs) = (time.GetTimestamp(), _truth.HostTimeMs);
+        // A kicked player's next call must not run.
+        world.Departures.RemoveKicked(tickMs);
+        if (!session.IsOpen)
+            return;
+        world.Accounts.Restore(session, tickMs);
+        RunCall(session, payload, isExcess, tickMs);
+        ChargeLoopTime(session.Connection?.Address ?? session.Address, started);
+    }
+
+    public void OnSubscribe(Session session, ReadOnlySpan<byte> payload)
+    {
+        if (!session.IsMoving && _truth.Replicator.Subscribe(session.Id, payload) is var code and not RefusalCode.None)
+            ServerMeter.Refused(code);
+    }
+
+    public void OnModuleMessage(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)
+            return;
+        if (world.Modules.Find(message.NameUtf8) is not { } module)
+        {
+            ServerMeter.Refused(RefusalCode.UnknownTarget);
+            var text = "the server has no module of that name";
+            var refusal = new Refusal { Code = RefusalCode.UnknownTarget, Text = text };
+            world.Sender.Send(session, Kind.Refusal, refusal.ToArray());
+        }
+        else if (!module.TryReceive(session.Peer, message.Body, nowMs))
+        {
+            var text = $"module {module.ModuleName} failed";
+            session.Connection?.Refuse(RefusalCode.Internal, text, CloseStatus.InternalError);
+        }
+    }
+
+    private void Run(in Command command, long nowMs)
+    {
+        _receivedMs = command.ReceivedMs;
+        if (world.Seats is not null && IsPlay(command))
+        {
+            command.Session?.ActiveMs = nowMs;
+            world.Status.OnPlay(nowMs);
+        }
+
+        switch (command.Type)
+        {
+            case CommandType.Hello:
+                world.Admission.Open(command.Connection, command.Greeting!);
+                break;
+            case CommandType.Closed:
+                world.Departures.OnClosed(command.Connection);
+                break;
+            case CommandType.Message
+                when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
+                world.Accounts.Restore(session, nowMs);
+                MessageKinds.Find(command.Kind)!.OnLoop!(world, session, command.Payload, nowMs);
+                break;
+            case CommandType.Inputs when command.Session?.Connection == command.Connection:
+                world.Crowd!.Ticks.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
+                break;
+            case CommandType.Excess when command.Session?.Connection == command.Connection:
+                MessageKinds.Find(command.Kind)!.OnExcess!(world, command.Session, command.Payload, nowMs);
+                break;
+        }
+
+        // A kicked player's next call must not run.
+        world.Departures.RemoveKicked(nowMs);
+    }
+
+    /// <summary>Whether a command comes from a person. Idle clients send pings, reports and empty inputs.</summary>
+    private bool IsPlay(in Command command) =>
+        command.Type switch
+        {
+            CommandType.Message => command.Kind is Kind.Action or Kind.Chat or Kind.Module or Kind.Camera,
+            CommandType.Inputs => command
+                .Payload[^world.Definition.Motion!.InputSizeBytes..]
+                .ContainsAnyExcept((byte)0),
+            _ => false,
+        };
+
+    private void RunCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
+    {
+        if (!isExcess && world.Zone?.Leaves(session) == true)
+            return;
+        world.Statistics?.Actions += isExcess ? 0 : 1;
+        if (CallRefusal(session, payload, isExcess) is not var (code, text))
+            _truth.Calls.Submit(session.Id, payload, nowMs);
+        else if (!session.IsMoving && ActionRequestView.TryRead(payload, out var call) == VerifyError.None)
+            _truth.Calls.Decline(session.Id, call.Request, code, text);
+    }
+
+    /// <summary>Why a call may not run, although its session is open; null if it may.</summary>
+    private (RefusalCode Code, string Text)? CallRefusal(Session session, ReadOnlySpan<byte> payload, bool isExcess) =>
+        isExcess ? (RefusalCode.RateLimited, "too many actions")
+        : world.Room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
+        : session.IsSpectator
+        && ActionRequestView.TryRead(payload, out var call) == VerifyError.None
+        && world.Definition.FindReducer(call.Reducer) is { IsInternal: false, IsForSpectators: false } reducer
+            ? (RefusalCode.Rejected, $"Spectators cannot call {reducer.Name}.")
+        : null;
+
+    /// <summary>Charges an address for the loop's time since a timestamp, and returns that in milliseconds.</summary>
+    private double ChargeLoopTime(string address, long started)
+    {
+        var ms = Math.Min(time.GetElapsedTime(started).TotalMilliseconds, AddressBudgets.CommandMsMax);
+        budgets.ChargeLoopTime(address, ms);
+        return ms;
+    }
+}

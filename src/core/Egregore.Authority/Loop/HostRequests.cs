@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Loop;
+
+/// <summary>
+/// Reads and reducer calls of the host, which come from other threads and run between two transactions. Each one is
+/// answered exactly once, and a call only when it is refused or durable.
+/// </summary>
+internal sealed class HostRequests(WorldAuthority world, int countMax)
+{
+    private readonly Truth _truth = world.Truth;
+    private readonly ConcurrentQueue<(Action Run, Action<string> Fail)> _requests = new();
+    private readonly Queue<(ulong Transaction, CallOutcome Outcome, Action<CallOutcome> Done)> _calls = new();
+    private volatile bool _hasStopped;
+
+    /// <summary>Queues work for the loop. Exactly one of the two actions is called. Any thread.</summary>
+    /// <param name="run">Must be short, and must not throw.</param>
+    /// <param name="fail">Gets the reason if the world has stopped or its queue is full.</param>
+    public void Post(Action run, Action<string> fail)
+    {
+        if (_requests.Count >= countMax)
+        {
+            fail("the world is overloaded");
+            return;
+        }
+
+        _requests.Enqueue((run, fail));
+        world.Loop.Wake();
+        if (_hasStopped)
+            FailQueued();
+    }
+
+    /// <summary>Runs a reducer as the server. Any thread.</summary>
+    public void Call(ReducerCall call, Action<CallOutcome> done) =>
+        Run(
+            nowMs =>
+                world.Room.ClosedBecause is { } reason && !IsForFailedEffects(call)
+                    ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
+                : world.Room.Create(default, creator: default, nowMs) is { Code: not RefusalCode.None } refused
+                    ? refused
+                : _truth.Run(call, sender: default, nowMs),
+            done
+        );
+
+    /// <summary>Runs the game's <c>OnCreate</c> as the server, unless it has run. Any thread.</summary>
+    /// <param name="options">The result of <see cref="Game.EncodeOptions"/>.</param>
+    /// <param name="done">The transaction is 0 if nothing has run.</param>
+    public void Create(byte[] options, Action<CallOutcome> done) =>
+        Run(nowMs => world.Room.Create(options, creator: default, nowMs), done);
+
+    /// <summary>Queues a function of the current time that may run transactions. Any thread.</summary>
+    public void Run(Func<long, CallOutcome> run, Action<CallOutcome> done) =>
+        Post(
+            () =>
+            {
+                world.Status.OnPlay(world.NowMs);
+                var outcome = run(world.NowMs);
+                world.Status.OnHostCall(outcome.Code);
+                if (outcome.Code != RefusalCode.None || _truth.Transaction == _truth.DurableTransaction)
+                    done(outcome);
+                else
+                    _calls.Enqueue((_truth.Transaction, outcome, done));
+            },
+            why => done(new CallOutcome(RefusalCode.Overloaded, why, 0))
+        );
+
+    public void RunQueued()
+    {
+        for (var left = _requests.Count; left > 0 && _requests.TryDequeue(out var request); left--)
+            request.Run();
+    }
+
+    /// <param name="failure">Why transactions that are not durable yet never will be; null: they still may.</param>
+    public void Settle(string? failure)
+    {
+        while (_calls.TryPeek(out var call))
+        {
+            var isDurable = call.Transaction <= _truth.DurableTransaction;
+            if (!isDurable && failure is null)
+                return;
+            _calls.Dequeue();
+            call.Done(isDurable ? call.Outcome : new CallOutcome(RefusalCode.StorageUnavailable, failure!, 0));
+        }
+    }
+
+    public void Stop(string why)
+    {
+        _hasStopped = true;
+        Settle(why);
+        FailQueued();
+    }
+
+    private void FailQueued()
+    {
+        while (_requests.TryDequeue(out var request))
+            request.Fail("the world has stopped");
+    }
+
+    /// <summary>Whether a call is one of <see cref="FailedEffects"/>, which a closed room still takes.</summary>
+    private bool IsForFailedEffects(ReducerCall call) =>
+        world.Definition.FindReducer(KeyedCalls.ReducerOf(call))?.ResultType?.DeclaringType
+        == typeof(FailedEffects.Calls);
+}

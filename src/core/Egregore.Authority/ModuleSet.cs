@@ -1,0 +1,83 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+
+namespace Egregore.Authority;
+
+/// <summary>The world parts of a game's modules. They are called in the order of the game's list.</summary>
+internal sealed class ModuleSet(WorldLog log)
+{
+    private static readonly JsonSerializerOptions ReportJson = new(JsonSerializerDefaults.Web)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    };
+
+    private readonly List<ModuleHost> _modules = [];
+
+    public bool AreIdle => _modules.TrueForAll(static module => module.IsIdle);
+
+    public void Start(WorldAuthority world, AuthorityServices services)
+    {
+        foreach (var module in world.Game.ActiveModules)
+        {
+            if (ModuleHost.Create(module, world, services) is { } created)
+                _modules.Add(created);
+        }
+    }
+
+    public void Poll(long nowMs) => CallAll(nameof(Poll), nowMs, static (part, nowMs) => part.Poll(nowMs));
+
+    public void Tick(long nowMs) => CallAll(nameof(Tick), nowMs, static (part, nowMs) => part.Tick(nowMs));
+
+    public void BeforeCommit(long nowMs) =>
+        CallAll(nameof(BeforeCommit), nowMs, static (part, nowMs) => part.BeforeCommit(nowMs));
+
+    public void PlayerLeft(PeerId player) =>
+        CallAll(nameof(PlayerLeft), player, static (part, player) => part.PlayerLeft(player));
+
+    public void Stop() => CallAll(nameof(Stop), 0, static (part, _) => part.Stop());
+
+    public ModuleHost? Find(ReadOnlySpan<byte> nameUtf8)
+    {
+        foreach (var module in _modules)
+        {
+            if (nameUtf8.SequenceEqual(module.NameUtf8))
+                return module;
+        }
+
+        return null;
+    }
+
+    /// <summary>Dashboard reports by name. If a module has two, the host's is <c>NAME-server</c>.</summary>
+    public Dictionary<string, JsonElement> Reports(IReadOnlyList<HostReport> ofHost, int players, long nowMs)
+    {
+        var reports = new Dictionary<string, JsonElement>();
+        foreach (var module in _modules)
+            Add(module.ModuleName, () => module.Report(nowMs));
+        foreach (var (name, report) in ofHost)
+            Add(reports.ContainsKey(name) ? name + "-server" : name, () => report(players, nowMs));
+        return reports;
+
+        // Serialized on the loop: a report may refer to its module's state, and must not break the other reports.
+        void Add(string name, Func<object?> create)
+        {
+            try
+            {
+                if (create() is { } report)
+                    reports[name] = JsonSerializer.SerializeToElement(report, ReportJson);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                log.ModuleFailed(name, "Report", e);
+            }
+        }
+    }
+
+    private void CallAll<T>(string member, T argument, Action<Modules.WorldModule, T> call)
+    {
+        foreach (var module in _modules)
+            module.Guard(member, argument, call);
+    }
+}

@@ -1,0 +1,372 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Answers each hello with a welcome, a refusal, or a handoff to another zone. A peer has one session, which its latest
+/// connection takes over.
+/// </summary>
+/// <remarks>Create it right after recovery, before the world's time advances.</remarks>
+internal sealed class Admission(
+    WorldAuthority world,
+    AuthorityOptions options,
+    AuthorityServices services,
+    bool isMatch
+)
+{
+    private readonly Truth _truth = world.Truth;
+    private readonly SessionTable _sessions = world.Sessions;
+    private readonly RoomState _room = world.Room;
+
+    // The earliest time whose movement this world can have lost before it started.
+    private readonly long _downSinceMs = world.Truth.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
+
+    // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
+    private readonly Queue<(Connection Connection, Greeting Greeting)> _waiting = [];
+
+    public void RetryWaiting()
+    {
+        for (var left = _waiting.Count; left > 0 && _waiting.TryDequeue(out var hello); left--)
+            Open(hello.Connection, hello.Greeting);
+    }
+
+    public void Open(Connection connection, Greeting greeting)
+    {
+        if (connection.IsClosing)
+            return;
+        var now = world.NowMs;
+        var (hello, login) = (greeting.Hello, greeting.Login);
+        if (world.Accounts.RefusalOf(login, hello.Player ?? login.Device, now) is { } refusal)
+        {
+            connection.Refuse(refusal.Code, refusal.Text);
+            return;
+        }
+
+        if (world.Zone is not null && !IsHere(connection, greeting))
+            return;
+        // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
+        world.RunTicks(now);
+        _truth.Tick(now);
+        var old = _sessions.Find(greeting.Peer) is { IsSpectator: false } player ? player : null;
+        if (RefusalOf(greeting, connection.Address, hasSession: old is not null, now) is var (code, text))
+        {
+            connection.Refuse(
+                code,
+                text,
+                code == RefusalCode.Overloaded ? CloseStatus.TryAgainLater : CloseStatus.Policy
+            );
+            return;
+        }
+
+        world.Accounts.Store(login, now);
+        // The first player must not choose the rules of a match, or of the main world.
+        var creation = _room.Create(world.Seats is null || isMatch ? default : hello.Options, greeting.Peer, now);
+        world.Status.OnCreate(creation.Code);
+        if (creation.Code != RefusalCode.None)
+            connection.Refuse(creation.Code, creation.Text);
+        else
+            Join(connection, greeting, old, now);
+    }
+
+    /// <summary>Refills the non-durable tables, in the order of the joins, before any other reducer runs.</summary>
+    public void RebuildRows(long nowMs)
+    {
+        if (!world.Definition.HasNonDurableTables)
+            return;
+        Rooms.Rebuild(_truth, nowMs);
+        var names = _truth.Db.Table<KeptName, string>();
+        var peers = _truth.Sessions.All.Select(state => state.Peer).Distinct();
+        foreach (var peer in peers.OrderBy(peer => names.Find(peer.ToString())?.Came).ToArray())
+        {
+            if (Presence.Spectators(_truth.Db).Find(peer) is { } spectator)
+            {
+                _truth.Rebuild("OnSpectatorJoin", Presence.Spectate(peer, spectator.Name), peer, nowMs);
+            }
+            else if (PrepareMotion(peer, old: null) is not null)
+            {
+                _truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), peer, nowMs);
+                _truth.Simulation.Avatars.Remove(peer);
+            }
+        }
+    }
+
+    public void RenewTurnLogins(long nowMs)
+    {
+        foreach (var session in _sessions.All)
+        {
+            if (nowMs < session.TurnRenewedMs)
+                continue;
+            var turn = LogInToTurn(session);
+            var servers = new IceServers
+            {
+                Urls = [.. options.IceServers],
+                StunPort = session.Connection?.StunPort ?? 0,
+                RelayOnly = world.Links.Policy == LinkPolicy.Hidden,
+                TurnUsername = turn.Username,
+                TurnPassword = turn.Password,
+            };
+            session.Send(Kind.IceServers, servers.ToArray());
+        }
+    }
+
+    private void Join(Connection connection, Greeting greeting, Session? old, long now)
+    {
+        var (hello, peer) = (greeting.Hello, greeting.Peer);
+        // A spectator's session continues only over a restart, and never as a player's.
+        if (_room.IsSpectator(peer) && (!hello.IsSpectator || _sessions.Find(peer) is not null))
+            world.Departures.End(peer, RefusalCode.Replaced, "the peer connected again", now);
+        if (old?.Connection is { } other)
+        {
+            world.Departures.Drop(old, now);
+            other.Close(RefusalCode.Replaced, "the peer connected again", CloseStatus.Policy);
+        }
+
+        var name = PlayerName.Clean(hello.Name);
+        if (world.Chat.Language?.Check(name) is not null)
+            name = "Guest";
+        // A player who arrives from another zone has its name stored only there.
+        if (!hello.IsSpectator && (hello.Session == 0 || (world.Zone is not null && old is null)))
+            StoredNames.Keep(_truth, peer, name, now);
+        if ((hello.IsSpectator ? 0 : PrepareMotion(peer, old)) is not { } storedMs)
+        {
+            connection.Refuse(RefusalCode.Internal, "the game failed to spawn the player");
+            return;
+        }
+
+        ReducerCall? join = hello.IsSpectator ? Presence.Spectate(peer, name) : null;
+        var opening = _truth.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
+        if (old is not null && old.Id != opening.Session)
+            world.Crowd?.Hide(old);
+        if (opening.Code != RefusalCode.None)
+        {
+            _truth.Simulation.Avatars.Remove(peer);
+            if (old is not null && _truth.Sessions.PeerOf(old.Id) is null)
+                world.Departures.Remove(old);
+            if (opening.Beyond is { } zone && world.Zone!.TrySendOn(peer, zone))
+                _waiting.Enqueue((connection, greeting));
+            else
+                connection.Refuse(opening.Code, opening.Text);
+            return;
+        }
+
+        var session = old;
+        if (session?.Id == opening.Replaces)
+        {
+            // A reloaded page has a new client, but its player keeps its movement and its record with the anti-cheat.
+            _sessions.Renumber(session, opening.Session);
+            session.Name = name;
+        }
+
+        if (session is null || session.Id != opening.Session)
+        {
+            if (old is not null)
+                world.Departures.Remove(old);
+            session = new Session(opening.Session, peer, name, now)
+            {
+                Address = connection.Address,
+                IsSpectator = hello.IsSpectator,
+            };
+            _sessions.Add(session);
+            ServerMeter.SessionsOpened.Add(1);
+        }
+        else
+        {
+            ServerMeter.SessionsResumed.Add(1);
+        }
+
+        session.Login = greeting.Login;
+        session.DetachedMs = 0;
+        session.ActiveMs = now;
+        world.Status.OnJoin(now);
+        session.IsOpen = true;
+        session.IsThin = hello.IsThin;
+        connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(peer) ?? connection.Allowance;
+        _truth.Sessions.Find(session.Id)!.Feed.Budget = connection.Allowance.Subscriptions;
+        connection.Session = session;
+        session.Connection = connection;
+        world.Seats?.Joined(session, now);
+        world.Crowd?.Attach(session, opening, storedMs, _downSinceMs, now);
+        world.Departures.ReportPresence(peer, isDropped: false, now);
+        Welcome(session, opening.Resumed);
+        world.Crowd?.Join(session, world.Zone?.Ghosts.Release(peer));
+        if (hello.SubscribesAll)
+            SubscribeToAll(session);
+        world.Sender.FlushLater(session);
+    }
+
+    private void SubscribeToAll(Session session)
+    {
+        var id = 0u;
+        foreach (var table in world.Definition.Tables.Where(table => !table.IsHidden))
+        {
+            id++;
+            if (!table.HasCells)
+                world.Commands.OnSubscribe(session, new Subscribe { Id = id, TableName = table.Name }.ToArray());
+        }
+    }
+
+    /// <summary>Returns when the player's position was stored; null if the game's motion failed to spawn it.</summary>
+    private long? PrepareMotion(PeerId player, Session? old)
+    {
+        try
+        {
+            return world.Crowd?.Prepare(player, old) ?? 0;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            world.Log.RuleFailed("the motion's Start", e);
+            return null;
+        }
+    }
+
+    /// <summary>Whether a player belongs in this zone. If not, its client is sent on after the handoff.</summary>
+    private bool IsHere(Connection connection, Greeting greeting)
+    {
+        if (!world.Zone!.TryFind(greeting.Peer, out var path))
+        {
+            _waiting.Enqueue((connection, greeting));
+            return false;
+        }
+
+        if (path is null)
+            return true;
+        ServerMeter.Refused(RefusalCode.Moved);
+        Departures.HandOff(connection, new Handoff { Path = path });
+        return false;
+    }
+
+    /// <summary>Why the world does not let a peer in; null if it does. It may end another session for it.</summary>
+    private (RefusalCode, string)? RefusalOf(Greeting greeting, string address, bool hasSession, long nowMs)
+    {
+        var (peer, hello) = (greeting.Peer, greeting.Hello);
+        if (Sanctions.FindBan(_truth, peer) is { } ban)
+            return (RefusalCode.Removed, ban);
+        if (_room.ClosedBecause is { } reason)
+            return (RefusalCode.RoomClosed, reason);
+        if (world.Departures.TakeKickReason(peer) is { } kick && hello.Session != 0)
+            return (RefusalCode.Removed, kick);
+        if (hello.IsSpectator)
+            return SpectatorRefusal(peer, address);
+        if (_room.Lock == RoomLock.Locked && !IsSeated(peer) && !_room.Reservations.Contains(peer))
+        {
+            if (isMatch || _truth.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
+                return (RefusalCode.RoomLocked, "This room is locked, and takes no new players.");
+            // Nobody is left who could unlock it.
+            Rooms.SetLock(_truth, RoomLock.Open, nowMs);
+        }
+
+        return world.Seats is { } seats ? SeatRefusal(seats, peer, address, nowMs)
+            : hasSession ? null
+            : SlotRefusal(address, nowMs);
+    }
+
+    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address)
+    {
+        if (world.SpectatorsMax == 0)
+            return (RefusalCode.Rejected, "This world takes no spectators.");
+        if (IsSeated(peer))
+            return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
+        if (world.Status.IsBlank || !_room.IsCreated)
+            return (RefusalCode.RoomNotFound, "Nobody has created this room yet.");
+        var free = world.SpectatorsMax - _room.Spectators;
+        var own = _sessions.All.Count(other =>
+            other.IsSpectator && AddressPrefix.SiteOf(address).Contains(other.Address)
+        );
+        return _room.IsSpectator(peer) ? null
+            : free <= 0 ? (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {world.SpectatorsMax}")
+            : Occupancy.IsWithinShare(own, free, world.Seats?.IsVisitor(address) == true, options) ? null
+            : (RefusalCode.Overloaded, "too many spectators from this address");
+    }
+
+    private bool IsSeated(PeerId peer) => _truth.Sessions.Find(peer) is not null && !_room.IsSpectator(peer);
+
+    private (RefusalCode, string)? SeatRefusal(RoomSeats seats, PeerId player, string address, long nowMs)
+    {
+        foreach (var session in _sessions.All)
+        {
+            if (session.DetachedMs != 0 && _truth.Sessions.PeerOf(session.Id) is null)
+                world.Departures.Remove(session);
+        }
+
+        seats.Update(nowMs);
+        var refusal = seats.Refusal(player, address, out var displaced);
+        if (refusal is null && displaced is { } idle)
+            world.Departures.End(
+                idle,
+                RefusalCode.Removed,
+                "You were idle, and another player needed the seat.",
+                nowMs
+            );
+        return refusal;
+    }
+
+    /// <summary>
+    /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
+    /// and the old one may be gone for good.
+    /// </summary>
+    private (RefusalCode, string)? SlotRefusal(string address, long nowMs)
+    {
+        var slot = _sessions.Look(address);
+        if (slot == SlotResult.Taken)
+            return null;
+        var lost = _sessions
+            .All.Where(session => session.DetachedMs != 0 && session.Address == address)
+            .MinBy(session => session.DetachedMs);
+        if (lost is null)
+        {
+            return slot == SlotResult.Full
+                ? (RefusalCode.Overloaded, $"the world is full: {options.SessionsMax} sessions")
+                : (RefusalCode.Overloaded, "too many sessions from this address");
+        }
+
+        _truth.Sessions.End(lost.Id, nowMs);
+        world.Departures.Remove(lost);
+        return null;
+    }
+
+    private void Welcome(Session session, bool resumed)
+    {
+        var turn = session.IsSpectator ? new TurnLogin("", "") : LogInToTurn(session);
+        var callsPerSecond = Math.Min(options.CallsPerSecond, options.MessagesPerSecond / 4);
+        var welcome = new Welcome
+        {
+            Session = session.Id,
+            Peer = session.Peer,
+            World = options.World,
+            Game = MessageRouter.GameId(world.Definition),
+            Seed = options.Seed,
+            TickRateHz = (byte)world.SendRateHz,
+            Time = (ulong)world.NowMs,
+            Transaction = _truth.DurableTransaction,
+            Resumed = resumed,
+            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, _truth.Options.ResultsPerSessionMax),
+            MessagesPerSecond = (uint)options.MessagesPerSecond,
+            BytesPerSecond = (uint)options.BytesPerSecond,
+            ArgumentBytesMax = (uint)_truth.Options.ArgumentBytesMax,
+            IceServers = [.. options.IceServers],
+            Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
+            FiltersChat = world.Chat.IsFiltered,
+            StunPort = session.Connection?.StunPort ?? 0,
+            State = session.LastState,
+            StateTick = world.Crowd?.TickOf(session) ?? 0,
+            Crowd = world.Crowd?.Id ?? 0,
+            ServerKey = services.Accounts is null ? default : services.Trust.PublicKey,
+            TurnUsername = turn.Username,
+            TurnPassword = turn.Password,
+        };
+        session.Send(Kind.Welcome, welcome.ToArray());
+    }
+
+    private TurnLogin LogInToTurn(Session session)
+    {
+        if (options.TurnSecret.Length == 0)
+            return new TurnLogin(options.TurnUsername, options.TurnPassword);
+        var now = world.NowMs;
+        session.TurnRenewedMs = now + (options.TurnLoginSeconds * 1000L / 2);
+        return TurnLogin.Of(session.Peer, options.TurnSecret, (now / 1000) + options.TurnLoginSeconds);
+    }
+}

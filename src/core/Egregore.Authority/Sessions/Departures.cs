@@ -1,0 +1,237 @@
+using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and the end of
+/// the room. The game hears of each drop and return once, also across restarts.
+/// </summary>
+internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
+{
+    // A player who crosses a border has not dropped, unless its client takes longer than this to follow.
+    private const int HandoffMs = 5_000;
+
+    private readonly Truth _truth = world.Truth;
+    private readonly SessionTable _sessions = world.Sessions;
+    private readonly bool _handlesDrops = world.Game.HandlesDrops;
+
+    // The reasons for kicks of dropped players, whose clients have yet to hear of them. At most SessionsMax.
+    private readonly OrderedDictionary<PeerId, string> _untoldKicks = [];
+
+    // The transaction that has closed the room; 0: none.
+    private ulong _closedBy;
+
+    /// <summary>Why a player was kicked while it had no connection, once; null if it was not.</summary>
+    public string? TakeKickReason(PeerId peer) => _untoldKicks.Remove(peer, out var reason) ? reason : null;
+
+    public void OnClosed(Connection connection)
+    {
+        // A player whose connection has timed out has been standing there all along.
+        var lingers = world.NowMs - connection.LastReceivedMs <= options.SilenceSeconds * 1000L;
+        if (connection.Session is { } session && session.Connection == connection)
+            Drop(session, world.NowMs, lingers);
+    }
+
+    /// <summary>A client says goodbye: for good, or because its page is unloaded and may come back.</summary>
+    public void OnLeave(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        PeerLeaveView.TryRead(payload, out var leave);
+        var mayReturn = leave.ReasonUtf8.SequenceEqual("reload"u8);
+        if (!mayReturn)
+            world.Crowd?.Ticks.DropCalls(session, runsThem: true);
+        if (!session.IsOpen)
+            return;
+        var connection = session.Connection;
+        if (mayReturn)
+            Drop(session, nowMs);
+        else
+            End(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+        connection?.Close(RefusalCode.None, "goodbye", CloseStatus.Normal);
+    }
+
+    /// <summary>The connection is lost. A player's grace period begins, and a spectator's session ends.</summary>
+    public void Drop(Session session, long nowMs, bool lingers = true)
+    {
+        if (session.IsSpectator)
+        {
+            End(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+            return;
+        }
+
+        Detach(session, nowMs, lingers);
+        if (!session.IsMoving && _truth.Sessions.PeerOf(session.Id) is not null)
+            ReportPresence(session.Peer, isDropped: true, nowMs);
+    }
+
+    /// <summary>Ends a session in the journal too, and closes its connection.</summary>
+    public void End(Session session, RefusalCode code, string text, CloseStatus status, long nowMs)
+    {
+        var connection = session.Connection;
+        Detach(session, nowMs, lingers: false);
+        _truth.Sessions.End(session.Id, nowMs);
+        Remove(session);
+        world.Seats?.Update(nowMs);
+        connection?.Close(code, text, status);
+    }
+
+    /// <summary>Ends a peer's session, also one from before a restart. Returns false if it has none.</summary>
+    public bool End(PeerId peer, RefusalCode code, string text, long nowMs)
+    {
+        if (_sessions.Find(peer) is { } session)
+            End(session, code, text, CloseStatus.Policy, nowMs);
+        else if (_truth.Sessions.Find(peer) is { } state)
+            _truth.Sessions.End(state.Id, nowMs);
+        else
+            return false;
+        return true;
+    }
+
+    /// <summary>Takes a session out of the world, without a transaction.</summary>
+    public void Remove(Session session)
+    {
+        world.Crowd?.Remove(session);
+        session.IsOpen = false;
+        _sessions.Remove(session);
+    }
+
+    /// <summary>The session goes on in another zone, where its client is to connect.</summary>
+    public void HandOff(Session session, Handoff next)
+    {
+        var connection = session.Connection;
+        Detach(session, world.NowMs, lingers: false);
+        Remove(session);
+        if (connection is not null)
+            HandOff(connection, next);
+    }
+
+    public static void HandOff(Connection connection, Handoff next)
+    {
+        connection.Send(Kind.Handoff, 0, next.ToArray());
+        connection.Close(RefusalCode.Moved, "the session continues in another zone", CloseStatus.GoingAway);
+    }
+
+    /// <summary>A join that was undone with its group has no session behind its connection.</summary>
+    public void EndUndoneJoins()
+    {
+        var nowMs = world.NowMs;
+        foreach (var session in _sessions.All)
+        {
+            if (session is { Connection: not null, IsMoving: false } && _truth.Sessions.PeerOf(session.Id) is null)
+                End(session, RefusalCode.StorageUnavailable, TruthHost.CannotStore, CloseStatus.TryAgainLater, nowMs);
+        }
+    }
+
+    /// <summary>Ends what has waited too long: hellos, silent connections, and sessions that nobody resumed.</summary>
+    public void Sweep(long nowMs)
+    {
+        foreach (var connection in _sessions.Connections)
+        {
+            if (connection.Session is null && nowMs - connection.OpenedMs > options.HelloTimeoutMs)
+                connection.Refuse(RefusalCode.Unauthenticated, "no hello in time");
+            else if (nowMs - connection.LastReceivedMs > options.SilenceSeconds * 1000L)
+                connection.Close(RefusalCode.None, "silent too long", CloseStatus.GoingAway);
+        }
+
+        foreach (var session in _sessions.All)
+        {
+            if (session.DetachedMs != 0 && nowMs - session.DetachedMs > options.ResumeSeconds * 1000L)
+                Remove(session);
+        }
+
+        ReportPresence(nowMs);
+    }
+
+    public void RemoveKicked(long nowMs)
+    {
+        while (world.Moderation?.TakeKicked() is var (player, reason))
+        {
+            _sessions.FindBody(player)?.Npc?.IsKicked = true;
+            var session = _sessions.Find(player);
+            var isConnected = session?.Connection is not null;
+            if (!End(player, RefusalCode.Removed, reason, nowMs))
+                continue;
+            if (!isConnected)
+                _untoldKicks[player] = reason;
+            if (_untoldKicks.Count > options.SessionsMax)
+                _untoldKicks.RemoveAt(0);
+            if (session is not { IsSpectator: false })
+                continue;
+            // The other players close their links to it.
+            var news = new Refusal
+            {
+                Code = RefusalCode.Removed,
+                Text = $"{session.Name} was removed",
+                Target = player,
+            }.ToArray();
+            foreach (var other in _sessions.All)
+                other.Send(Kind.Refusal, news);
+        }
+    }
+
+    /// <summary>Ends all sessions once the closing transaction is durable. Call it after rows have been sent.</summary>
+    public void EndAllIfClosed(long nowMs)
+    {
+        if (world.Room.ClosedBecause is not { } reason)
+        {
+            _closedBy = 0;
+            return;
+        }
+
+        _closedBy = _closedBy == 0 ? _truth.Transaction : Math.Min(_closedBy, _truth.Transaction);
+        if (_closedBy > _truth.DurableTransaction)
+            return;
+        foreach (var peer in _truth.Sessions.All.Where(state => !state.HasEnded).Select(state => state.Peer).ToArray())
+            End(peer, RefusalCode.RoomClosed, reason, nowMs);
+        _closedBy = 0;
+        if (world.Seats is null)
+            Rooms.Reopen(_truth, nowMs);
+        else
+            world.Status.OnClosed();
+    }
+
+    /// <summary>Runs <c>OnDrop</c> or <c>OnReturn</c>, unless the game knows that already.</summary>
+    public void ReportPresence(PeerId player, bool isDropped, long nowMs)
+    {
+        if (!_handlesDrops || Presence.Drops(_truth.Db).Contains(player) == isDropped || world.Room.IsSpectator(player))
+            return;
+        // First, so that the game's transaction is undone with it if the journal fails.
+        Presence.MarkDropped(_truth, player, isDropped, nowMs);
+        var call = new ReducerCall(isDropped ? Presence.DropName : Presence.ReturnName, default);
+        var outcome = _truth.Run(call, player, nowMs);
+        if (outcome.Code == RefusalCode.Rejected)
+            world.Log.ReducerRejected(isDropped ? "OnDrop" : "OnReturn", outcome.Text);
+        // It has to change shared rows, and the next sweep tries again.
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+            Presence.MarkDropped(_truth, player, !isDropped, nowMs);
+    }
+
+    /// <summary>The same for all: after a restart, a handoff that a client did not follow, or a failed write.</summary>
+    public void ReportPresence(long nowMs)
+    {
+        if (!_handlesDrops)
+            return;
+        foreach (var state in _truth.Sessions.All)
+        {
+            var session = _sessions.Find(state.Id);
+            var isInTransit = session is null ? _truth.WorldTimeMs - state.CameMs < HandoffMs : session.IsMoving;
+            if (!state.HasEnded && !isInTransit)
+                ReportPresence(state.Peer, isDropped: session?.Connection is null, nowMs);
+        }
+    }
+
+    private void Detach(Session session, long nowMs, bool lingers)
+    {
+        world.Sender.DropBacklog(session);
+        session.Connection = null;
+        session.DetachedMs = Math.Max(1, nowMs);
+        session.Links = [];
+        world.Seats?.Invalidate();
+        if (!session.IsSpectator)
+            world.Modules.PlayerLeft(session.Peer);
+        world.Crowd?.Detach(session, lingers);
+        _truth.Sessions.Disconnected(session.Id, nowMs);
+    }
+}

@@ -1,0 +1,73 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>Carries out the server's orders to a room, from any node: to save, to load, or to hold seats.</summary>
+internal static class OrderHandler
+{
+    /// <summary>Carries out an order. Any thread.</summary>
+    /// <param name="world">The room.</param>
+    /// <param name="order">From this server or from another node.</param>
+    /// <param name="done">Called once, when the order is refused or durable.</param>
+    public static void Obey(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
+    {
+        if (!order.Load.IsEmpty)
+            world.Accounts.CallAs(new(order.DeviceHigh, order.DeviceLow), new(Saves.LoadName, order.Load), Answer);
+        else if (order.SaveBytesMax > 0)
+            world.Requests.Run(nowMs => Save(world, order.SaveBytesMax, nowMs), Answer);
+        else
+            world.Requests.Run(nowMs => Reserve(world.Truth, world.Seats!, order.Placement.Span, nowMs), Answer);
+
+        void Answer(CallOutcome outcome) =>
+            done(
+                new RoomAnswer
+                {
+                    Code = (int)outcome.Code,
+                    Text = outcome.Text,
+                    Vacancy = world.Seats?.Occupancy.Vacancy,
+                    Save = outcome.Value,
+                }
+            );
+    }
+
+    private static CallOutcome Save(WorldAuthority world, int bytesMax, long nowMs)
+    {
+        if (world.Status.IsBlank || !world.Room.IsCreated)
+            return new CallOutcome(RefusalCode.Rejected, "nobody has created it yet", 0);
+        world.Truth.Tick(nowMs);
+        world.StorePositions();
+        var file = new SaveFile { Id = (long)(world.Random.NextUInt64() >> 11) };
+        var save = Saves.Write(file, world.Truth.Db, world.Truth.Transaction, world.Truth.WorldTimeMs);
+        return save.Length <= bytesMax
+            ? new CallOutcome(RefusalCode.None, "", 0) { Value = save }
+            : new CallOutcome(RefusalCode.TooLarge, $"it takes {save.Length} bytes; raise SaveFileBytesMax", 0);
+    }
+
+    private static CallOutcome Reserve(Truth truth, RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
+    {
+        if (MatchPlacement.TryRead(bytes, out var placement) != VerifyError.None)
+            return new CallOutcome(RefusalCode.Malformed, "this node does not know that order", 0);
+        truth.Tick(nowMs);
+        seats.Update(nowMs);
+        var taken = seats.Taken();
+        // A player who searches again may be given the match in which it still has a seat.
+        MatchMember[] members = [.. placement!.Members.Where(member => !taken.Contains(Matches.IdOf(member)))];
+        var fits = placement.Terms is not null
+            ? Matches.TermsOf(truth.Db) is null
+            : seats.Occupancy.Vacancy is { } vacancy
+                && members.CountBy(member => member.Team).All(team => team.Value <= vacancy.Free[team.Key])
+                && members.All(member => Sanctions.FindBan(truth, Matches.IdOf(member)) is null);
+        if (!fits)
+            return new CallOutcome(RefusalCode.Overloaded, "the match has no seats for these players", 0);
+        placement = placement with
+        {
+            Members = [.. members],
+            Departed = [.. Matches.Members(truth.Db).Rows.Where(member => !taken.Contains(Matches.IdOf(member)))],
+        };
+        var outcome = truth.Run(Matches.ReserveName, placement, sender: default, nowMs);
+        seats.Invalidate();
+        seats.Update(nowMs);
+        return outcome;
+    }
+}

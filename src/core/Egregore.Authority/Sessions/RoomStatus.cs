@@ -1,0 +1,93 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// What a host has to know to let a room sleep, wake it or delete it. The world's loop calls the methods, and any
+/// thread may read the properties.
+/// </summary>
+internal sealed class RoomStatus(Truth truth, RoomState room, SessionTable sessions, RoomPace? pace, bool handlesCreate)
+{
+    private volatile bool _isClosed;
+    private volatile bool _isBlank;
+    private volatile bool _wasRefused;
+    private volatile bool _isUnplayed;
+    private volatile bool _isKept;
+    private long _wakeAtMs = long.MaxValue;
+    private long _visitedMs;
+
+    /// <summary>Whether the game has closed this room, and everybody has left it.</summary>
+    public bool IsClosed => _isClosed;
+
+    /// <summary>Whether this is a room without rows of the game, in which no join or call has succeeded.</summary>
+    public bool IsBlank => _isBlank;
+
+    /// <summary>Whether it is blank because <c>OnCreate</c> has refused its first player.</summary>
+    public bool WasRefused => _wasRefused && _isBlank;
+
+    /// <summary>Whether this room was created since it started, and nobody has played in it.</summary>
+    public bool IsUnplayed => _isUnplayed;
+
+    /// <summary>Whether the game has marked this room to keep.</summary>
+    public bool IsKept => _isKept;
+
+    /// <summary>When the next scheduled call of a room or zone is due, or null.</summary>
+    public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
+
+    /// <summary>When a player was here last, or has last joined before this world opened; 0: never.</summary>
+    public long VisitedMs => Volatile.Read(ref _visitedMs);
+
+    public void Start(bool isRoom, long nowMs)
+    {
+        _visitedMs = truth.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
+        _isUnplayed = _isBlank = isRoom && (truth.Transaction == 0 || !room.IsCreated) && !HasRows();
+        pace?.OnActivity(nowMs);
+    }
+
+    public void Publish(long nowMs)
+    {
+        Volatile.Write(ref _wakeAtMs, truth.Simulation.Timers.NextCallMs + truth.Simulation.LagMs ?? long.MaxValue);
+        if (sessions.Count > 0)
+            Volatile.Write(ref _visitedMs, nowMs);
+        _isKept = room.IsKept;
+    }
+
+    /// <summary>A session was opened or resumed.</summary>
+    public void OnJoin(long nowMs)
+    {
+        _isBlank = false;
+        pace?.OnActivity(nowMs);
+    }
+
+    /// <summary>A player has acted, or the host has sent a request.</summary>
+    public void OnPlay(long nowMs)
+    {
+        pace?.OnActivity(nowMs);
+        _isUnplayed = false;
+    }
+
+    /// <summary>A joining player has tried to create the room.</summary>
+    public void OnCreate(RefusalCode code)
+    {
+        if (code != RefusalCode.None)
+            _wasRefused = code is RefusalCode.Rejected or RefusalCode.BadArguments;
+        else if (handlesCreate)
+            _isBlank = false;
+    }
+
+    /// <summary>A call of the host has ended. It may have been rejected after it created the room.</summary>
+    public void OnHostCall(RefusalCode code)
+    {
+        if (code == RefusalCode.None || (handlesCreate && room.IsCreated))
+            _isBlank = false;
+    }
+
+    public void OnClosed() => _isClosed = true;
+
+    /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>
+    private bool HasRows() =>
+        Array.Exists(truth.Db.Tables.ToArray(), table =>
+            table is { Count: > 0, Definition: { IsDurable: true, Name: not StoredAccounts.TableName } }
+        );
+}

@@ -1,0 +1,117 @@
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Queues the loop's messages, which leave by the end of its iteration. Deltas and events that do not fit a send queue
+/// wait here, in order and within a bound for the whole world, and go out as the client reads.
+/// </summary>
+internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, WorldLog log, TimeProvider time)
+{
+    private const int StalledMs = 10_000;
+
+    // A browser cannot slow its socket down, so a backlog goes out no faster than a hidden tab reads.
+    private const int BacklogBytesPerSecond = 4 << 20;
+
+    private readonly List<Session> _unflushed = [];
+    private readonly List<Session> _backlogged = [];
+    private long _backlogBytes;
+
+    public bool HasBacklog => _backlogged.Count > 0;
+
+    public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (!session.Send(kind, payload))
+            return false;
+        if (_unflushed.Count < sessionsMax)
+            FlushLater(session);
+        return true;
+    }
+
+    /// <summary>Holds a delta or an event back if earlier ones wait, or the send queue is filling up.</summary>
+    public void SendOrDefer(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (
+            kind is not (Kind.Delta or Kind.Event)
+            || session.Connection is not { IsClosing: false } connection
+            || (session.Backlog is null && HasRoom(connection))
+        )
+        {
+            Send(session, kind, payload);
+            return;
+        }
+
+        if (session.Backlog is null)
+            _backlogged.Add(session);
+        var backlog = session.Backlog ??= new DeltaBacklog { ProgressMs = time.NowMs() };
+        backlog.Messages.Enqueue((kind, payload.ToArray()));
+        backlog.Bytes += payload.Length;
+        _backlogBytes += payload.Length;
+        if (_backlogBytes > options.BacklogBytesMax)
+            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world is over BacklogBytesMax");
+    }
+
+    public void FlushLater(Session session) => _unflushed.Add(session);
+
+    public void FlushQueued()
+    {
+        _unflushed.ForEach(static session => session.Flush());
+        _unflushed.Clear();
+    }
+
+    public void FlushAll(SessionTable sessions)
+    {
+        Array.ForEach(sessions.All, static session => session.Flush());
+        _unflushed.Clear();
+    }
+
+    public void SendBacklogs(long nowMs)
+    {
+        for (var i = _backlogged.Count - 1; i >= 0; i--)
+        {
+            var (session, backlog) = (_backlogged[i], _backlogged[i].Backlog!);
+            var budget = BacklogBytesPerSecond / options.TickRateHz;
+            while (
+                budget > 0
+                && session.Connection is { } connection
+                && HasRoom(connection)
+                && backlog.Messages.TryDequeue(out var message)
+            )
+            {
+                session.Send(message.Kind, message.Payload);
+                budget -= message.Payload.Length;
+                backlog.Bytes -= message.Payload.Length;
+                _backlogBytes -= message.Payload.Length;
+                backlog.ProgressMs = nowMs;
+            }
+
+            // A send is one piece, which a slow link takes long to finish: small backlogs get more time.
+            var waiting = backlog.Bytes + (session.Connection?.BytesWaiting ?? 0);
+            var patienceMs = waiting > options.SendQueueBytesMax ? StalledMs : options.IdleSeconds * 1000L;
+            if (backlog.Messages.Count == 0)
+                DropBacklog(session);
+            else if (nowMs - backlog.ProgressMs > patienceMs)
+                CutOff(session, "the client does not read");
+        }
+    }
+
+    public void DropBacklog(Session session)
+    {
+        if (session.Backlog is not { } backlog)
+            return;
+        _backlogged.Remove(session);
+        _backlogBytes -= backlog.Bytes;
+        session.Backlog = null;
+    }
+
+    private bool HasRoom(Connection connection) => connection.BytesWaiting < options.SendQueueBytesMax / 2;
+
+    private void CutOff(Session session, string why)
+    {
+        log.LogCutOff(session.Peer, session.Backlog!.Bytes, why);
+        DropBacklog(session);
+        session.Connection?.CloseSlow();
+    }
+}

@@ -1,0 +1,38 @@
+using Egregore.Authority.Effects;
+using Egregore.Authority.Loop;
+using Egregore.World;
+
+namespace Egregore.Authority.Telemetry;
+
+/// <summary>Checks that a world's loop and journal make progress, and logs each stall once. Any thread.</summary>
+internal sealed class WorldHealth(string name, TruthHost loop, ReducerContext context, WorldLog log, TimeProvider time)
+{
+    /// <summary>An iteration or a write that takes longer than this counts as stuck.</summary>
+    public const int StuckMs = 5_000;
+
+    private long _loggedTurnMs;
+    private long _loggedWriteMs;
+
+    /// <summary>What is wrong with the world, without naming it; null: nothing.</summary>
+    public string? Check()
+    {
+        var (nowMs, turnMs, writeMs) = (time.NowMs(), loop.TurnSinceMs, loop.WritingSinceMs);
+        if (turnMs != 0 && nowMs - turnMs > StuckMs)
+        {
+            var where = context.Running?.Name switch
+            {
+                null => "outside any reducer",
+                Simulation.TickName => "in OnTick",
+                var reducer => $"in {GameLogWriter.HookOf(reducer) ?? $"reducer {reducer}"}",
+            };
+            if (Interlocked.Exchange(ref _loggedTurnMs, turnMs) != turnMs)
+                log.LogStuck(name, where, nowMs - turnMs);
+            return "the world's loop stands still";
+        }
+
+        var isStuck = writeMs != 0 && nowMs - writeMs > StuckMs;
+        if (isStuck && Interlocked.Exchange(ref _loggedWriteMs, writeMs) != writeMs)
+            log.LogStuck(name, "writing its journal", nowMs - writeMs);
+        return isStuck || loop.Statistics.LastError is not null ? "the journal cannot be written" : null;
+    }
+}

@@ -1,0 +1,120 @@
+using Egregore.Authority.Effects;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Telemetry;
+
+/// <summary>A world's log lines. Those that players or a broken game can provoke at will are rate limited.</summary>
+internal sealed partial class WorldLog(ILogger log, TimeProvider time)
+{
+    private TokenBucket _failureLines = new(1, 1, 0);
+    private TokenBucket _rejectionLines = new(1, 10, 0);
+    private TokenBucket _moduleLines = new(1, 10, 0);
+    private TokenBucket _lostLines = new(1, 100, 0);
+    private int _rejectionsUnlogged;
+    private long _mispredictionLineMs;
+
+    public ILogger Logger => log;
+
+    public void RuleFailed(string rule, Exception exception)
+    {
+        if (_failureLines.TryTake(1, time.NowMs()))
+            LogRule(rule, exception);
+    }
+
+    public void JournalFailed(string failure)
+    {
+        if (_failureLines.TryTake(1, time.NowMs()))
+            LogJournal(failure);
+    }
+
+    public void ModuleFailed(string module, string member, Exception exception)
+    {
+        if (_moduleLines.TryTake(1, time.NowMs()))
+            LogModule(module, member, exception);
+    }
+
+    public void CallLost(string reducer, PeerId sender, string reason)
+    {
+        if (_lostLines.TryTake(1, time.NowMs()))
+            LogLost(reducer, sender, reason);
+    }
+
+    public void ReducerRejected(string reducer, string reason)
+    {
+        if (!_rejectionLines.TryTake(1, time.NowMs()))
+        {
+            _rejectionsUnlogged++;
+            return;
+        }
+
+        // The reason may quote a player.
+        LogRejected(reducer, GameLogWriter.Clean(reason, lengthMax: 500), _rejectionsUnlogged);
+        _rejectionsUnlogged = 0;
+    }
+
+    public void Mispredicts(PeerId player, int rttMs, long nowMs)
+    {
+        if (nowMs < _mispredictionLineMs)
+            return;
+        _mispredictionLineMs = nowMs + 60_000;
+        LogMispredicts(player, rttMs);
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Damage} The world continues from its last good transaction, "
+            + "{Transaction}; the damaged file is kept as {Aside}"
+    )]
+    public partial void LogDamage(string damage, ulong transaction, string aside);
+
+    [LoggerMessage(LogLevel.Information, "schema of {World}: {Step}")]
+    public partial void LogSchema(string world, string step);
+
+    [LoggerMessage(LogLevel.Warning, "world {World}: {Why}")]
+    public partial void LogTaken(string world, string why);
+
+    [LoggerMessage(LogLevel.Critical, "the world's loop ended")]
+    public partial void LogFault(Exception exception);
+
+    [LoggerMessage(LogLevel.Error, "reducer {Reducer} failed; its transaction left no trace")]
+    public partial void LogReducer(string reducer, Exception exception);
+
+    [LoggerMessage(LogLevel.Warning, "player {Peer} was disconnected with {Bytes} bytes of rows unsent: {Why}")]
+    public partial void LogCutOff(PeerId peer, long bytes, string why);
+
+    /// <summary>Any thread.</summary>
+    [LoggerMessage(
+        LogLevel.Error,
+        "world {World} has been stuck {Where} for {Ms} ms, and so have all worlds on its thread"
+    )]
+    public partial void LogStuck(string world, string where, long ms);
+
+    [LoggerMessage(LogLevel.Error, "{Rule} failed")]
+    private partial void LogRule(string rule, Exception exception);
+
+    [LoggerMessage(LogLevel.Error, "journal: {Failure}; calls and joins are refused")]
+    private partial void LogJournal(string failure);
+
+    [LoggerMessage(LogLevel.Error, "module {Module} failed in {Member}")]
+    private partial void LogModule(string module, string member, Exception exception);
+
+    [LoggerMessage(
+        LogLevel.Error,
+        "reducer {Reducer} of player {Player} is lost: the shared rows could not be stored, and {Reason}"
+    )]
+    private partial void LogLost(string reducer, PeerId player, string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "reducer {Reducer} was rejected, and all that it wrote or scheduled is undone: {Reason} "
+            + "({Unlogged} earlier rejections were not logged)"
+    )]
+    private partial void LogRejected(string reducer, string reason, int unlogged);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "player {Player} is being corrected all the time. Either its inputs keep arriving late (its round "
+            + "trip is {RttMs} ms), or the motion's step is not deterministic, or the client is modified"
+    )]
+    private partial void LogMispredicts(PeerId player, int rttMs);
+}

@@ -1,0 +1,176 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>
+/// Runs the reducers that no client calls: scheduled calls, game loops and hooks. Nobody would repeat them, so they
+/// wait here, in order, while shared rows cannot be stored. Those that exceed their budget are throttled.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class CallScheduler : ISimulationHost
+{
+    private const int CallsPerTickMax = 1_000;
+    private const int PostponedMax = 10_000;
+
+    // A broken loop fails at every run, which would flood the log.
+    private const int LoopReportEveryMs = 5_000;
+
+    private readonly Truth _truth;
+    private readonly ITruthOutput _output;
+    private readonly Dictionary<ReducerDefinition, Loop> _loops = [];
+    private readonly Queue<(ReducerCall Call, PeerId Sender)> _postponed = new();
+    private readonly Dictionary<PeerId, int> _postponedBySender = [];
+    private readonly StepThrottle _throttle = new();
+    private int _callsLeft;
+
+    internal CallScheduler(Truth truth, ITruthOutput output) => (_truth, _output) = (truth, output);
+
+    /// <summary>The world time at which the next scheduled call or loop is due; null if there is none.</summary>
+    public long? NextDueMs =>
+        (Timers.NextCallMs, RunsLoops?.Invoke() == false ? null : Timers.NextLoopMs) switch
+        {
+            ({ } call, { } loop) => Math.Min(call, loop),
+            var (call, loop) => call ?? loop,
+        };
+
+    /// <summary>Says whether loops run now. Null: they always do.</summary>
+    internal Func<bool>? RunsLoops { get; set; }
+
+    /// <summary>Whether loops and <c>OnTick</c> are left out, as in the ticks that a slow room makes up for.</summary>
+    internal bool SkipsLoops { get; set; }
+
+    private Timers Timers => _truth.Simulation.Timers;
+
+    bool ISimulationHost.RunsLoops => !SkipsLoops && !_truth.Journal.IsBehind && RunsLoops?.Invoke() != false;
+
+    internal void Tick(long nowMs)
+    {
+        _callsLeft = CallsPerTickMax;
+        RunPostponed();
+        RunDue(nowMs);
+    }
+
+    internal void RunDue(long nowMs) => Timers.Run(this, nowMs - _truth.Simulation.LagMs);
+
+    internal bool HasPostponed(PeerId player) => _postponedBySender.ContainsKey(player);
+
+    /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
+    internal void RunHook(ReducerCall call, PeerId player, long nowMs)
+    {
+        if (HasPostponed(player) || _truth.Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
+            TryPostpone(call, player);
+    }
+
+    /// <summary>Reports the calls that still wait. The world has stopped.</summary>
+    internal void AbandonPostponed()
+    {
+        while (_postponed.TryDequeue(out var lost))
+            _output.CallLost(lost.Call.Reducer, lost.Sender, "the world has stopped");
+    }
+
+    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _truth.HostTimeMs);
+
+    bool ISimulationHost.MayRunScheduled(long untilMs) =>
+        _callsLeft > 0 && !_truth.Journal.IsBehind && !_throttle.IsClosed(untilMs);
+
+    void ISimulationHost.RunScheduled(ScheduledCall call)
+    {
+        _callsLeft--;
+        var id = new ScheduledId(call.At, call.Id);
+        var reducer = _truth.Definition.FindReducer(call.Reducer);
+        if (reducer?.ReadArguments(call.Arguments.Span) is { } arguments)
+        {
+            var outcome = _truth.Execute(
+                new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
+            );
+            // It has to change shared rows. It stays first in line, and the next tick tries again.
+            if (outcome.Code == RefusalCode.StorageUnavailable)
+                _callsLeft = 0;
+            if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
+                return;
+            _throttle.Charge(_truth.WorldTimeMs, _truth.PenaltyMs);
+            if (outcome.Code == RefusalCode.Rejected)
+                _output.ReducerRejected(call.Reducer, outcome.Text);
+        }
+        // A call that is refused, or whose reducer this version lacks, is removed all the same.
+        _truth.Execute(new(RecordKind.Scheduled) { Scheduled = id });
+    }
+
+    void ISimulationHost.RunLoop(ReducerDefinition reducer, long dueMs)
+    {
+        if (!_loops.TryGetValue(reducer, out var loop))
+            _loops[reducer] = loop = new Loop(reducer);
+        if (dueMs <= loop.PausedUntilMs)
+            return;
+        var isQuiet = dueMs < loop.QuietUntilMs;
+        var outcome = _truth.Execute(
+            new(RecordKind.Action, reducer, loop.Arguments)
+            {
+                ArgumentBytes = loop.Call.Arguments.Span,
+                DueMs = dueMs,
+                IsQuiet = isQuiet,
+            }
+        );
+        // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
+        loop.PausedUntilMs = _truth.PenaltyMs == 0 ? 0 : dueMs + _truth.PenaltyMs;
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+        {
+            // One run makes up for all that are missed.
+            loop.IsPostponed = loop.IsPostponed || TryPostpone(loop.Call, default);
+        }
+        else if (outcome.Code != RefusalCode.None && !isQuiet)
+        {
+            loop.QuietUntilMs = dueMs + LoopReportEveryMs;
+            if (outcome.Code == RefusalCode.Rejected)
+                _output.ReducerRejected(reducer.Name == Simulation.TickName ? "OnTick" : reducer.Name, outcome.Text);
+        }
+    }
+
+    private bool TryPostpone(ReducerCall call, PeerId sender)
+    {
+        if (_postponed.Count >= PostponedMax)
+        {
+            _output.CallLost(call.Reducer, sender, $"{PostponedMax} calls are waiting already");
+            return false;
+        }
+        _postponed.Enqueue((call, sender));
+        _postponedBySender[sender] = _postponedBySender.GetValueOrDefault(sender) + 1;
+        return true;
+    }
+
+    private void RunPostponed()
+    {
+        for (var i = 0; i < CallsPerTickMax && !_truth.Journal.IsBehind && _postponed.TryPeek(out var first); i++)
+        {
+            var outcome = _truth.Run(first.Call, first.Sender, _truth.HostTimeMs);
+            if (outcome.Code == RefusalCode.StorageUnavailable)
+                return;
+            _postponed.Dequeue();
+            if (--_postponedBySender[first.Sender] == 0)
+                _postponedBySender.Remove(first.Sender);
+            foreach (var (reducer, loop) in _loops)
+                loop.IsPostponed &= reducer.Name != first.Call.Reducer;
+            if (outcome.Code == RefusalCode.Rejected)
+                _output.ReducerRejected(first.Call.Reducer, outcome.Text);
+        }
+    }
+
+    private sealed class Loop(ReducerDefinition reducer)
+    {
+        public ReducerCall Call { get; } =
+            new(reducer.Name, reducer.EveryMs > 0 ? ReducerDefinition.NoArguments.ToArray() : default);
+
+        public object Arguments => field ??= reducer.ReadArguments(Call.Arguments.Span)!;
+
+        /// <summary>Runs that are due up to this world time are skipped.</summary>
+        public long PausedUntilMs { get; set; }
+
+        /// <summary>Its failures are not reported before this world time.</summary>
+        public long QuietUntilMs { get; set; }
+
+        /// <summary>Whether a run of it waits for the shared tables.</summary>
+        public bool IsPostponed { get; set; }
+    }
+}

@@ -1,0 +1,202 @@
+using System.ComponentModel;
+using System.Text;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>
+/// Checks, throttles and answers the reducer calls of players. Each request number of a session runs at most once, and
+/// its answer leaves only when everything that it may depend on is durable.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ClientCalls
+{
+    private const string TooManySteps = "your calls take too many steps; wait a moment";
+
+    private readonly Truth _truth;
+    private readonly ITruthOutput _output;
+    private readonly byte[] _answer = new byte[1024 + Truth.ReturnValueBytesMax];
+
+    internal ClientCalls(Truth truth, ITruthOutput output) => (_truth, _output) = (truth, output);
+
+    /// <summary>How many requests have come again after they were answered.</summary>
+    public long Repeated { get; private set; }
+
+    /// <summary>Runs an <c>ActionRequest</c>. A request that was answered before gets the same answer again.</summary>
+    public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
+    {
+        _truth.Scheduler.RunDue(nowMs);
+        if (_truth.Sessions.FindOpen(session) is not { } state)
+        {
+            Refuse(session, 0, RefusalCode.Unauthenticated, "no such session");
+            return;
+        }
+        var error = ActionRequestView.TryRead(actionRequest, out var view);
+        if (error != VerifyError.None || view.Request == 0)
+        {
+            var why = error == VerifyError.None ? "request numbers begin with 1" : $"no action: {error}";
+            Refuse(session, 0, RefusalCode.Malformed, why);
+            return;
+        }
+        if (TryRepeat(state, view.Request))
+            return;
+        var reducer = FindReducer(view.ReducerUtf8);
+        // These refusals depend only on the request, so they leave at once and are not remembered.
+        if (Check(reducer, view.Arguments, out var arguments) is var (code, text))
+            Refuse(session, view.Request, code, text);
+        else if (state.Throttle.IsClosed(_truth.WorldTimeMs))
+            Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
+        else
+            Run(state, view, reducer!, arguments!);
+    }
+
+    /// <summary>Refuses a request that the host does not let run. One that ran before keeps its first answer.</summary>
+    public void Decline(ulong session, uint request, RefusalCode code, string text)
+    {
+        if (_truth.Sessions.FindOpen(session) is not { } state || TryRepeat(state, request))
+            return;
+        // A second copy must not run after its sender was told no. The answer is not remembered: a flood would push
+        // out those of calls that ran.
+        state.Request = request;
+        Refuse(session, request, code, text);
+    }
+
+    /// <summary>Runs a hook that a player can repeat at will. It shares the allowance of the session's calls.</summary>
+    internal CallOutcome RunFor(ulong session, ReducerCall call, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        if (_truth.Sessions.Find(session) is not { } state)
+            return new(RefusalCode.Unauthenticated, "no such session", 0);
+        if (state.Throttle.IsClosed(_truth.WorldTimeMs))
+            return new(RefusalCode.RateLimited, TooManySteps, 0);
+        var outcome = _truth.Run(call, state.Peer, nowMs);
+        Charge(state);
+        return outcome;
+    }
+
+    /// <summary>Runs a call of a player who has no session, with the checks of <see cref="Submit"/>.</summary>
+    internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
+    {
+        var reducer = _truth.Definition.FindReducer(call.Reducer);
+        return Check(reducer, call.Arguments.Span, out var arguments) is var (code, text)
+            ? new(code, text, 0)
+            : _truth.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
+    }
+
+    internal void OnDurable(in PendingAnswer pending)
+    {
+        pending.Session.MarkGiven(pending.Answer.Request);
+        pending.Session.Feed.Answered = true;
+        Send(pending.Session.Id, pending.Answer);
+    }
+
+    internal void OnUndone(in PendingAnswer pending, string reason) =>
+        Refuse(pending.Session.Id, pending.Answer.Request, RefusalCode.StorageUnavailable, reason);
+
+    private void Run(SessionState state, in ActionRequestView view, ReducerDefinition reducer, object arguments)
+    {
+        var previous = state.Request;
+        var outcome = _truth.Execute(
+            new(RecordKind.Action, reducer, arguments)
+            {
+                Sender = state.Peer,
+                Session = state.Id,
+                Request = view.Request,
+                ArgumentBytes = view.Arguments,
+            }
+        );
+        Charge(state);
+        if (outcome.Code != RefusalCode.None && _truth.Zone?.TryRedirect(state, view.Request) == true)
+            return;
+        var context = _truth.Context;
+        if (context.HitAfterMs is not null || context.CouldKnow is not null)
+            _output.Noted(state.Id, context.HitAfterMs, context.CouldKnow);
+        state.Request = view.Request;
+        var group = _truth.Journal.NewestGroup;
+        var answer = new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, IsGiven: group is null)
+        {
+            Value = outcome.Value,
+        };
+        state.Remember(answer, _truth.Options.ResultsPerSessionMax);
+        if (group is not null)
+        {
+            group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
+            return;
+        }
+        state.Feed.Answered |= answer.Transaction != 0;
+        Send(state.Id, answer);
+    }
+
+    private void Charge(SessionState state)
+    {
+        var stepsMs = _truth.Db.Meter.LastSteps * 1_000 / _truth.Db.Meter.Budget.StepsMax;
+        state.Throttle.Charge(_truth.WorldTimeMs, Math.Max(_truth.PenaltyMs, stepsMs));
+    }
+
+    /// <summary>Answers a request again, unless it is new.</summary>
+    private bool TryRepeat(SessionState state, uint request)
+    {
+        if (request > state.Request)
+            return false;
+        Repeated++;
+        if (state.Find(request) is not { } known)
+        {
+            Refuse(state.Id, request, RefusalCode.Replayed, "too late; the outcome is not known");
+        }
+        else if (known.IsGiven)
+        {
+            state.Feed.Answered = true;
+            Send(state.Id, known);
+        }
+        return true;
+    }
+
+    private ReducerDefinition? FindReducer(ReadOnlySpan<byte> utf8)
+    {
+        Span<char> name = stackalloc char[64];
+        return utf8.Length <= name.Length && Encoding.UTF8.TryGetChars(utf8, name, out var length)
+            ? _truth.Definition.FindReducer(name[..length])
+            : null;
+    }
+
+    /// <summary>Decodes a call's arguments. Returns why it may not run, or null.</summary>
+    private (RefusalCode, string)? Check(ReducerDefinition? reducer, ReadOnlySpan<byte> bytes, out object? arguments)
+    {
+        arguments = null;
+        if (reducer is null || reducer.IsInternal)
+            return (RefusalCode.UnknownReducer, "no such reducer");
+        if (bytes.Length > _truth.Options.ArgumentBytesMax)
+            return (RefusalCode.TooLarge, $"arguments take at most {_truth.Options.ArgumentBytesMax} bytes");
+        if (_truth.Journal.IsBehind)
+            return (RefusalCode.Overloaded, "the journal does not keep up");
+        arguments = reducer.ReadArguments(bytes);
+        var problem = arguments is null ? $"the arguments are none of {reducer.Name}" : reducer.Validate(arguments);
+        return string.IsNullOrEmpty(problem) ? null : (RefusalCode.BadArguments, problem);
+    }
+
+    private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
+        Send(session, new Answer(request, 0, code, text, IsGiven: true));
+
+    /// <summary>Encodes an <c>ActionResult</c> without allocating.</summary>
+    private void Send(ulong session, in Answer answer)
+    {
+        // An answer without a value has no slot for one.
+        var slots = answer.Value.IsEmpty ? 4 : 5;
+        var text = answer.Text.Length > 200 ? answer.Text[..200] : answer.Text;
+        var writer = new FlatWriter(_answer);
+        var table = writer.BeginTable(slots, true);
+        writer.Add(table, slots, 1, answer.Transaction);
+        writer.Add(table, slots, 0, answer.Request);
+        var textAt = text.Length == 0 ? 0 : writer.AddOffset(table, slots, 3);
+        var valueAt = answer.Value.IsEmpty ? 0 : writer.AddOffset(table, slots, 4);
+        writer.Add(table, slots, 2, answer.Code);
+        writer.EndTable(table, slots);
+        writer.Patch(0, table);
+        if (text.Length > 0)
+            writer.String(textAt, text);
+        if (!answer.Value.IsEmpty)
+            writer.Bytes(valueAt, answer.Value.Span);
+        _output.Send(session, Kind.ActionResult, _answer.AsSpan(0, writer.Length));
+    }
+}

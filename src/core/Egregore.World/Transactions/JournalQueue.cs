@@ -1,0 +1,259 @@
+using System.ComponentModel;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>
+/// Group commit: the transactions that have run, but are not durable yet. One group is being written while the next one
+/// fills. A group's answers, changes and events are released when it is stored; if that fails, it is undone together
+/// with everything after it.
+/// </summary>
+/// <remarks>
+/// A transaction that changes no durable table has no record. It may have read rows that are not durable yet, so it is
+/// published with the newest group, or undone with it. Snapshots are taken at the end of a group.
+/// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class JournalQueue
+{
+    /// <summary>While more than this waits for the journal, calls are refused as overloaded.</summary>
+    private const int WaitingBytesMax = 16 * 1024 * 1024;
+
+    private readonly Truth _truth;
+    private readonly Database _db;
+    private readonly byte[] _head;
+    private readonly PartWriter _scratch = new();
+    private JournalGroup _open = new();
+    private JournalGroup _spare = new();
+    private JournalGroup? _writing;
+    private bool _hasSkippedTransactions;
+    private bool _isSnapshotRequested;
+    private SnapshotJob? _snapshot;
+
+    internal JournalQueue(Truth truth, JournalPosition at, KeptTables kept)
+    {
+        (_truth, _db, _head) = (truth, truth.Db, [.. at.Head]);
+        (DurableTransaction, NextGroup, Kept) = (at.Transaction, at.NextGroup, kept);
+    }
+
+    internal ulong DurableTransaction { get; private set; }
+
+    /// <summary>The number of the next group to be written.</summary>
+    internal ulong NextGroup { get; private set; }
+
+    /// <summary>The hash of the last durable group.</summary>
+    internal ReadOnlySpan<byte> Head => _head;
+
+    /// <summary>Rows of tables that this version of the game no longer has.</summary>
+    internal KeptTables Kept { get; }
+
+    /// <summary>How many transactions were undone because their group could not be stored.</summary>
+    internal long Undone { get; private set; }
+
+    /// <summary>Called before a group is closed. The transactions that it runs are stored with that group.</summary>
+    internal Action? BeforeGroup { get; set; }
+
+    /// <summary>The group that a new transaction has to wait for; null if everything is durable.</summary>
+    internal JournalGroup? NewestGroup => _open.IsEmpty ? _writing : _open;
+
+    internal bool IsBehind => _open.Length + _open.HeldBytes + (_writing?.HeldBytes ?? 0) > WaitingBytesMax;
+
+    /// <summary>The next group for the host to store; null if there is none, or one is still being written.</summary>
+    public JournalGroup? TakeGroup()
+    {
+        if (_writing is not null || _open.IsEmpty)
+            return null;
+        BeforeGroup?.Invoke();
+        // A player who joins, or whose call has changed shared rows, gets them with this group.
+        _db.Shared?.Update();
+        (_writing, _open) = (_open, _spare);
+        _writing.Complete(NextGroup, _head);
+        if (_isSnapshotRequested)
+            TakeImage(NextGroup + 1, _writing.Head);
+        return _writing;
+    }
+
+    /// <summary>The group is durable: releases its answers, and its changes for the next flush.</summary>
+    /// <exception cref="InvalidOperationException">Not the group that was taken.</exception>
+    public void Persisted(JournalGroup group)
+    {
+        TakeBack(group);
+        group.Head.CopyTo(_head);
+        NextGroup = group.Number + 1;
+        Publish(group.LastTransaction, group.Changes, group.Events, group.SmoothTimeMs);
+        foreach (var pending in group.Answers)
+        {
+            if (pending.Kind == RecordKind.Action)
+                _truth.Calls.OnDurable(pending);
+            else
+                _truth.Sessions.OnDurable(pending);
+        }
+        group.Clear();
+    }
+
+    /// <summary>
+    /// The group could not be stored. It and all later transactions are undone, and their calls are refused as
+    /// <c>StorageUnavailable</c>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">Not the group that was taken.</exception>
+    public void Failed(JournalGroup group, string reason)
+    {
+        _db.Shared?.Undo();
+        TakeBack(group);
+        Database.Undo(_open.Changes);
+        Database.Undo(group.Changes);
+        Undone += (long)(_truth.Transaction - DurableTransaction);
+        _truth.Simulation.Transaction = DurableTransaction;
+        _truth.Zone?.OnUndone();
+        _truth.Replicator.OnUndone();
+        _snapshot?.AbandonAfter(DurableTransaction);
+        PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
+        for (var i = pendings.Length - 1; i >= 0; i--)
+        {
+            if (pendings[i] is { Kind: RecordKind.Action } pending)
+                pending.Session.Forget(pending.Answer.Request, pending.PreviousRequest);
+        }
+        group.Clear();
+        _open.Clear();
+        foreach (var pending in pendings)
+        {
+            if (pending.Kind == RecordKind.Action)
+                _truth.Calls.OnUndone(pending, reason);
+            else
+                _truth.Sessions.OnUndone(pending, reason);
+        }
+    }
+
+    /// <summary>Asks for a snapshot at the end of the next group. Taking it stalls the world 4 ns a row.</summary>
+    public void RequestSnapshot() => _isSnapshotRequested = true;
+
+    /// <summary>The requested snapshot, once all of it is durable; null before. Any thread may write it.</summary>
+    public SnapshotJob? TakeSnapshot()
+    {
+        if (_isSnapshotRequested && NewestGroup is null)
+            TakeImage(NextGroup, _head);
+        if (_snapshot is not { } job || (_writing is not null && job.Number > NextGroup))
+            return null;
+        _snapshot = null;
+        _isSnapshotRequested |= job.IsAbandoned;
+        return job.IsAbandoned ? null : job;
+    }
+
+    /// <summary>Adds a record without changes, unless there is something to write anyway.</summary>
+    internal void Probe()
+    {
+        if (NewestGroup is null)
+            _truth.Execute(new(RecordKind.Action));
+    }
+
+    /// <summary>
+    /// Adds the open transaction's record if it needs one, and commits its changes of shared rows. If this throws, the
+    /// group is as it was.
+    /// </summary>
+    /// <returns>The encoded size of its events and non-durable rows.</returns>
+    internal int Prepare(in TransactionCall call, ReadLog reads, SecretRandom random)
+    {
+        var context = _truth.Context;
+        var heldBytes = context.EventBytes;
+        var needsRecord = call is not ({ Kind: RecordKind.Action, Reducer: not null } or { Kind: RecordKind.Border });
+        foreach (var change in _db.Changes)
+        {
+            // A row that cannot be encoded has to fail its own transaction. In a flush, it would stop the world.
+            if (change.Table.Definition.IsDurable)
+                needsRecord = true;
+            else
+                heldBytes += ChangeWriter.Write(change, _scratch.Room(ChangeWriter.SizeMax(change)));
+        }
+        var changesSharedRows = _db.Shared?.Prepare() == true;
+        if (!changesSharedRows && !needsRecord)
+        {
+            _hasSkippedTransactions = true;
+            return heldBytes;
+        }
+        var record = new TransactionRecord
+        {
+            Kind = call.Kind,
+            Transaction = _truth.Transaction + 1,
+            WorldTimeMs = _truth.WorldTimeMs,
+            Reads = reads.Write(),
+            MayFollowGap = _hasSkippedTransactions,
+            RandomKey = random.Key,
+            Sender = call.Sender,
+            Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,
+            Request = call.Request,
+            ScheduledAtMs = call.Scheduled.AtMs,
+            Reducer = call.Reducer is null ? default : call.Reducer.NameUtf8,
+            Arguments = call.ArgumentBytes,
+            StatesAsked = context.AskedForStates ? context.AskedCount + 1 : 0,
+            States = context.AskedStates,
+        };
+        _open.Add(record, _db.Changes);
+        try
+        {
+            if (changesSharedRows)
+                _db.Shared!.Commit(_writing, _open);
+        }
+        catch
+        {
+            _open.RemoveLast();
+            throw;
+        }
+        return heldBytes;
+    }
+
+    /// <summary>Hands the committed transaction's changes and events to its group, or publishes them at once.</summary>
+    internal void Commit(long worldTimeMs, int heldBytes)
+    {
+        var isSmoothChanged = _db.Changes.Exists(static change => change.Table.Definition.ChangesSmoothField(change));
+        var smoothTimeMs = isSmoothChanged ? worldTimeMs + _truth.Simulation.LagMs : 0;
+        if (NewestGroup is not { } group)
+        {
+            Publish(_truth.Transaction, _db.Changes, _truth.Context.Events!, smoothTimeMs);
+            return;
+        }
+        group.LastTransaction = _truth.Transaction;
+        group.Changes.AddRange(_db.Changes);
+        group.Events.AddRange(_truth.Context.Events!);
+        group.SmoothTimeMs = Math.Max(group.SmoothTimeMs, smoothTimeMs);
+        group.HeldBytes += heldBytes;
+    }
+
+    /// <summary>Makes the step of a session that was just recorded wait for the open group.</summary>
+    internal void Await(SessionState session, RecordKind kind) => _open.Answers.Add(new PendingAnswer(session, kind));
+
+    /// <summary>Lists the row changes that are not durable yet, oldest first.</summary>
+    internal void CopyChanges(List<RowChange> changes)
+    {
+        if (_writing is not null)
+            changes.AddRange(_writing.Changes);
+        changes.AddRange(_open.Changes);
+    }
+
+    private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
+    {
+        DurableTransaction = transaction;
+        _truth.Replicator.Publish(transaction, changes, events, smoothTimeMs);
+        _truth.Zone?.Borders.Record(changes);
+    }
+
+    private void TakeBack(JournalGroup group)
+    {
+        if (group != _writing)
+            throw new InvalidOperationException("This group is not the one being written.");
+        (_writing, _spare) = (null, group);
+    }
+
+    private void TakeImage(ulong number, ReadOnlySpan<byte> head)
+    {
+        _isSnapshotRequested = false;
+        _snapshot = new SnapshotJob(
+            _db.Definition,
+            _db.DurableImages(),
+            Kept,
+            number,
+            _truth.Transaction,
+            _truth.WorldTimeMs,
+            head,
+            _truth.Sessions.All
+        );
+    }
+}

@@ -1,0 +1,286 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World.Feeds;
+using Egregore.World.Journal;
+
+namespace Egregore.World;
+
+/// <summary>
+/// The sessions that the journal knows, connected or resumable. A peer has at most one that has not ended. Each start
+/// and end is a transaction, and an ended session stays here until that is durable.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SessionRegistry
+{
+    private readonly Truth _truth;
+    private readonly ITruthOutput _output;
+    private readonly Publisher _publisher;
+    private readonly SecretRandom _random;
+    private readonly Dictionary<ulong, SessionState> _sessions;
+    private readonly List<SessionState> _disconnected;
+
+    internal SessionRegistry(
+        Truth truth,
+        ITruthOutput output,
+        Publisher publisher,
+        SecretRandom random,
+        List<SessionState> recovered
+    )
+    {
+        (_truth, _output, _publisher, _random) = (truth, output, publisher, random);
+        (_sessions, _disconnected) = (recovered.ToDictionary(session => session.Id), recovered);
+    }
+
+    public int Count => _sessions.Count;
+
+    internal bool IsFull => Count >= _truth.Options.SessionsMax;
+
+    /// <summary>Includes the sessions whose end is being written.</summary>
+    internal Dictionary<ulong, SessionState>.ValueCollection All => _sessions.Values;
+
+    /// <summary>A session's player; null if there is no such session, or it has ended.</summary>
+    public PeerId? PeerOf(ulong session) => FindOpen(session)?.Peer;
+
+    /// <summary>
+    /// Resumes a session, or opens a new one if <paramref name="session"/> is 0, has ended or is another peer's. A new
+    /// session replaces the peer's earlier one, and then no reducer runs. Opening takes time linear in the sessions.
+    /// </summary>
+    /// <param name="peer">The host has proved its identity.</param>
+    /// <param name="session">The session to resume.</param>
+    /// <param name="lastTransaction">The next flush sends a resumed session what it has missed since then.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="join">Runs instead of <c>OnJoin</c>.</param>
+    public SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, long nowMs, ReducerCall? join = null)
+    {
+        _truth.Advance(nowMs);
+        if (FindOpen(session) is { } known && known.Peer == peer)
+            return Resume(known, lastTransaction);
+        if (IsFull)
+            return new(RefusalCode.Overloaded, "the world is full");
+        var earlier = Find(peer);
+        if (earlier is not null)
+        {
+            MarkDisconnected(earlier);
+            RecordEnd(earlier, isReplaced: true);
+        }
+        if (!TryEndAll(peer))
+            return new(RefusalCode.StorageUnavailable, "the last session could not end");
+        var id = NewId();
+        var reducer =
+            earlier is not null ? null
+            : join is { } call ? _truth.Definition.FindReducer(call.Reducer)
+            : _truth.Definition.OnConnect;
+        var bytes = reducer is null ? default : join.GetValueOrDefault().Arguments.Span;
+        var outcome = _truth.Execute(
+            new(RecordKind.Connect, reducer, reducer?.ReadArguments(bytes))
+            {
+                Sender = peer,
+                Session = id,
+                ArgumentBytes = bytes,
+            }
+        );
+        if (outcome.Code != RefusalCode.None)
+            return new(outcome.Code, outcome.Text) { Beyond = _truth.Zone?.Beyond };
+        var state = new SessionState(id, peer) { HasFeed = true };
+        (state.Feed.OpenedAt, state.Feed.SentTransaction) = (outcome.Transaction, _truth.DurableTransaction);
+        _sessions.Add(id, state);
+        _publisher.Sessions.Add(state.Feed);
+        _truth.Journal.Await(state, RecordKind.Connect);
+        return new(RefusalCode.None, "", id) { Replaces = earlier?.Id ?? 0 };
+    }
+
+    /// <summary>The connection is gone. The session may resume for <see cref="TruthOptions.ResumeWithinMs"/>.</summary>
+    public void Disconnected(ulong session, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        if (Find(session) is { } state)
+            MarkDisconnected(state);
+    }
+
+    /// <summary>Ends a session for good, unless it has ended.</summary>
+    public void End(ulong session, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        if (Find(session) is { } state)
+            End(state);
+    }
+
+    /// <summary>Starts the time to resume for recovered sessions. Otherwise it starts at the first tick.</summary>
+    /// <param name="sinceMs">Since when their players could have reconnected.</param>
+    internal void AwaitResume(long sinceMs)
+    {
+        _truth.Advance(sinceMs);
+        foreach (var state in _disconnected)
+            state.DisconnectedMs ??= _truth.WorldTimeMs;
+    }
+
+    internal SessionState? Find(ulong session) => _sessions.GetValueOrDefault(session);
+
+    internal SessionState? FindOpen(ulong session) => Find(session) is { HasEnded: false } state ? state : null;
+
+    /// <summary>A peer's session that has not ended, or null. It takes time linear in the sessions.</summary>
+    internal SessionState? Find(PeerId peer) => All.FirstOrDefault(state => state.Peer == peer && !state.HasEnded);
+
+    /// <summary>Adds a session whose arrival from another zone was just recorded.</summary>
+    internal void AddArrived(SessionState state)
+    {
+        _sessions.Add(state.Id, state);
+        _disconnected.Add(state);
+        _truth.Journal.Await(state, RecordKind.Arrived);
+    }
+
+    /// <summary>Ends the sessions that were not resumed in time, and retries ends that could not be stored.</summary>
+    internal void EndExpired()
+    {
+        for (var i = 0; i < _disconnected.Count; i++)
+        {
+            var state = _disconnected[i];
+            var awayMs = _truth.WorldTimeMs - (state.DisconnectedMs ??= _truth.WorldTimeMs);
+            if (!state.Ending && (state.HasEnded || awayMs >= _truth.Options.ResumeWithinMs))
+                RecordEnd(state);
+        }
+    }
+
+    /// <summary>Ends a peer's sessions. Returns false if one of the ends has to wait.</summary>
+    internal bool TryEndAll(PeerId peer)
+    {
+        var haveEnded = true;
+        foreach (var other in All)
+        {
+            if (other.Peer == peer)
+            {
+                End(other);
+                haveEnded &= other.Ending;
+            }
+        }
+        return haveEnded;
+    }
+
+    internal void OnDurable(in PendingAnswer pending)
+    {
+        if (pending.Kind is RecordKind.Disconnect or RecordKind.Departed)
+            Remove(pending.Session);
+    }
+
+    /// <summary>Takes back a session's start or end, which could not be stored.</summary>
+    internal void OnUndone(in PendingAnswer pending, string reason)
+    {
+        var state = pending.Session;
+        switch (pending.Kind)
+        {
+            case RecordKind.Connect:
+                Remove(state);
+                var refusal = new Refusal { Code = RefusalCode.StorageUnavailable, Text = reason };
+                _output.Send(state.Id, Kind.Refusal, refusal.ToArray());
+                break;
+            case RecordKind.Arrived:
+                Remove(state);
+                break;
+            case RecordKind.Departed:
+                // The session goes on here, and its host finds the player where it was.
+                state.Ending = state.HasEnded = false;
+                break;
+            default:
+                // The next tick tries the end again.
+                state.Ending = false;
+                break;
+        }
+    }
+
+    private SessionOpening Resume(SessionState state, ulong lastTransaction)
+    {
+        _disconnected.Remove(state);
+        state.DisconnectedMs = null;
+        var hadFeed = state.HasFeed;
+        if (hadFeed)
+            (state.Feed.Connected, state.Feed.ResumeFrom) = (true, lastTransaction);
+        else
+            _publisher.Sessions.Add(state.Feed);
+        state.HasFeed = true;
+        return new(RefusalCode.None, "", state.Id, SameSession: true, Resumed: hadFeed)
+        {
+            CameMs = state.CameMs + _truth.Simulation.LagMs,
+        };
+    }
+
+    private void MarkDisconnected(SessionState state)
+    {
+        if (state.DisconnectedMs is not null)
+            return;
+        state.DisconnectedMs = _truth.WorldTimeMs;
+        (state.Feed.Connected, state.Feed.ResumeFrom) = (false, null);
+        _disconnected.Add(state);
+    }
+
+    private void End(SessionState state)
+    {
+        MarkDisconnected(state);
+        state.HasEnded = true;
+        if (!state.Ending)
+            RecordEnd(state);
+    }
+
+    private void RecordEnd(SessionState state, bool isReplaced = false)
+    {
+        // The player's waiting hooks come before OnLeave.
+        var outcome =
+            isReplaced ? Disconnect(null)
+            : _truth.Scheduler.HasPostponed(state.Peer) ? new(RefusalCode.StorageUnavailable, "", 0)
+            : Disconnect(_truth.Definition.OnDisconnect);
+        state.HasEnded = true;
+        // It has to change shared rows, and the next tick tries again.
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+            return;
+        if (outcome.Code == RefusalCode.Rejected)
+            _output.ReducerRejected("OnLeave", outcome.Text);
+        // If the game's reducer has failed, the session ends without it.
+        if (outcome.Code != RefusalCode.None)
+            outcome = Disconnect(_truth.Definition.FindReducer(WorldBuilder.ForgetName));
+        if (outcome.Code != RefusalCode.None)
+            Disconnect(null);
+        state.Ending = true;
+        // If its successor cannot be stored, a replaced session goes on, like one that could not depart.
+        _truth.Journal.Await(state, isReplaced ? RecordKind.Departed : RecordKind.Disconnect);
+
+        CallOutcome Disconnect(ReducerDefinition? reducer) =>
+            _truth.Execute(new(RecordKind.Disconnect, reducer) { Sender = state.Peer, Session = state.Id });
+    }
+
+    private void Remove(SessionState state)
+    {
+        _sessions.Remove(state.Id);
+        _disconnected.Remove(state);
+        _publisher.Remove(state.Feed);
+    }
+
+    private ulong NewId()
+    {
+        var id = _random.NextId();
+        return id == 0 || _sessions.ContainsKey(id) ? NewId() : id;
+    }
+}
+
+/// <summary>The result of opening a session.</summary>
+/// <param name="Code">None, or why there is no session.</param>
+/// <param name="Text">The reason.</param>
+/// <param name="Session">Its number.</param>
+/// <param name="SameSession">Whether it is the session asked for, so that unanswered calls may be sent again.</param>
+/// <param name="Resumed">Whether its subscriptions go on. Otherwise the client subscribes again.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public readonly record struct SessionOpening(
+    RefusalCode Code,
+    string Text,
+    ulong Session = 0,
+    bool SameSession = false,
+    bool Resumed = false
+)
+{
+    /// <summary>When its player came from another zone, on the host's clock; null: it began here.</summary>
+    public long? CameMs { get; init; }
+
+    /// <summary>The peer's earlier session, which this one replaces; 0: none.</summary>
+    public ulong Replaces { get; init; }
+
+    /// <summary>The other zone in which the game wanted to write for the joining player, if any.</summary>
+    public Zones.ZoneId? Beyond { get; init; }
+}

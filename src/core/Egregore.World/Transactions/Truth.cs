@@ -1,0 +1,318 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World.Feeds;
+using Egregore.World.Journal;
+using Egregore.World.Shared;
+using Egregore.World.Zones;
+
+namespace Egregore.World;
+
+/// <summary>
+/// Runs a world's transactions on the server, one at a time and in memory, without I/O. Every write to the tables goes
+/// through <see cref="Execute"/>, and no client learns of a transaction before it is durable.
+/// </summary>
+/// <remarks>
+/// One thread. The host submits <see cref="Calls"/>, calls <see cref="Tick"/> and <see cref="Replicator.Flush"/> once a
+/// tick, and stores the groups of the <see cref="Journal"/>. Times are milliseconds since the Unix epoch; one that is
+/// earlier than the last counts as the last.
+/// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Truth
+{
+    /// <summary>The longest encoded return value of a reducer. Each remembered answer may hold one.</summary>
+    internal const int ReturnValueBytesMax = 4096;
+
+    /// <summary>The encoded size of all events of one transaction.</summary>
+    private const int EventBytesMax = 32 * 1024;
+
+    private readonly ITruthOutput _output;
+    private readonly SecretRandom _random;
+    private readonly ReadLog _reads = new();
+
+    /// <summary>A new, empty world. <see cref="WorldRecovery.Open"/> makes one from a journal.</summary>
+    /// <exception cref="ArgumentException">Names an option that cannot work.</exception>
+    public Truth(WorldDefinition definition, TruthOptions options, ITruthOutput? output = null)
+        : this(new SnapshotTarget(definition, [], false, options.ResultsPerSessionMax), new(), options, output) { }
+
+    internal Truth(SnapshotTarget loaded, JournalPosition at, TruthOptions options, ITruthOutput? output)
+    {
+        options.Validate();
+        Options = options;
+        _output = output ?? new NoOutput();
+        _random = new SecretRandom(options.RandomSecret);
+        Simulation = new Simulation(loaded.Db, options.Limits)
+        {
+            Random = _random,
+            Transaction = at.Transaction,
+            WorldTimeMs = at.WorldTimeMs,
+        };
+        (Context.Events, Context.EventBytesMax, Context.DrawnAtMs) = ([], EventBytesMax, DrawnAtMs);
+        var publisher = new Publisher(Db, options, _output, at.Transaction);
+        Journal = new JournalQueue(this, at, loaded.Kept);
+        Sessions = new SessionRegistry(this, _output, publisher, _random, [.. loaded.Sessions]);
+        Calls = new ClientCalls(this, _output);
+        Scheduler = new CallScheduler(this, _output);
+        Replicator = new Replicator(this, _output, publisher);
+    }
+
+    /// <summary>The state and the rules.</summary>
+    public Simulation Simulation { get; }
+
+    public JournalQueue Journal { get; }
+
+    public SessionRegistry Sessions { get; }
+
+    public ClientCalls Calls { get; }
+
+    public CallScheduler Scheduler { get; }
+
+    public Replicator Replicator { get; }
+
+    /// <summary>Null before <see cref="EnterZone"/>.</summary>
+    public ZonePartition? Zone { get; private set; }
+
+    /// <summary>What the game registered.</summary>
+    public WorldDefinition Definition => Db.Definition;
+
+    /// <summary>The tables, including changes that are not durable yet. Do not answer clients from them.</summary>
+    public Database Db => Simulation.Db;
+
+    /// <summary>The last transaction that has run.</summary>
+    public ulong Transaction => Simulation.Transaction;
+
+    /// <summary>The last transaction that cannot be undone: it is in the journal, or needs no record there.</summary>
+    public ulong DurableTransaction => Journal.DurableTransaction;
+
+    /// <summary>The largest time that the host has passed so far, less the lag of time dilation.</summary>
+    public long WorldTimeMs => Simulation.WorldTimeMs;
+
+    internal TruthOptions Options { get; }
+
+    /// <summary>The world's time on the host's clock.</summary>
+    internal long HostTimeMs => WorldTimeMs + Simulation.LagMs;
+
+    /// <summary>The context in which all reducers run.</summary>
+    internal ReducerContext Context => Simulation.Context;
+
+    /// <summary>What the last transaction costs a throttle; 0 unless it exceeded its budget.</summary>
+    internal long PenaltyMs { get; private set; }
+
+    /// <summary>How many reducers have thrown anything but a rejection, whether or not it was reported.</summary>
+    public long ReducersFailed { get; private set; }
+
+    /// <summary>Makes this world one zone of a larger one. Call it once, before anything else.</summary>
+    /// <param name="zone">Which one.</param>
+    /// <param name="splits">Whether regions may move, so that scheduled calls need a position.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <exception cref="InvalidOperationException">The game has no zones, or too small ones.</exception>
+    public ZonePartition EnterZone(ZoneId zone, bool splits, long nowMs) =>
+        Zone = new ZonePartition(this, zone, splits, nowMs);
+
+    /// <summary>Runs the scheduled calls and loops that are due, and ends sessions that were not resumed.</summary>
+    public void Tick(long nowMs)
+    {
+        Scheduler.Tick(nowMs);
+        Sessions.EndExpired();
+    }
+
+    /// <summary>
+    /// Runs a reducer for the host, or for a player without a session. The result is durable once
+    /// <see cref="DurableTransaction"/> has reached it.
+    /// </summary>
+    public CallOutcome Run<TArgs>(string reducer, TArgs arguments, PeerId sender, long nowMs)
+        where TArgs : class, IFlatTable<TArgs> =>
+        Definition.FindReducer(reducer) is ReducerDefinition<TArgs> definition
+            ? Run(definition, arguments, arguments.ToArray(), sender, nowMs)
+            : new(RefusalCode.UnknownReducer, "no such reducer", 0);
+
+    /// <summary>The same with a call that the build made for the game.</summary>
+    public CallOutcome Run(ReducerCall call, PeerId sender, long nowMs) =>
+        Definition.FindReducer(call.Reducer) is { } reducer && reducer.ReadArguments(call.Arguments.Span) is { } read
+            ? Run(reducer, read, call.Arguments.Span, sender, nowMs)
+            : new(RefusalCode.UnknownReducer, "no such reducer with such arguments", 0);
+
+    internal CallOutcome Run(
+        ReducerDefinition reducer,
+        object read,
+        ReadOnlySpan<byte> bytes,
+        PeerId sender,
+        long nowMs
+    )
+    {
+        Advance(nowMs);
+        return Execute(new(RecordKind.Action, reducer, read) { Sender = sender, ArgumentBytes = bytes });
+    }
+
+    /// <summary>
+    /// Runs a hook again after a restart, to refill the non-durable tables. All its other effects are discarded,
+    /// because the journal has them from its first run.
+    /// </summary>
+    /// <param name="hook">The game's name of it, for the log.</param>
+    /// <param name="call">The reducer, and the arguments of its first run.</param>
+    /// <param name="sender">The sender of its first run.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    internal void Rebuild(string hook, ReducerCall call, PeerId sender, long nowMs)
+    {
+        if (!Definition.HasNonDurableTables)
+            return;
+        Advance(nowMs);
+        var reducer = Definition.FindReducer(call.Reducer)!;
+        var arguments = reducer.ReadArguments(call.Arguments.Span);
+        var why = arguments is null ? "Its stored arguments do not fit this version." : reducer.Validate(arguments);
+        if (why is not null)
+        {
+            _output.ReducerRejected(hook, $"{why} It could not rebuild its non-durable rows.");
+            return;
+        }
+
+        Context.IsRebuild = true;
+        var outcome = Execute(new(RecordKind.Action, reducer, arguments) { Sender = sender, Write = Discard });
+        Context.IsRebuild = false;
+        if (outcome.Code == RefusalCode.Rejected)
+        {
+            _output.ReducerRejected(
+                hook,
+                $"It ran again to rebuild non-durable rows; skip this check if ctx.IsRebuild: {outcome.Text}"
+            );
+        }
+
+        void Discard()
+        {
+            Db.UndoDurable();
+            Db.Shared?.End();
+            Context.BeginEvents();
+            Context.DiscardMoves();
+        }
+    }
+
+    /// <summary>Writes rows without a reducer. It is no transaction if nothing changes.</summary>
+    internal CallOutcome Write(Action write) => Execute(new(RecordKind.Border) { Write = write });
+
+    internal void Advance(long nowMs) => Simulation.AdvanceTime(nowMs - Simulation.LagMs);
+
+    /// <summary>Runs one transaction. If anything throws, it leaves no trace.</summary>
+    internal CallOutcome Execute(in TransactionCall call)
+    {
+        Zone?.Beyond = null;
+        PenaltyMs = 0;
+        int heldBytes;
+        ReadOnlyMemory<byte> value;
+        try
+        {
+            Db.Reads = _reads.Begin();
+            Db.Shared?.Begin(mayLag: call.DueMs is not null);
+            value = Simulation.Begin(
+                new Invocation(call.Reducer, call.Arguments, call.Sender)
+                {
+                    Scheduled = call.Kind == RecordKind.Scheduled ? call.Scheduled : null,
+                }
+            );
+            if (value.Length > ReturnValueBytesMax)
+            {
+                throw new ReducerRejectedException(
+                    $"the return value of {call.Reducer!.Name} takes {value.Length} bytes; the limit is "
+                        + $"{ReturnValueBytesMax}"
+                );
+            }
+            Db.Reads = null;
+            call.Write?.Invoke();
+            if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
+            {
+                Simulation.Rollback();
+                return new(RefusalCode.None, "", Transaction);
+            }
+            heldBytes = Journal.Prepare(call, _reads, _random) + value.Length;
+        }
+        catch (SharedTablesException failure)
+        {
+            Simulation.Rollback();
+            Db.Shared!.End();
+            return failure.MayRetry ? Execute(call) : new(RefusalCode.StorageUnavailable, failure.Message, 0);
+        }
+        catch (ReducerRejectedException rejection)
+        {
+            Simulation.Rollback();
+            return new(RefusalCode.Rejected, rejection.Message, 0);
+        }
+#pragma warning disable CA1031 // A game's bug must not stop the world.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            Simulation.Rollback();
+            return Fail(call, exception);
+        }
+        finally
+        {
+            Db.Reads = null;
+            Db.Shared?.End();
+        }
+        Simulation.Commit();
+        var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
+        Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
+        if (call.Kind != RecordKind.Border)
+            Zone?.Regions.PlaceCalls(call.Sender, call.Scheduled);
+        return outcome;
+    }
+
+    private CallOutcome Fail(in TransactionCall call, Exception exception)
+    {
+        ReducersFailed++;
+        if (!call.IsQuiet)
+            _output.ReducerFailed(call.Reducer?.Name ?? "", exception);
+        PenaltyMs = exception switch
+        {
+            StepBudgetException => Db.Meter.LastPenaltyMs,
+            // A regular expression has run out of time.
+            TimeoutException => (long)Db.Meter.Budget.TimeMsMax * StepThrottle.TimeFactor,
+            _ => 0,
+        };
+        var text = exception is StepBudgetException ? "the reducer exceeded its step budget" : "the reducer failed";
+        return new(RefusalCode.Internal, text, 0);
+    }
+
+    /// <summary>The server time of the smoothed fields that a player drew when it made its newest step.</summary>
+    private long? DrawnAtMs(PeerId player) =>
+        Simulation.Avatars.Rewind?.ViewDelayMsOf(player) is { } delayMs
+            ? HostTimeMs - Math.Min(Simulation.Avatars.Rules.RewindMs, delayMs + Definition.SmoothDelayMs)
+            : null;
+
+    private sealed class NoOutput : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) { }
+    }
+}
+
+/// <summary>What one transaction runs, and what its record in the journal says about it.</summary>
+internal readonly ref struct TransactionCall(
+    RecordKind kind,
+    ReducerDefinition? reducer = null,
+    object? arguments = null
+)
+{
+    public RecordKind Kind { get; } = kind;
+
+    public ReducerDefinition? Reducer { get; } = reducer;
+
+    public object Arguments { get; } = arguments ?? "";
+
+    public ReadOnlySpan<byte> ArgumentBytes { get; init; }
+
+    public PeerId Sender { get; init; }
+
+    public ulong Session { get; init; }
+
+    public uint Request { get; init; }
+
+    public ScheduledId Scheduled { get; init; }
+
+    /// <summary>For a run of a loop: the world time at which it was due.</summary>
+    public long? DueMs { get; init; }
+
+    /// <summary>Whether an exception goes unreported.</summary>
+    public bool IsQuiet { get; init; }
+
+    /// <summary>Writes rows directly, after the reducer if there is one.</summary>
+    public Action? Write { get; init; }
+}

@@ -1,0 +1,132 @@
+using System.ComponentModel;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Zones;
+
+/// <summary>
+/// Copies the rows near a border in both directions. A neighbour's news changes only the copies of that neighbour's
+/// rows, never a row of this zone.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class BorderMirror
+{
+    private readonly Truth _truth;
+    private readonly ZoneMap _map;
+    private readonly PlayerHandoffs _players;
+    private readonly List<BorderWatch> _watches = [];
+
+    internal BorderMirror(Truth truth, ZoneMap map, PlayerHandoffs players) =>
+        (_truth, _map, _players) = (truth, map, players);
+
+    /// <summary>Begins to collect what a neighbour has to know of this zone.</summary>
+    /// <param name="neighbour">Which zone.</param>
+    /// <param name="cells">How far its players see over the border.</param>
+    public BorderWatch Watch(ZoneId neighbour, int cells)
+    {
+        _watches.Add(new BorderWatch(_truth.Db, _map, _players, neighbour, cells));
+        return _watches[^1];
+    }
+
+    /// <summary>Writes a neighbour's news, except that of cells which the neighbour no longer owns.</summary>
+    public void Apply(BorderNews news, ZoneId from, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        _truth.Write(() =>
+        {
+            Replace(news.Rows, from, table => news.Cells.SelectMany(table.RowsIn));
+            foreach (var player in news.Players.Where(IsNews))
+            {
+                Replace(player.Rows, from, table => table.RowsOf(player.Peer));
+                UpdateGhost(player, from);
+            }
+        });
+    }
+
+    internal void Unwatch(BorderWatch watch) => _watches.Remove(watch);
+
+    internal void Restart() => _watches.ForEach(static watch => watch.Restart());
+
+    /// <summary>Passes durable changes to the watches.</summary>
+    internal void Record(List<RowChange> changes)
+    {
+        foreach (var watch in _watches)
+        {
+            foreach (var change in changes)
+                watch.Record(change);
+        }
+    }
+
+    /// <summary>Ghosts may have left while this zone was down. Their zones will report the others again.</summary>
+    internal void RemoveGhosts(long nowMs)
+    {
+        var ghosts = _players
+            .Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 })
+            .Select(ghost => new BorderPlayer(PlayerHandoffs.PeerOf(ghost), ghost.Number, IsThere: false, default));
+        Apply(new BorderNews([], default, [.. ghosts]), _map.Here, nowMs);
+    }
+
+    /// <summary>Records where a visible player is, so that reducers cannot write its rows.</summary>
+    private void UpdateGhost(BorderPlayer player, ZoneId from)
+    {
+        var known = _players.Moved.Find(player.Peer);
+        if (!player.IsThere)
+        {
+            // Keep the record of a player who has crossed a border: it is looked up here when the main world sends the
+            // player on through the zones.
+            if (known is { Number: 0 })
+                ((Table)_players.Moved).Drop(known);
+        }
+        else if (known is null || known.Number != player.Number || known.Zone != from.ToString())
+        {
+            _players.Put(player.Peer, player.Number, from.ToString());
+        }
+    }
+
+    /// <summary>Whether a neighbour knows better where a player is than this zone does.</summary>
+    private bool IsNews(BorderPlayer player) =>
+        _players.Moved.Find(player.Peer) is { } known
+            ? player.Number > known.Number || (player.Number == known.Number && known.Zone.Length > 0)
+            // A player who never crossed a border is at home in the main world.
+            : player.Number > 0 || _map.Here != default;
+
+    /// <summary>Writes a neighbour's rows, and deletes its other rows within the scope that they cover.</summary>
+    private void Replace(ReadOnlyMemory<byte> rows, ZoneId from, Func<Table, IEnumerable<object>> scope)
+    {
+        var named = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var changes = new ChangeReader(rows.Span);
+        while (changes.MoveNext())
+        {
+            // Another version of the game may have other tables.
+            if (_truth.Db.Find(changes.Table) is not { } table)
+                continue;
+            var before = table.FindBytes(changes.Key);
+            if (changes.IsDelete)
+            {
+                if (before is not null && ZoneOf(table, before) == from)
+                    table.Drop(before);
+            }
+            else if (before is not null && (ZoneOf(table, before) == _map.Here || IsSame(table, before, changes.Row)))
+            {
+                named.Add(before);
+            }
+            else if (table.ReadRow(changes.Row) is { } row && ZoneOf(table, row) == from)
+            {
+                table.Put(row);
+                named.Add(row);
+            }
+        }
+        foreach (var table in _truth.Db.Tables)
+        {
+            foreach (var row in scope(table).Where(row => !named.Contains(row) && ZoneOf(table, row) == from).ToArray())
+                table.Drop(row);
+        }
+
+        ZoneId ZoneOf(Table table, object row) => table.CellOf(row) is { } cell ? _map.Of(cell) : from;
+    }
+
+    private static bool IsSame(Table table, object row, ReadOnlySpan<byte> bytes)
+    {
+        var known = new byte[table.RowSizeMax(row)];
+        return bytes.SequenceEqual(known.AsSpan(0, table.WriteRow(row, known)));
+    }
+}

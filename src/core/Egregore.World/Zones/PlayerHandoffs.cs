@@ -1,0 +1,176 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Zones;
+
+/// <summary>
+/// Moves players between zones with their rows and sessions, exactly once. Handoffs are numbered, and the sender's
+/// journal holds each one until the receiver's journal has it.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class PlayerHandoffs
+{
+    /// <summary>What a player can take along.</summary>
+    private const int HandoffBytesMax = 48 * 1024;
+
+    private readonly Truth _truth;
+    private readonly ZoneMap _map;
+
+    internal PlayerHandoffs(Truth truth, ZoneMap map) =>
+        (_truth, _map, Moved) = (truth, map, truth.Db.Table(truth.Definition.Moved!));
+
+    /// <summary>Players who have left, but whose handoff the next zone may not have received yet.</summary>
+    public IEnumerable<PeerId> InTransit => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
+
+    /// <summary>A row for each player who has crossed a border, or is seen over one.</summary>
+    internal Table<MovedPlayer, PeerId> Moved { get; }
+
+    /// <summary>Where a player is who has crossed a border, or is seen over one; null for other players.</summary>
+    public Whereabouts? WhereIs(PeerId player) =>
+        Moved.Find(player) is { } moved ? new Whereabouts(moved.Zone, moved.Number, moved.Parcel) : null;
+
+    /// <summary>Whether a session came here for a call that its client has not sent again yet.</summary>
+    internal bool AwaitsCall(ulong session) =>
+        _truth.Sessions.Find(session) is { } state && state.BroughtBy > state.Request;
+
+    /// <summary>
+    /// Packs a player's rows, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
+    /// <see cref="Delivered"/>.
+    /// </summary>
+    /// <returns>
+    /// The transaction, which has to be durable before the handoff leaves. 0 if the player has too much to take along,
+    /// or is not here.
+    /// </returns>
+    public ulong Depart(PeerId player, ZoneId zone, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        var moved = Moved.Find(player);
+        if (moved is not null ? moved.Zone.Length > 0 : _map.Here != default)
+            return 0;
+        var state = _truth.Sessions.Find(player) ?? new SessionState(0, player);
+        (Table Table, object Row)[] rows = [.. RowsOf(player)];
+        var handoff = new PartWriter();
+        handoff.UInt32(state.BroughtBy);
+        state.Write(handoff);
+        BorderWatch.Write(handoff, rows);
+        if (handoff.Length > HandoffBytesMax)
+            return 0;
+        var outcome = _truth.Execute(
+            new(RecordKind.Departed)
+            {
+                Sender = player,
+                Session = state.Id,
+                Write = () =>
+                {
+                    ZonePartition.Drop(rows);
+                    Put(player, (moved?.Number ?? 0) + 1, zone.ToString(), handoff.Written);
+                },
+            }
+        );
+        state.Ending = state.HasEnded = true;
+        if (state.Id != 0)
+            _truth.Journal.Await(state, RecordKind.Departed);
+        return outcome.Transaction;
+    }
+
+    /// <summary>Takes over a player, whose session goes on here. A repeated handoff changes nothing.</summary>
+    /// <param name="handoff">What <see cref="Depart"/> packed.</param>
+    /// <param name="number">Its <see cref="Whereabouts.Number"/>.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <returns>The transaction, which has to be durable before the sender hears of it, or a refusal.</returns>
+    public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        var reader = new PartReader(handoff.Span);
+        var broughtBy = reader.UInt32();
+        var state = SessionState.Read(ref reader, _truth.Options.ResultsPerSessionMax);
+        if (reader.Failed)
+            return new(RefusalCode.Malformed, "no parcel", 0);
+        if (Moved.Find(state.Peer) is { } known && known.Number >= number)
+        {
+            return known.Refused == number
+                ? new(RefusalCode.Rejected, "it was turned away before", 0)
+                : new(RefusalCode.None, "", _truth.Transaction);
+        }
+        if (_truth.Sessions.IsFull || _truth.Sessions.Find(state.Id) is not null)
+            return new(RefusalCode.Overloaded, "that part of the world is full", 0);
+        var rows = handoff[^reader.Left..];
+        _truth.Sessions.TryEndAll(state.Peer);
+        state.Came(_truth.Transaction + 1, _truth.WorldTimeMs);
+        state.BroughtBy = broughtBy;
+        var session = new PartWriter();
+        state.Write(session);
+        var outcome = _truth.Execute(
+            new(state.Id == 0 ? RecordKind.Border : RecordKind.Arrived)
+            {
+                Sender = state.Peer,
+                Session = state.Id,
+                ArgumentBytes = session.Written.Span,
+                Write = () => Unpack(rows.Span, state.Peer, number),
+            }
+        );
+        if (outcome.Code == RefusalCode.None && state.Id != 0)
+            _truth.Sessions.AddArrived(state);
+        return outcome;
+    }
+
+    /// <summary>
+    /// Refuses a handoff for good. Its zone takes the player back, so a copy that is still on its way must not arrive.
+    /// </summary>
+    /// <returns>The transaction, which has to be durable before the sender hears of it.</returns>
+    public ulong Reject(PeerId player, uint number, ZoneId from, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        if ((Moved.Find(player)?.Number ?? 0) < number)
+            _truth.Write(() => Put(player, number, from.ToString(), isRefused: true));
+        return _truth.Transaction;
+    }
+
+    /// <summary>The other zone has stored the handoff of that number, and owns the player from now on.</summary>
+    public void Delivered(PeerId player, uint number, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        if (Moved.Find(player) is { Parcel.Length: > 0 } moved && moved.Number == number)
+            _truth.Write(() => Put(player, number, moved.Zone));
+    }
+
+    internal static PeerId PeerOf(MovedPlayer moved) => new(moved.High, moved.Low);
+
+    internal IEnumerable<(Table Table, object Row)> RowsOf(PeerId player) =>
+        _truth.Db.Tables.ToArray().SelectMany(table => table.RowsOf(player).Select(row => (table, row)));
+
+    /// <summary>Records where a player is. The zone is empty for this one.</summary>
+    internal void Put(PeerId player, uint number, string zone, Memory<byte> handoff = default, bool isRefused = false)
+    {
+        var row = new MovedPlayer
+        {
+            High = player.High,
+            Low = player.Low,
+            Number = number,
+            Zone = zone,
+            Parcel = handoff.ToArray(),
+            Refused = isRefused ? number : Moved.Find(player)?.Refused ?? 0,
+        };
+        ((Table)Moved).Put((object)row);
+    }
+
+    private void Unpack(ReadOnlySpan<byte> rows, PeerId player, uint number)
+    {
+        // The copies from when the player was seen over the border.
+        ZonePartition.Drop(RowsOf(player));
+        var changes = new ChangeReader(rows);
+        while (changes.MoveNext())
+        {
+            var (table, row) = ZonePartition.ReadWhole(_truth.Db, changes.Table, changes.Row);
+            if (table.FindBytes(changes.Key) is not null)
+            {
+                throw new ReducerRejectedException(
+                    $"{table.Definition.Name}: what {player} brings along has a key that is taken there"
+                );
+            }
+            table.Put(row);
+        }
+        Put(player, number, "");
+    }
+}

@@ -1,0 +1,269 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Zones;
+
+/// <summary>
+/// Splits and merges. A quadrant moves between its parent and its own zone as players do: in a numbered handoff, which
+/// the sender's journal holds until the receiver's journal has it.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RegionTransfers
+{
+    // A row is read with the bounds of a message, 64 KiB.
+    private const int PieceBytes = 48 * 1024;
+
+    private readonly Truth _truth;
+    private readonly Database _db;
+    private readonly ZoneMap _map;
+    private readonly bool _splits;
+
+    // The last transaction that wrote an ownership record.
+    private ulong _ownershipTransaction;
+
+    internal RegionTransfers(Truth truth, ZoneMap map, bool splits)
+    {
+        (_truth, _db, _map, _splits) = (truth, truth.Db, map, splits);
+        ReadOwnerships();
+    }
+
+    /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
+    public IReadOnlyList<Ownership> Ownerships => _truth.DurableTransaction < _ownershipTransaction ? [] : Own;
+
+    /// <summary>Whether a region has left that the other zone may not have yet.</summary>
+    public bool IsInTransit => Pieces.Count > 0;
+
+    /// <summary>The durable handoffs, which have to be sent until the receiver's ownership record arrives.</summary>
+    public IEnumerable<RegionHandoff> Handoffs =>
+        Ownerships.Where(IsOnTheWay).Select(ownership => new RegionHandoff(ownership, Join(ownership.Quadrant)));
+
+    /// <summary>The zones to which regions are in transit.</summary>
+    internal IEnumerable<ZoneId> Receivers => Own.Where(IsOnTheWay).Select(ownership => ownership.Holder);
+
+    private Table<LandDeed, string> OwnershipRows => _db.Table<LandDeed, string>();
+
+    private Table<LandPiece, long> Pieces => _db.Table<LandPiece, long>();
+
+    private Table<CallPlace, ScheduledId> CallPlaces => _db.Table<CallPlace, ScheduledId>();
+
+    private Ownership[] Own => [.. OwnershipRows.Rows.Select(OwnershipOf)];
+
+    /// <summary>
+    /// Gives a region away: one of this zone's quadrants becomes a zone (a split), or this zone goes back to its parent
+    /// (a merge). The rows stay as read-only copies until <see cref="ForgetFarRows"/>. It reads all rows of the zone.
+    /// </summary>
+    /// <param name="quadrant">One of this zone's quadrants, or this zone itself.</param>
+    /// <param name="sightCells">Copies of the rows within so many cells around it go along.</param>
+    /// <param name="bytesMax">Of the handoff.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <returns>False if the zone does not own the whole region, or the handoff would be too large.</returns>
+    public bool Give(ZoneId quadrant, int sightCells, int bytesMax, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        var isMerge = quadrant == _map.Here;
+        if (!_map.IsOwn(quadrant) || !_map.IsZone(_map.Here) || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant)))
+            return false;
+        var calls = CallsWhere(cell => isMerge || (cell is { } at && _map.OutsideSquare(quadrant, at) == 0)).ToArray();
+        var handoff = new PartWriter();
+        foreach (var row in RowsWhere(cell => _map.OutsideSquare(quadrant, cell) <= sightCells).Concat(calls))
+        {
+            BorderWatch.Write(handoff, [row]);
+            if (handoff.Length > bytesMax)
+                return false;
+        }
+        return WriteOwnership(new Ownership(quadrant, _map.NumberOf(quadrant) + 1), () =>
+        {
+            ZonePartition.Drop(calls);
+            StorePieces(Pieces, quadrant.ToString(), handoff.Written);
+        });
+    }
+
+    /// <summary>
+    /// Takes a region over. A repeated handoff changes nothing. One that brings a key which a row of this zone has goes
+    /// back with the next number, so both rows stay.
+    /// </summary>
+    /// <returns>False, and nothing changes, if it is not for this zone, or of another version of the game.</returns>
+    public bool Accept(RegionHandoff handoff, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        var (quadrant, number) = handoff.Ownership;
+        if (handoff.Ownership.Holder != _map.Here || !_map.IsOwn(quadrant))
+            return false;
+        if (number != _map.NumberOf(quadrant) + 1)
+            return number <= _map.NumberOf(quadrant);
+        var clashes = false;
+        return WriteOwnership(handoff.Ownership, () => Unpack(handoff, ref clashes))
+            || (clashes && WriteOwnership(new Ownership(quadrant, number + 1), SendBack));
+
+        void SendBack() => StorePieces(Pieces, quadrant.ToString(), handoff.Rows);
+    }
+
+    /// <summary>Another zone's <see cref="Ownerships"/> correct the map, and acknowledge handoffs.</summary>
+    public void ApplyOwnerships(IEnumerable<Ownership> ownerships, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        foreach (var ownership in ownerships)
+        {
+            if (!_map.IsOwn(ownership.Quadrant))
+                _map.Hear(ownership);
+            else if (IsInTransit && ownership.Number >= _map.NumberOf(ownership.Quadrant))
+                _truth.Write(() => DropPieces(ownership.Quadrant));
+        }
+    }
+
+    /// <summary>Deletes the copies of rows that lie more than so many cells outside of this zone.</summary>
+    public void ForgetFarRows(int sightCells, long nowMs)
+    {
+        _truth.Advance(nowMs);
+        _truth.Write(() => ZonePartition.Drop(RowsWhere(cell => _map.Outside(_map.Here, cell) > sightCells)));
+    }
+
+    /// <summary>Call it after ownership records were loaded, written or undone.</summary>
+    internal void ReadOwnerships()
+    {
+        _ownershipTransaction = _truth.Transaction;
+        _map.Own(Own);
+    }
+
+    /// <summary>
+    /// Records where the calls belong that the last transaction scheduled, and forgets the places of those it ended.
+    /// This is a transaction of its own in the same group, so a replay compares only what the reducer wrote.
+    /// </summary>
+    internal void PlaceCalls(PeerId sender, ScheduledId running)
+    {
+        if (_splits && _db.Changes.Exists(IsCall))
+            PlaceCalls(_db.Changes.FindAll(IsCall), PlaceOfTransaction(sender, running));
+
+        static bool IsCall(RowChange change) => (change.After ?? change.Before) is ScheduledCall;
+    }
+
+    internal static void StorePieces(Table<LandPiece, long> pieces, string quadrant, ReadOnlyMemory<byte> handoff)
+    {
+        var index = pieces.Rows.LastOrDefault()?.Index ?? 0;
+        // A region without rows has a piece as well.
+        do
+        {
+            var bytes = handoff[..Math.Min(handoff.Length, PieceBytes)];
+            handoff = handoff[bytes.Length..];
+            var piece = new LandPiece
+            {
+                Index = ++index,
+                Quarter = quadrant,
+                Bytes = bytes.ToArray(),
+            };
+            pieces.ApplyRow(index, piece);
+        } while (!handoff.IsEmpty);
+    }
+
+    private static Ownership OwnershipOf(LandDeed row) =>
+        new(ZoneId.TryParse(row.Quarter, out var id) ? id : default, row.Number);
+
+    private bool WriteOwnership(Ownership ownership, Action write)
+    {
+        var outcome = _truth.Write(() =>
+        {
+            // A region that comes back has arrived before, even if the acknowledgement was lost.
+            DropPieces(ownership.Quadrant);
+            write();
+            var name = ownership.Quadrant.ToString();
+            OwnershipRows.ApplyRow(name, new LandDeed { Quarter = name, Number = ownership.Number });
+        });
+        if (outcome.Code == RefusalCode.None)
+            ReadOwnerships();
+        return outcome.Code == RefusalCode.None;
+    }
+
+    private void Unpack(RegionHandoff handoff, ref bool clashes)
+    {
+        var quadrant = handoff.Ownership.Quadrant;
+        // The copies may be stale.
+        ZonePartition.Drop(RowsWhere(cell => _map.OutsideSquare(quadrant, cell) == 0));
+        var changes = new ChangeReader(handoff.Rows.Span);
+        while (changes.MoveNext())
+        {
+            var (table, row) = ZonePartition.ReadWhole(_db, changes.Table, changes.Row);
+            var known = table.FindBytes(changes.Key);
+            if (table.CellOf(row) is { } cell && _map.OutsideSquare(quadrant, cell) > 0)
+            {
+                if (known is null && _map.Of(cell) != _map.Here)
+                    table.Put(row);
+                continue;
+            }
+            clashes = known is not null && (table.CellOf(known) is not { } at || _map.Of(at) == _map.Here);
+            if (clashes)
+                throw new ReducerRejectedException("a key is taken");
+            table.Put(row);
+        }
+    }
+
+    private Memory<byte> Join(ZoneId quadrant)
+    {
+        var handoff = new PartWriter();
+        foreach (var piece in PiecesOf(quadrant))
+            handoff.Raw(piece.Bytes.Span);
+        return handoff.Written;
+    }
+
+    private LandPiece[] PiecesOf(ZoneId quadrant) =>
+        [.. Pieces.Rows.Where(piece => piece.Quarter == quadrant.ToString())];
+
+    private bool IsOnTheWay(Ownership ownership) => PiecesOf(ownership.Quadrant).Length > 0;
+
+    private void DropPieces(ZoneId quadrant) => Array.ForEach(PiecesOf(quadrant), Pieces.Drop);
+
+    private IEnumerable<(Table Table, object Row)> RowsWhere(Func<Cell, bool> isWanted) =>
+        _db
+            .Tables.ToArray()
+            .SelectMany(table =>
+                table.Objects.Where(row => table.CellOf(row) is { } cell && isWanted(cell)).Select(row => (table, row))
+            );
+
+    private IEnumerable<(Table Table, object Row)> CallsWhere(Func<Cell?, bool> isWanted)
+    {
+        var calls = _db.Table(_db.Definition.Scheduled);
+        foreach (var call in calls.Rows)
+        {
+            var place = CallPlaces.Find(new ScheduledId(call.At, call.Id));
+            if (!isWanted(place is null ? null : new Cell(place.X, place.Z)))
+                continue;
+            yield return (calls, call);
+            if (place is not null)
+                yield return (CallPlaces, place);
+        }
+    }
+
+    private void PlaceCalls(List<RowChange> calls, Cell? cell)
+    {
+        _truth.Write(() => calls.ForEach(Place));
+
+        void Place(RowChange change)
+        {
+            var call = (ScheduledCall)(change.After ?? change.Before)!;
+            var place =
+                change.After is not null && cell is { } at
+                    ? new CallPlace
+                    {
+                        Id = call.Id,
+                        At = call.At,
+                        X = at.X,
+                        Z = at.Z,
+                    }
+                    : null;
+            CallPlaces.ApplyRow(new ScheduledId(call.At, call.Id), place);
+        }
+    }
+
+    /// <summary>The first cell that it wrote; else the place of the call that ran, or of the player.</summary>
+    private Cell? PlaceOfTransaction(PeerId sender, ScheduledId running)
+    {
+        foreach (var change in _db.Changes)
+        {
+            if (change.Table.CellOf(change.After ?? change.Before!) is { } cell)
+                return cell;
+        }
+        return CallPlaces.Find(running) is { } place
+            ? new Cell(place.X, place.Z)
+            : _truth.Zone!.CellOf(_truth.Simulation.Avatars.Find(sender));
+    }
+}

@@ -1,0 +1,127 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+using Egregore.Wire;
+
+namespace Egregore.World.Zones;
+
+/// <summary>
+/// One zone's share of a larger world. Its reducers write only the rows of its own cells and its own players. Rows from
+/// beyond its borders are read-only copies.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ZonePartition
+{
+    /// <summary>The shortest side of a zone, in cells: a border's strip on either side, and some between.</summary>
+    public const int SideCellsMin = 32;
+
+    private readonly Database _db;
+
+    // The cell that a reducer could not write lies in this zone's square. A zone with an old map may have sent the
+    // call here for it, so the call may be redirected once more.
+    private bool _isBeyondGivenAway;
+
+    internal ZonePartition(Truth truth, ZoneId zone, bool splits, long nowMs)
+    {
+        var game = truth.Definition;
+        if (game.Moved is null)
+            throw new InvalidOperationException($"{game.Name} has no zones.");
+        if (game.ZoneCells < SideCellsMin)
+        {
+            throw new InvalidOperationException(
+                $"{game.Name} has zones of {game.ZoneCells} cells along one side; it takes {SideCellsMin}."
+            );
+        }
+        _db = truth.Db;
+        Map = new ZoneMap(game.ZoneCells, zone);
+        Players = new PlayerHandoffs(truth, Map);
+        Borders = new BorderMirror(truth, Map, Players);
+        Regions = new RegionTransfers(truth, Map, splits);
+        (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
+        Borders.RemoveGhosts(nowMs);
+    }
+
+    /// <summary>Which zone has which cells, as far as this one knows.</summary>
+    public ZoneMap Map { get; }
+
+    public PlayerHandoffs Players { get; }
+
+    public BorderMirror Borders { get; }
+
+    public RegionTransfers Regions { get; }
+
+    /// <summary>
+    /// Asked to send a session to the zone that its call writes in. If it returns true, the call is not answered here.
+    /// It has left no trace, and runs there when the client sends it again.
+    /// </summary>
+    public Func<ulong, ZoneId, bool>? Redirect { get; set; }
+
+    /// <summary>The other zone in which the last transaction tried to write, if any.</summary>
+    internal ZoneId? Beyond { get; set; }
+
+    /// <summary>The cell in which a motion state stands; null if the state is empty.</summary>
+    public Cell? CellOf(ReadOnlySpan<byte> state) =>
+        state.IsEmpty ? null : Cell.Of(_db.Definition.Motion!.Position(state), _db.Definition.Motion.IsFlat);
+
+    /// <summary>Sends a session on if its last call failed at a border, unless that call has brought it here.</summary>
+    internal bool TryRedirect(SessionState session, uint request)
+    {
+        var mayMove = session.BroughtBy != request || _isBeyondGivenAway;
+        if (Beyond is not { } zone || !mayMove || Redirect?.Invoke(session.Id, zone) != true)
+            return false;
+        session.BroughtBy = request;
+        return true;
+    }
+
+    internal void OnUndone()
+    {
+        Regions.ReadOwnerships();
+        Borders.Restart();
+    }
+
+    internal static void Drop(IEnumerable<(Table Table, object Row)> rows)
+    {
+        foreach (var (table, row) in rows.ToArray())
+            table.Drop(row);
+    }
+
+    /// <summary>Reads a row that moves here for good. Fields that this version cannot read would be lost.</summary>
+    internal static (Table Table, object Row) ReadWhole(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
+        db.Find(tableId) is { } table
+        && table.ReadRow(bytes) is { } row
+        && !HasNewerField(bytes, table.Definition.Schema)
+            ? (table, row)
+            : throw new ReducerRejectedException("another version of the game runs there");
+
+    /// <summary>Whether the vtable of a verified FlatBuffer names a field behind those of the schema.</summary>
+    private static bool HasNewerField(ReadOnlySpan<byte> row, TableSchema schema)
+    {
+        const int headSlots = 2;
+        var table = BinaryPrimitives.ReadInt32LittleEndian(row);
+        var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
+        var end = BinaryPrimitives.ReadUInt16LittleEndian(vtable);
+        var known = sizeof(ushort) * (headSlots + schema.Fields.Max(field => field.Id) + 1);
+        return known < end && vtable[known..end].ContainsAnyExcept((byte)0);
+    }
+
+    private void Guard(Table table, object row)
+    {
+        var home = HomeOf(table, row);
+        _isBeyondGivenAway = table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0;
+        if (home == Map.Here)
+            return;
+        Beyond = home;
+        throw new ReducerRejectedException("This reaches over a border inside the world. Go on a little.");
+    }
+
+    private bool IsLocal(Table table, object row)
+    {
+        var isLocal = HomeOf(table, row) == Map.Here;
+        _db.Reads?.NoteIsLocal(isLocal);
+        return isLocal;
+    }
+
+    private ZoneId HomeOf(Table table, object row) =>
+        table.CellOf(row) is { } cell ? Map.Of(cell)
+        : table.OwnerOf(row) is { } owner && ZoneId.TryParse(Players.WhereIs(owner)?.Zone ?? "", out var there) ? there
+        : Map.Here;
+}
