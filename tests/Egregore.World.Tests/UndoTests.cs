@@ -150,7 +150,9 @@ public sealed class UndoTests
                     reducer.ReadArguments(reducer.Arguments is null ? [] : ReducerDefinition.NoArguments)
                     is not { } arguments
                 )
+                {
                     continue;
+                }
                 foreach (var property in arguments.GetType().GetProperties().Where(property => property.CanWrite))
                 {
                     if (property.PropertyType == typeof(PeerId))

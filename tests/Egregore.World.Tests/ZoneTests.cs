@@ -483,10 +483,12 @@ public sealed partial class ZoneTests
                 {
                     Persist(next, fails: false);
                     if (!loses || _random.Next(2) == 0)
+                    {
                         Assert.Equal(
                             RefusalCode.None,
                             zone.Truth.Zone!.Players.Arrive(place.Handoff, place.Number + 1, _now).Code
                         );
+                    }
                     _turnedAway++;
                     continue;
                 }
@@ -495,7 +497,9 @@ public sealed partial class ZoneTests
                 Persist(next, fails: false);
                 var isThere = next.Truth.Zone!.Players.WhereIs(player) is { } there && there.Number >= place.Number;
                 if (isThere && next.Truth.DurableTransaction >= outcome.Transaction && !(loses && _random.Next(3) == 0))
+                {
                     zone.Truth.Zone!.Players.Delivered(player, place.Number, _now);
+                }
             }
         }
 

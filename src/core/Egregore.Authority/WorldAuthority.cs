@@ -73,11 +73,12 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         Chat = new ChatHost(options, Sessions, Truth, Game.FiltersChat, _time);
         if (setup.Room is { } room)
         {
-            Seats = new RoomSeats(options, Sessions, Truth, room, Room, Game.RoomIdleSeconds, services.Visits, Log);
-            _pace = new RoomPace(Game.RoomIdleSeconds, options, Sessions, services.Slots);
+            var idleSeconds = Game.RoomIdleSeconds;
+            Seats = new RoomSeats(options, Sessions, Truth, room, Room, idleSeconds, services.Visits, Log);
+            _pace = new RoomPace(idleSeconds, options, Sessions, services.Slots);
         }
 
-        Status = new RoomStatus(Truth, Room, Sessions, _pace, Game.HandlesCreate);
+        Status = new RoomStatus(Truth.Simulation, Room, Sessions, _pace);
         Accounts = new AccountSync(this, services.Accounts);
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
         Departures = new Departures(this, options);
@@ -86,8 +87,11 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         if (setup.ReachableSinceMs is { } sinceMs)
             Truth.Sessions.AwaitResume(sinceMs);
 
-        var gameLog = new GameLogWriter(options, services.Game.Log, _time);
-        gameLog.Attach(Truth.Context, Sessions);
+        var (gameLog, ctx) = (new GameLogWriter(options, services.Game.Log, _time), Truth.Context);
+        ctx.Log = new GameLog(
+            (level, text) =>
+                gameLog.Write(level, ctx.Running?.Name, ctx.Sender, Sessions.FindBody(ctx.Sender)?.Name, text)
+        );
         if (Definition.FindReducer(EffectCalls.Reducer) is not null)
             Effects = new EffectHost(this, options.Effects, services, gameLog, setup.Log);
         if (Definition.Motion is IMotion rules)

@@ -19,7 +19,7 @@ public abstract class QueryDefinition
     public abstract TableSchema Result { get; }
 
     /// <summary>Answers from the rows as they are now.</summary>
-    /// <param name="db">A cache, or truth's own tables.</param>
+    /// <param name="db">A cache, or the server's own tables.</param>
     /// <param name="arguments">The arguments' table.</param>
     /// <returns>The answer's table.</returns>
     /// <exception cref="ArgumentException">The bytes are not this query's argument table.</exception>

@@ -20,7 +20,7 @@ public abstract class ReducerDefinition
     /// <summary>Whether clients run it on their cache at once.</summary>
     public bool IsPredicted { get; private set; }
 
-    /// <summary>Whether only truth may start it (lifecycle and scheduled reducers).</summary>
+    /// <summary>Whether only the server may start it (lifecycle and scheduled reducers).</summary>
     public bool IsInternal { get; private protected set; }
 
     /// <summary>Whether spectators may call it too.</summary>
@@ -62,7 +62,7 @@ public abstract class ReducerDefinition
         return this;
     }
 
-    /// <summary>Lets clients run it on their cache at once, and truth confirm it or roll it back.</summary>
+    /// <summary>Lets clients run it on their cache at once, and the server confirm it or roll it back.</summary>
     public ReducerDefinition Predicted()
     {
         IsPredicted = true;
@@ -160,7 +160,7 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
         _body(context, (TArgs)arguments);
 }
 
-/// <summary>A lifecycle reducer: no arguments, started by truth.</summary>
+/// <summary>A lifecycle reducer: no arguments, started by the server.</summary>
 internal sealed class LifecycleReducer : ReducerDefinition
 {
     private static readonly object Nothing = new();

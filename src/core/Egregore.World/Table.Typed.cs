@@ -408,7 +408,7 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    /// <summary>Writes without a transaction's bounds: recovery, and a cache that applies what truth sent.</summary>
+    /// <summary>Writes without a transaction's bounds: for recovery, and for the server's rows in a cache.</summary>
     internal void ApplyRow(TKey key, TRow? after)
     {
         var before = _rows.Find(key);

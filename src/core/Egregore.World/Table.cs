@@ -37,12 +37,12 @@ public abstract class Table
     /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
     internal bool IsReadBySteps { get; set; }
 
-    /// <summary>Where a client's copy is complete; null on truth: everywhere.</summary>
+    /// <summary>Where a client's copy is complete; null on the server: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }
 
     /// <summary>
-    /// Whether all rows of a cell are here: always on truth, and in a client's copy once truth has sent them. Until
-    /// then a missing row says nothing.
+    /// Whether all rows of a cell are here: always on the server, and in a client's copy once the server has sent them.
+    /// Until then a missing row says nothing.
     /// </summary>
     public bool Knows(Cell cell)
     {

@@ -236,7 +236,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
-    /// <summary>Keeps all rows to truth: no peer is sent any.</summary>
+    /// <summary>Keeps all rows on the server: no peer is sent any.</summary>
     public TableDefinition<TRow, TKey> Hidden()
     {
         Open();

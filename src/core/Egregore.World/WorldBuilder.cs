@@ -198,7 +198,7 @@ public sealed class WorldBuilder
     internal bool HasZones => _zoneCells > 0;
 
     /// <summary>
-    /// Cuts the world into square zones, each with a truth of its own, so that several machines can carry it.
+    /// Cuts the world into square zones, each with its own journal, so that several machines can carry it.
     /// </summary>
     /// <param name="sideCells">Cells along one side, at least 32; 0: the world stays whole.</param>
     internal void Zones(int sideCells) => _zoneCells = sideCells;

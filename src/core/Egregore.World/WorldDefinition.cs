@@ -5,7 +5,7 @@ using Egregore.Wire;
 namespace Egregore.World;
 
 /// <summary>
-/// Everything that a game registered; immutable. Databases, truths, caches and replays are made from it.
+/// Everything that a game registered; immutable. Databases, servers, caches and replays are made from it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldDefinition
@@ -101,7 +101,7 @@ public sealed class WorldDefinition
 
     internal TableDefinition<ScheduledCall, ScheduledId> Scheduled { get; }
 
-    /// <summary>Players who went to other zones or came from them; only a truth has it, and only of a zone.</summary>
+    /// <summary>Players who went to other zones or came from them; only the server of a zone has it.</summary>
     internal TableDefinition<MovedPlayer, PeerId>? Moved { get; private init; }
 
     internal ReducerDefinition? OnConnect { get; }
@@ -122,7 +122,7 @@ public sealed class WorldDefinition
         return builder.Build(name, version);
     }
 
-    /// <summary>With the tables that only truth has.</summary>
+    /// <summary>With the tables that only the server has.</summary>
     internal WorldDefinition ForTruth()
     {
         if (ZoneCells == 0 || Moved is not null)

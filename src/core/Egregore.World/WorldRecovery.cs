@@ -93,7 +93,7 @@ public static class WorldRecovery
                 // The stored schemas still fit the rows, so a full journal need not keep the world from opening.
             }
         }
-        return new RecoveredWorld(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
+        return new(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
     }
 
     /// <summary>

@@ -17,6 +17,7 @@ internal sealed partial class EffectHost
     private const long DayMs = 86_400_000;
 
     private readonly WorldAuthority _world;
+    private readonly Truth _truth;
     private readonly EffectOptions _options;
     private readonly AuthorityServices _services;
     private readonly GameLogWriter _gameLog;
@@ -39,9 +40,10 @@ internal sealed partial class EffectHost
     )
     {
         (_world, _options, _services, _gameLog, _log) = (world, options, services, gameLog, log);
-        foreach (var call in Outbox.Calls(world.Truth.Db).Rows)
+        _truth = world.Truth;
+        foreach (var call in Outbox.Calls(_truth.Db).Rows)
             OnCallChanged(null, call);
-        world.Truth.Replicator.CallChanged = OnCallChanged;
+        _truth.Replicator.CallChanged = OnCallChanged;
     }
 
     /// <summary>Whether an effect runs, or waits for its next attempt. Any thread.</summary>
@@ -178,7 +180,7 @@ internal sealed partial class EffectHost
             Cancellation = cancel.Token,
         };
         var task = definition?.OnTask is not null
-            ? definition.Run(context, EffectData.Read(_world.Truth.Db, effect.Key))
+            ? definition.Run(context, EffectData.Read(_truth.Db, effect.Key))
             : _services.Game.Effects.Start(async () =>
                 await (definition ?? throw context.Fail("the game no longer has this effect")).Run(
                     context,
@@ -249,8 +251,8 @@ internal sealed partial class EffectHost
 
     /// <summary>Null if a transaction that is not durable yet has changed the effect. It may still be undone.</summary>
     private CallOutcome? Report(Entry entry, ScheduledId id, EffectUpdate update, long nowMs) =>
-        Outbox.Calls(_world.Truth.Db).Contains(id)
-            ? _world.Truth.Run(Outbox.EndReducer, update with { Id = id.Number, At = id.AtMs }, entry.Sender, nowMs)
+        Outbox.Calls(_truth.Db).Contains(id)
+            ? _truth.Run(Outbox.EndReducer, update with { Id = id.Number, At = id.AtMs }, entry.Sender, nowMs)
             : null;
 
     private static void Count(string outcome) =>

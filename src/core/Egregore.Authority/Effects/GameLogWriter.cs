@@ -1,4 +1,3 @@
-using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -37,13 +36,6 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
             Presence.ReturnName => "OnReturn",
             _ => null,
         };
-
-    /// <summary>Makes this the log of a world's reducers.</summary>
-    public void Attach(ReducerContext context, SessionTable sessions) =>
-        context.Log = new GameLog(
-            (level, text) =>
-                Write(level, context.Running?.Name, context.Sender, sessions.FindBody(context.Sender)?.Name, text)
-        );
 
     /// <param name="level">The line's level.</param>
     /// <param name="source">The reducer or effect.</param>

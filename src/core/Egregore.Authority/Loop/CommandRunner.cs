@@ -66,7 +66,8 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
 
     public void OnSubscribe(Session session, ReadOnlySpan<byte> payload)
     {
-        if (!session.IsMoving && _truth.Replicator.Subscribe(session.Id, payload) is var code and not RefusalCode.None)
+        var code = session.IsMoving ? RefusalCode.None : _truth.Replicator.Subscribe(session.Id, payload);
+        if (code != RefusalCode.None)
             ServerMeter.Refused(code);
     }
 

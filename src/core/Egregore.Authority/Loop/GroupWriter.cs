@@ -3,9 +3,8 @@ using Egregore.World.Journal;
 namespace Egregore.Authority.Loop;
 
 /// <summary>
-/// Writes one group at a time on the journal's thread, durably, while truth goes on and fills the next, and parts of a
-/// snapshot between groups. Truth's thread hands over with <see cref="Write(JournalGroup)"/> and gets a group back from
-/// <see cref="TryTakeDone"/>.
+/// Stores one group at a time on the journal's thread, and parts of a snapshot between groups. The world's thread hands
+/// a group over with <see cref="Write(JournalGroup)"/>, and gets it back from <see cref="TryTakeDone"/>.
 /// </summary>
 internal sealed class GroupWriter : IDisposable
 {
@@ -26,7 +25,7 @@ internal sealed class GroupWriter : IDisposable
     /// <param name="scheduler">The journal's scheduler.</param>
     /// <param name="store">Used on that thread only from now on, until <see cref="Dispose"/>.</param>
     /// <param name="time">For the figures.</param>
-    /// <param name="done">Called on the journal's thread when a group is done: wake truth's.</param>
+    /// <param name="done">Called on the journal's thread when a group is done, to wake the world's loop.</param>
     public GroupWriter(IScheduler scheduler, IJournalStore store, TimeProvider time, Action done)
     {
         _store = store;
@@ -41,7 +40,7 @@ internal sealed class GroupWriter : IDisposable
     /// <param name="Taken">Set when the world is another host's now.</param>
     public sealed record Outcome(JournalGroup Group, GroupCommit Commit, JournalStoreException? Taken);
 
-    /// <summary>Whether the next group can be handed over. For truth's thread.</summary>
+    /// <summary>Whether the next group can be handed over. For the world's thread.</summary>
     public bool IsIdle => !_inFlight;
 
     /// <summary>Whether a snapshot is on its way.</summary>
@@ -75,7 +74,7 @@ internal sealed class GroupWriter : IDisposable
         _seat.Wake();
     }
 
-    /// <summary>The group that is done, once. For truth's thread.</summary>
+    /// <summary>The group that is done, once. For the world's thread.</summary>
     public bool TryTakeDone(out Outcome outcome)
     {
         outcome = Interlocked.Exchange(ref _outcome, null)!;

@@ -4,13 +4,12 @@ using Egregore.World.Journal;
 namespace Egregore.Authority.Loop;
 
 /// <summary>
-/// Runs a <see cref="Truth"/> on two schedulers: one runs truth at its own pace (what waits, then the tick that is
-/// due), one writes groups to the store. While a group is being written the next one fills, so a commit is shared by
-/// all that arrived meanwhile. What is to be done is the program's, by <see cref="ITruthWork"/>.
+/// Runs a <see cref="Truth"/> on two schedulers: one runs the <see cref="ITruthWork"/>, and one stores groups.
+/// While a group is being written the next one fills, so all calls that arrive meanwhile share a commit.
 /// </summary>
 /// <remarks>
-/// Each turn: take work, settle the group that was written, hand over the next, tick when it is due, end the turn, wait
-/// until woken or due. A host that fell behind skips ticks rather than run them in a burst.
+/// Each iteration takes work, settles the group that was written, hands over the next, and ticks if that is due. A loop
+/// that has fallen behind skips ticks rather than run them in a burst.
 /// </remarks>
 internal sealed class TruthHost : IDisposable
 {
@@ -63,7 +62,7 @@ internal sealed class TruthHost : IDisposable
 
     public TickClock Clock { get; }
 
-    /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. Truth's thread only.</summary>
+    /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. The world's thread only.</summary>
     internal int TakeLoadPercent() => _seat.TakeLoadPercent();
 
     /// <summary>When the current turn began, milliseconds since the Unix epoch; 0: none runs. Any thread.</summary>
@@ -72,7 +71,7 @@ internal sealed class TruthHost : IDisposable
     /// <summary>The same for the write to the journal that is under way.</summary>
     internal long WritingSinceMs => _writer.WritingSinceMs;
 
-    /// <summary>Whether the last work is being taken, or has been. Truth's thread only.</summary>
+    /// <summary>Whether the last work is being taken, or has been. The world's thread only.</summary>
     internal bool IsFinishing { get; private set; }
 
     public void Start()
@@ -81,7 +80,7 @@ internal sealed class TruthHost : IDisposable
         _seat.Join();
     }
 
-    /// <summary>There is work: truth gets a turn soon. From any thread; does nothing once stopped.</summary>
+    /// <summary>Asks for an iteration. Any thread; it does nothing once the loop has stopped.</summary>
     public void Wake() => _seat.Wake();
 
     /// <summary>

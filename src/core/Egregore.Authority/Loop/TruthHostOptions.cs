@@ -1,6 +1,6 @@
 namespace Egregore.Authority.Loop;
 
-/// <summary>Settings of a truth's host.</summary>
+/// <summary>Settings of a world's loop.</summary>
 internal sealed record TruthHostOptions
 {
     /// <summary>Ticks a second (scheduled reducers, deltas), 1 to 1,000. Default 20.</summary>
@@ -13,7 +13,7 @@ internal sealed record TruthHostOptions
     public long SnapshotEveryBytes { get; init; } = 64L * 1024 * 1024;
 }
 
-/// <summary>What a host measured since it was made.</summary>
+/// <summary>What a journal's writer has measured since it started.</summary>
 /// <param name="Groups">Groups made durable.</param>
 /// <param name="Transactions">Transactions in them.</param>
 /// <param name="Bytes">Bytes of them.</param>

@@ -294,13 +294,9 @@ internal sealed class Admission(
 
         seats.Update(nowMs);
         var refusal = seats.Refusal(player, address, out var displaced);
+        const string why = "You were idle, and another player needed the seat.";
         if (refusal is null && displaced is { } idle)
-            world.Departures.End(
-                idle,
-                RefusalCode.Removed,
-                "You were idle, and another player needed the seat.",
-                nowMs
-            );
+            world.Departures.End(idle, RefusalCode.Removed, why, nowMs);
         return refusal;
     }
 

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-// A player objects to a penalty, and the operator decides. Truth would only find again what it found before.
+// A player objects to a penalty, and the operator decides. The server would only find again what it found before.
 internal sealed partial class Conduct
 {
     private const int AppealsMax = 200;

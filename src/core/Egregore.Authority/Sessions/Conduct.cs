@@ -73,7 +73,7 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>Truth suspects what it cannot prove. The operator reads it, and the player bears nothing.</summary>
+    /// <summary>Records a suspicion without proof, for the operator. The player gets no penalty.</summary>
     public void Suspect(Session player, Offence offence, long nowMs)
     {
         var text = $"truth suspects {TextOf(offence)}";
@@ -119,7 +119,7 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>Truth has seen it itself, often enough to be sure.</summary>
+    /// <summary>The server has seen it itself, often enough to be sure.</summary>
     public Penalty Convict(Session player, Offence offence, long nowMs)
     {
         lock (_lock)

@@ -183,8 +183,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         _closedBy = _closedBy == 0 ? _truth.Transaction : Math.Min(_closedBy, _truth.Transaction);
         if (_closedBy > _truth.DurableTransaction)
             return;
-        foreach (var peer in _truth.Sessions.All.Where(state => !state.HasEnded).Select(state => state.Peer).ToArray())
-            End(peer, RefusalCode.RoomClosed, reason, nowMs);
+        foreach (var state in _truth.Sessions.All.Where(state => !state.HasEnded).ToArray())
+            End(state.Peer, RefusalCode.RoomClosed, reason, nowMs);
         _closedBy = 0;
         if (world.Seats is null)
             Rooms.Reopen(_truth, nowMs);
@@ -195,7 +195,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     /// <summary>Runs <c>OnDrop</c> or <c>OnReturn</c>, unless the game knows that already.</summary>
     public void ReportPresence(PeerId player, bool isDropped, long nowMs)
     {
-        if (!_handlesDrops || Presence.Drops(_truth.Db).Contains(player) == isDropped || world.Room.IsSpectator(player))
+        if (!_handlesDrops || Presence.Drops(_truth.Db).Contains(player) == isDropped)
+            return;
+        if (world.Room.IsSpectator(player))
             return;
         // First, so that the game's transaction is undone with it if the journal fails.
         Presence.MarkDropped(_truth, player, isDropped, nowMs);

@@ -16,7 +16,6 @@ internal sealed class RoomState
     private readonly Truth _truth;
     private readonly StepThrottle _listingThrottle = new();
     private readonly Table<KeptRoom, int> _rows;
-    private readonly bool _needsCreation;
 
     /// <param name="game">The world's game.</param>
     /// <param name="truth">Its rows. Its loops pause while the room is not created, and once it is closed.</param>
@@ -24,11 +23,13 @@ internal sealed class RoomState
     public RoomState(Game game, Truth truth, bool isZone)
     {
         (_game, _truth, _rows) = (game, truth, truth.Db.Table<KeptRoom, int>());
-        _needsCreation = !isZone && game.HandlesCreate;
+        HandlesCreate = !isZone && game.HandlesCreate;
         truth.Scheduler.RunsLoops = () => IsCreated && ClosedBecause is null;
     }
 
-    public bool IsCreated => !_needsCreation || _rows.Find(0) is { IsCreated: true };
+    public bool HandlesCreate { get; }
+
+    public bool IsCreated => !HandlesCreate || _rows.Find(0) is { IsCreated: true };
 
     /// <summary>The game's reason; null while the room is not closed.</summary>
     public string? ClosedBecause => _rows.Find(0) is { IsClosed: true } room ? room.Reason : null;

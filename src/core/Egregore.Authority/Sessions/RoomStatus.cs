@@ -7,7 +7,7 @@ namespace Egregore.Authority.Sessions;
 /// What a host has to know to let a room sleep, wake it or delete it. The world's loop calls the methods, and any
 /// thread may read the properties.
 /// </summary>
-internal sealed class RoomStatus(Truth truth, RoomState room, SessionTable sessions, RoomPace? pace, bool handlesCreate)
+internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionTable sessions, RoomPace? pace)
 {
     private volatile bool _isClosed;
     private volatile bool _isBlank;
@@ -40,14 +40,14 @@ internal sealed class RoomStatus(Truth truth, RoomState room, SessionTable sessi
 
     public void Start(bool isRoom, long nowMs)
     {
-        _visitedMs = truth.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
-        _isUnplayed = _isBlank = isRoom && (truth.Transaction == 0 || !room.IsCreated) && !HasRows();
+        _visitedMs = simulation.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
+        _isUnplayed = _isBlank = isRoom && (simulation.Transaction == 0 || !room.IsCreated) && !HasRows();
         pace?.OnActivity(nowMs);
     }
 
     public void Publish(long nowMs)
     {
-        Volatile.Write(ref _wakeAtMs, truth.Simulation.Timers.NextCallMs + truth.Simulation.LagMs ?? long.MaxValue);
+        Volatile.Write(ref _wakeAtMs, simulation.Timers.NextCallMs + simulation.LagMs ?? long.MaxValue);
         if (sessions.Count > 0)
             Volatile.Write(ref _visitedMs, nowMs);
         _isKept = room.IsKept;
@@ -72,14 +72,14 @@ internal sealed class RoomStatus(Truth truth, RoomState room, SessionTable sessi
     {
         if (code != RefusalCode.None)
             _wasRefused = code is RefusalCode.Rejected or RefusalCode.BadArguments;
-        else if (handlesCreate)
+        else if (room.HandlesCreate)
             _isBlank = false;
     }
 
     /// <summary>A call of the host has ended. It may have been rejected after it created the room.</summary>
     public void OnHostCall(RefusalCode code)
     {
-        if (code == RefusalCode.None || (handlesCreate && room.IsCreated))
+        if (code == RefusalCode.None || (room.HandlesCreate && room.IsCreated))
             _isBlank = false;
     }
 
@@ -87,7 +87,7 @@ internal sealed class RoomStatus(Truth truth, RoomState room, SessionTable sessi
 
     /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>
     private bool HasRows() =>
-        Array.Exists(truth.Db.Tables.ToArray(), table =>
+        Array.Exists(simulation.Db.Tables.ToArray(), table =>
             table is { Count: > 0, Definition: { IsDurable: true, Name: not StoredAccounts.TableName } }
         );
 }

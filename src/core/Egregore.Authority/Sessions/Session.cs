@@ -17,7 +17,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     private volatile Connection? _connection;
     private uint _sequence;
 
-    /// <summary>Random, never 0; known to its peer and to truth only.</summary>
+    /// <summary>Random, never 0; known to its peer and to the server only.</summary>
     public ulong Id { get; set; } = id;
 
     public PeerId Peer { get; } = peer;
@@ -158,7 +158,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public bool IsUrgedToLook { get; set; }
 
     /// <summary>
-    /// Queues a message of truth's; false: no connection, or a consumer too slow, which is then closed.
+    /// Queues a message of the server's; false: no connection, or a consumer too slow, which is then closed.
     /// </summary>
     public bool Send(Kind kind, ReadOnlySpan<byte> payload) =>
         _connection is { } connection && connection.Send(kind, Interlocked.Increment(ref _sequence), payload);

@@ -74,7 +74,7 @@ internal sealed partial class SharedData : IDisposable
     public SharedChanges Newest { get; private set; } = new([]);
 
     /// <summary>The bounds of one transaction, which are those of a world's.</summary>
-    public static TransactionLimits Limits => new(TruthOptions.RowChangesDefault, TruthOptions.RowSizeBytesDefault);
+    public static TransactionLimits Limits => TruthOptions.DefaultLimits.Transaction;
 
     public Table<RankedName, PeerId> Names => Db.Table<RankedName, PeerId>();
 

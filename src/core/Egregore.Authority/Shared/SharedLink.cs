@@ -98,11 +98,12 @@ internal sealed class SharedLink : ISharedTables
     {
         if (_fatal is not null)
             return;
-        if (_failedGroup == _truth.Journal.NextGroup)
+        var group = _truth.Journal.NextGroup;
+        if (_failedGroup == group)
             throw new SharedTablesException(SharedData.CannotStore, mayRetry: false);
         var records = writing is null
-            ? _shared.Pack(_name, _truth.Journal.NextGroup, open.UnsharedRecords.ToArray())
-            : _shared.Pack(_name, _truth.Journal.NextGroup + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
+            ? _shared.Pack(_name, group, open.UnsharedRecords.ToArray())
+            : _shared.Pack(_name, group + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
         try
         {
             if (!_shared.TryCommit(records, _store, _truth.WorldTimeMs))

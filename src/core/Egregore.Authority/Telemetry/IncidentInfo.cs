@@ -18,7 +18,7 @@ public sealed record IncidentInfo(
 );
 
 /// <summary>A step of an incident.</summary>
-/// <param name="TimeMs">When, truth's clock.</param>
+/// <param name="TimeMs">When, the server's clock.</param>
 /// <param name="Type">What it was.</param>
 /// <param name="Text">The same for people.</param>
 public sealed record IncidentStep(long TimeMs, IncidentType Type, string Text);
@@ -27,7 +27,7 @@ public sealed record IncidentStep(long TimeMs, IncidentType Type, string Text);
 [JsonConverter(typeof(JsonStringEnumConverter<IncidentType>))]
 public enum IncidentType : byte
 {
-    /// <summary>A neighbour says that it has seen it, or truth has.</summary>
+    /// <summary>A neighbour says that it has seen it, or the server has.</summary>
     Seen = 0,
 
     /// <summary>The player's own signature proves it.</summary>

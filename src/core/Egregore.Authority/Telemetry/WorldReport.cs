@@ -41,7 +41,7 @@ public sealed record WorldInfo(
 );
 
 /// <summary>Figures of a world; rates are over the last second.</summary>
-/// <param name="TimeMs">Truth's clock.</param>
+/// <param name="TimeMs">The server's clock.</param>
 /// <param name="UptimeSeconds">Since the world was opened.</param>
 /// <param name="Tick">The last tick.</param>
 /// <param name="TicksPerSecond">Ticks run.</param>
@@ -56,7 +56,7 @@ public sealed record WorldInfo(
 /// <param name="MessagesOutPerSecond">Messages to clients.</param>
 /// <param name="BytesInPerSecond">Bytes from clients, framing included.</param>
 /// <param name="BytesOutPerSecond">Bytes to clients, framing included.</param>
-/// <param name="CallsPerSecond">Actions for truth.</param>
+/// <param name="CallsPerSecond">Actions for the server.</param>
 /// <param name="MotionSteps">Players' steps that the server has computed since start.</param>
 /// <param name="MotionCorrections">Corrections sent to players since start, also for teleports and pushes.</param>
 /// <param name="CommandsWaiting">Commands that wait for the loop.</param>
@@ -113,7 +113,7 @@ public sealed record RefusalCount(string Code, long Count);
 /// <param name="Peer">The peer's id.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Connected">False: it waits to be resumed.</param>
-/// <param name="SinceMs">When it was opened, truth's clock.</param>
+/// <param name="SinceMs">When it was opened, the server's clock.</param>
 /// <param name="X">Position in blocks; null: not placed.</param>
 /// <param name="Y">Height in blocks.</param>
 /// <param name="Z">Position in blocks.</param>

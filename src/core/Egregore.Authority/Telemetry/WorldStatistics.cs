@@ -94,7 +94,7 @@ internal sealed class WorldStatistics
 
     public void Refresh(int commands, int relayedPercent, long nowMs)
     {
-        var (loop, truth, sessions, crowd) = (_authority.Loop, _authority.Truth, _authority.Sessions, _authority.Crowd);
+        var (loop, sessions, crowd) = (_authority.Loop, _authority.Sessions, _authority.Crowd);
         _startMs = _startMs == 0 ? nowMs : _startMs;
         var journal = loop.Statistics;
         Count(sessions);
@@ -116,11 +116,11 @@ internal sealed class WorldStatistics
             (_total.BytesIn - _totalBefore.BytesIn) / seconds,
             (_total.BytesOut - _totalBefore.BytesOut) / seconds,
             (Actions - _actionsBefore) / seconds,
-            truth.Simulation.Steps,
+            _authority.Truth.Simulation.Steps,
             crowd?.Ticks.Corrections ?? 0,
             commands,
-            truth.Transaction,
-            truth.DurableTransaction,
+            _authority.Truth.Transaction,
+            _authority.Truth.DurableTransaction,
             journal.Groups,
             journal.Transactions,
             journal.Bytes,

@@ -74,11 +74,11 @@ internal sealed partial class ZoneHost
         ILogger log
     )
     {
-        var (truth, sideCellsMin, nowMs) = (world.Truth, world.Game.ZoneCellsMin, world.NowMs);
-        _truth = truth;
-        if (sideCellsMin != 0 && SplitProblem(truth, sideCellsMin) is { } problem)
-            throw new EgregoreEnvironmentException($"The zones of {truth.Definition.Name} cannot split: {problem}.");
-        _partition = truth.EnterZone(zone, sideCellsMin > 0, nowMs);
+        var (sideCellsMin, nowMs) = (world.Game.ZoneCellsMin, world.NowMs);
+        _truth = world.Truth;
+        if (sideCellsMin != 0 && SplitProblem(_truth.Db, sideCellsMin) is { } problem)
+            throw new EgregoreEnvironmentException($"The zones of {world.Definition.Name} cannot split: {problem}.");
+        _partition = _truth.EnterZone(zone, sideCellsMin > 0, nowMs);
         _map = _partition.Map;
         _crowd = world.Crowd!;
         _sessions = world.Sessions;
@@ -90,9 +90,9 @@ internal sealed partial class ZoneHost
         _wake = world.Loop.Wake;
         _moved = world.Departures.HandOff;
         _log = log;
-        Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = _wake };
-        _mail = new ZoneMessenger(truth.Definition, _partition, services.Zones, _wake);
-        _land = new ZoneRegions(truth, _partition, _mail, _sessions, options, sideCellsMin, log);
+        Ghosts = new ZoneGhosts(world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
+        _mail = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
+        _land = new ZoneRegions(_truth, _partition, _mail, _sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
@@ -198,15 +198,14 @@ internal sealed partial class ZoneHost
 
         foreach (var (peer, departure) in _departures.ToArray())
         {
-            if (departure.Sending || nowMs < departure.RetryAtMs || _truth.DurableTransaction < departure.Transaction)
+            var isDurable = departure.Transaction <= _truth.DurableTransaction;
+            if (departure.Sending || nowMs < departure.RetryAtMs || !isDurable)
                 continue;
             if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
             {
                 // Players who came before their land would be sent back.
-                if (
-                    !_partition.Regions.IsInTransit
-                    || !_partition.Regions.Receivers.Any(zone => zone.ToString() == place.Zone)
-                )
+                var regions = _partition.Regions;
+                if (!regions.IsInTransit || !regions.Receivers.Any(zone => zone.ToString() == place.Zone))
                     Send(peer, departure, place);
                 continue;
             }
@@ -270,9 +269,9 @@ internal sealed partial class ZoneHost
             told.Done.Cancel();
     }
 
-    private static string? SplitProblem(Truth truth, int sideCellsMin) =>
+    private static string? SplitProblem(Database db, int sideCellsMin) =>
         sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
-        : truth.Definition.Tables.FirstOrDefault(table => StaysBehind(truth.Db, table)) is { } table
+        : db.Definition.Tables.FirstOrDefault(table => StaysBehind(db, table)) is { } table
             ? $"the rows of {table.Name} have neither a cell nor a player, so a merge would leave them behind"
         : null;
 

@@ -5,13 +5,13 @@ using Egregore.Wire;
 namespace Egregore.World.Client;
 
 /// <summary>
-/// A subscriber's rows: what truth sent, with pending predicted actions run on top. When something comes from truth,
-/// predictions are taken back, the rows are applied, and what is still pending is run again; only the net difference is
-/// told, so a prediction that was right makes no noise.
+/// A subscriber's rows: what the server sent, with pending predicted actions run on top. When something comes from the
+/// server, predictions are taken back, the rows are applied, and what is still pending is run again; only the net
+/// difference is told, so a prediction that was right makes no noise.
 /// </summary>
 /// <remarks>
-/// Sans-I/O, also in a tab; one thread. Bytes from truth are verified all the same: what is not sound is refused with a
-/// reason.
+/// Sans-I/O, also in a tab; one thread. Bytes from the server are verified all the same: what is not sound is refused
+/// with a reason.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientCache
@@ -37,18 +37,14 @@ public sealed class ClientCache
     private uint _request;
 
     /// <summary>An empty cache.</summary>
-    /// <param name="definition">The same game as truth's.</param>
+    /// <param name="definition">The same game as the server's.</param>
     /// <param name="self">The peer whose cache it is: the sender of its predictions.</param>
     /// <param name="options">Bounds.</param>
     public ClientCache(WorldDefinition definition, PeerId self, ClientCacheOptions? options = null)
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        var transaction = new TransactionLimits(TruthOptions.RowChangesDefault, TruthOptions.RowSizeBytesDefault);
-        Simulation = new Simulation(new Database(definition), new(transaction, TruthOptions.StatesAskedDefault))
-        {
-            IsPrediction = true,
-        };
+        Simulation = new Simulation(new Database(definition), TruthOptions.DefaultLimits) { IsPrediction = true };
         _statesThen = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {
@@ -66,7 +62,7 @@ public sealed class ClientCache
     /// <summary>The motion states that predictions see. The host puts in its own and those of its neighbours.</summary>
     public Avatars States => Simulation.Avatars;
 
-    /// <summary>The last transaction of truth in the cache (for Hello.last_transaction); 0 during a resync.</summary>
+    /// <summary>The server's last transaction in the cache, for the next Hello; 0 during a resync.</summary>
     public ulong Transaction { get; private set; }
 
     /// <summary>
@@ -115,7 +111,7 @@ public sealed class ClientCache
     /// <param name="changed">Gets a row's bytes, and whether it is there: the last ones of a row that went.</param>
     public void Watch(TableDefinition table, Action<byte[], bool> changed) => _watches[table.Ordinal].Add(changed);
 
-    /// <summary>Whether a row is shown ahead of truth (or, deleted by a prediction, not shown any more).</summary>
+    /// <summary>Whether a row is shown ahead of the server (or, deleted by a prediction, not shown any more).</summary>
     public bool IsProvisional<TRow, TKey>(TableDefinition<TRow, TKey> table, TKey key)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
@@ -142,7 +138,7 @@ public sealed class ClientCache
     /// </summary>
     /// <param name="reducer">Its name.</param>
     /// <param name="arguments">Its arguments.</param>
-    /// <param name="worldTimeMs">Truth's clock, as the client estimates it.</param>
+    /// <param name="worldTimeMs">The server's clock, as the client estimates it.</param>
     /// <param name="tick">The motion tick at whose start it should run; 0: the next one.</param>
     /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> actions have no answer yet.</returns>
     /// <exception cref="ArgumentException">No such reducer with these arguments.</exception>
@@ -206,14 +202,14 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Tables of which a patch did not fit the rows that are here; from then on truth sends their rows whole.
+    /// Tables of which a patch did not fit the rows that are here; from then on the server sends their rows whole.
     /// </summary>
     public int UnreadTables => _unread.Count;
 
     /// <summary>Remembers a Subscribe for a reconnect. The same id again replaces it; a cancel forgets it.</summary>
     /// <returns>
-    /// What the host sends: the Subscribe with the schema of the table's rows, so that truth sends what changes in them
-    /// as patches.
+    /// What the host sends: the Subscribe with the schema of the table's rows, so that the server sends what changes in
+    /// them as patches.
     /// </returns>
     public Subscribe Subscribed(Subscribe subscribe)
     {
@@ -267,8 +263,8 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Truth refused a subscription (Refusal.subscription): it is not asked for again, and a resync that waits for its
-    /// first rows waits no longer. Rows of an earlier subscription under the same id go on until the session ends.
+    /// The server refused a subscription (Refusal.subscription): it is not asked for again, and a resync that waits for
+    /// its first rows waits no longer. Rows of an earlier subscription under the same id go on until the session ends.
     /// </summary>
     /// <returns>None, or why the rows that waited were refused.</returns>
     public RefusalCode SubscriptionRefused(uint id)
@@ -280,7 +276,7 @@ public sealed class ClientCache
             : RefusalCode.None;
     }
 
-    /// <summary>A payload from truth of kind Delta or ActionResult.</summary>
+    /// <summary>A payload from the server of kind Delta or ActionResult.</summary>
     /// <returns>None, or why it was refused; the cache is as before then.</returns>
     public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload) =>
         kind switch
@@ -313,8 +309,8 @@ public sealed class ClientCache
         {
             _cancelled.Clear();
         }
-        // Also in a session that goes on: the last ones may have been lost with the connection. What truth has already
-        // costs nothing.
+        // Also in a session that goes on: the last ones may have been lost with the connection. What the server has
+        // already costs nothing.
         foreach (var subscribe in _cancelled.Concat(_subscriptions))
         {
             send.Add((Kind.Subscribe, subscribe.ToArray()));
@@ -327,7 +323,7 @@ public sealed class ClientCache
         }
         if (!resumed)
         {
-            // Another truth may count its transactions otherwise: what was confirmed comes with all rows.
+            // Another server may count its transactions otherwise: what was confirmed comes with all rows.
             _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
         }
         if (!sameSession)
@@ -525,7 +521,7 @@ public sealed class ClientCache
         _batchBytes = 0;
         if (code == RefusalCode.None)
         {
-            // After a resync truth may stand earlier than the cache did (a damaged journal): what it says counts.
+            // After a resync the server may stand earlier than the cache did (a damaged journal): what it says counts.
             Transaction = _resync ? transaction : Math.Max(Transaction, transaction);
             _unanswered.ExceptWith(_answered);
             foreach (var subscribe in _subscriptions)
@@ -607,7 +603,7 @@ public sealed class ClientCache
             Simulation.Commit();
             action.Changes.AddRange(Db.Changes);
         }
-        // A prediction that fails (a refusal, rows that are not here) shows nothing; truth's answer decides.
+        // A prediction that fails (a refusal, rows that are not here) shows nothing; the server's answer decides.
 #pragma warning disable CA1031
         catch (Exception exception)
 #pragma warning restore CA1031
@@ -669,7 +665,7 @@ public sealed class ClientCache
 
         public object? Arguments { get; } = arguments;
 
-        /// <summary>Truth's transaction once it is confirmed.</summary>
+        /// <summary>The server's transaction once it is confirmed.</summary>
         public ulong Transaction { get; set; }
 
         /// <summary>The confirmation, kept until the rows are here.</summary>

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// The one narrow interface between a truth's host and its storage: groups of transactions, appended and read in order,
+/// The one narrow interface between a world's host and its storage: groups of transactions, appended and read in order,
 /// and snapshots. Implementations know bytes only; the format is JournalFormat's.
 /// </summary>
 /// <remarks>

@@ -124,11 +124,9 @@ public sealed class Replicator
         if (table.HasCells && !view.Area && view.Index.Length > 0 && _publisher.ViewOf is not null)
             return (RefusalCode.BadArguments, $"table {table.Name} has cells: subscribe to an area, not to an index");
         var isNew = session.Find(id) is null && !session.Pending.Exists(pending => pending.Id == id);
-        if (isNew && session.Subscriptions.Count + session.Pending.Count >= options.SubscriptionsPerSessionMax)
-            return (
-                RefusalCode.Overloaded,
-                $"a session has at most {options.SubscriptionsPerSessionMax} subscriptions"
-            );
+        var countMax = options.SubscriptionsPerSessionMax;
+        if (isNew && session.Subscriptions.Count + session.Pending.Count >= countMax)
+            return (RefusalCode.Overloaded, $"a session has at most {countMax} subscriptions");
         if (feed.ParseFilter(view, out var problem) is not { } filter)
             return (RefusalCode.BadArguments, problem);
         if (view.RowSchema == table.Schema.Hash)

@@ -89,7 +89,7 @@ public sealed class SessionRegistry
         return new(RefusalCode.None, "", id) { Replaces = earlier?.Id ?? 0 };
     }
 
-    /// <summary>The connection is gone. The session may resume for <see cref="TruthOptions.ResumeWithinMs"/>.</summary>
+    /// <summary>Starts the time to resume, which is <see cref="TruthOptions.ResumeWithinMs"/>.</summary>
     public void Disconnected(ulong session, long nowMs)
     {
         _truth.Advance(nowMs);

@@ -6,10 +6,9 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TruthOptions
 {
-    // Predictions keep to the same bounds.
-    internal const int RowChangesDefault = 4096;
-    internal const int RowSizeBytesDefault = 16 * 1024;
-    internal const int StatesAskedDefault = 256;
+    private const int RowChangesDefault = 4096;
+    private const int RowSizeBytesDefault = 16 * 1024;
+    private const int StatesAskedDefault = 256;
 
     /// <summary>Most scheduled calls that wait in the world.</summary>
     private const int ScheduledMax = 100_000;
@@ -67,6 +66,10 @@ public sealed record TruthOptions
     /// 32 new random bytes at each start, and stores them nowhere. Default empty, which is predictable: for tests only.
     /// </summary>
     public ReadOnlyMemory<byte> RandomSecret { get; init; }
+
+    /// <summary>The bounds of predictions and of the shared tables.</summary>
+    internal static SimulationLimits DefaultLimits =>
+        new(new TransactionLimits(RowChangesDefault, RowSizeBytesDefault), StatesAskedDefault);
 
     internal SimulationLimits Limits =>
         new(new TransactionLimits(RowChangesMax, RowSizeBytesMax), StatesAskedMax, ScheduledMax, LoopCatchUpMsMax);

@@ -8,7 +8,7 @@ namespace Egregore.World.Zones;
 /// </summary>
 /// <remarks>
 /// Exact for the zone's own land, whose ownership records are in its journal. The rest is hearsay and may be old, but
-/// it always names a zone that knows better. Truth's thread only.
+/// it always names a zone that knows better. The world's thread only.
 /// </remarks>
 /// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
 /// <param name="here">The zone whose map this is.</param>

@@ -3,7 +3,7 @@ using Egregore.Authority.Loop;
 namespace Egregore.Server.Hosting;
 
 /// <summary>The threads of a <see cref="TruthHost"/>, which it may share with others.</summary>
-/// <param name="Truth">Runs truth.</param>
+/// <param name="Truth">Runs reducers and ticks.</param>
 /// <param name="Journal">Waits for the disk.</param>
 internal sealed record HostThreads(LoopThread Truth, LoopThread Journal) : IDisposable
 {

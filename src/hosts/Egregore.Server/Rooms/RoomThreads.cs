@@ -3,7 +3,7 @@ using Egregore.Server.Hosting;
 namespace Egregore.Server.Rooms;
 
 /// <summary>
-/// The threads that rooms share: one for each core runs truths, and <see cref="JournalsMax"/> wait for the disk, which
+/// The threads that rooms share: one for each core runs worlds, and <see cref="JournalsMax"/> wait for the disk, which
 /// takes many writes at once as fast as one. They start when rooms need them.
 /// </summary>
 internal sealed class RoomThreads : IDisposable

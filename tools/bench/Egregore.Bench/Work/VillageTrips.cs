@@ -25,7 +25,9 @@ internal static class VillageTrips
     {
         var truth = new Truth(WorldDefinition.Of(new VoxelArenaGame()), new TruthOptions(), new TruthArea.Silence());
         if (truth.Run(VoxelArenaGame.Calls.FoundVillage(), sender: default, nowMs: 1).Text is { Length: > 0 } refusal)
+        {
             throw new BenchException($"the village was not founded: {refusal}");
+        }
         var motion = (IMotion)truth.Definition.Motion!;
         var step = new StepContext(truth.Db, default, timeMs: 1);
         var (weights, heights) = (new byte[Side * Side], new byte[Side * Side]);
