@@ -85,7 +85,7 @@ public sealed class LinkTests
             while (true)
             {
                 var key = world.Random.NextKey();
-                motion.Restore(key.Peer, world.World(null).Truth.Db, state);
+                motion.Restore(key.Peer, world.World(null).Transactor.Db, state);
                 if (motion.Position(state).IsWithinRaw(8 * 256, Position.FromRaw(x * 256, 150 * 256, 0)))
                     return world.Add($"At {x}", "", null, key).WaitUntilJoined();
             }

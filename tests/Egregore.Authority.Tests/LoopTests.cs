@@ -54,10 +54,10 @@ public sealed partial class LoopTests
     {
         var world = new TestWorld(() => new Horde { With = [new Chimes()] });
         world.Advance(seconds: 1);
-        var truth = world.World(null).Truth;
+        var transactor = world.World(null).Transactor;
         var (runs, chimes) = (world.Rows<Horde.Beat>()[0].Runs, world.Rows<Chimes.Chime>().Count);
         var laterMs = (world.NowMs / 700 * 700) + 70_000 + 310;
-        truth.Tick(laterMs);
+        transactor.Tick(laterMs);
         Assert.Equal((runs + 5, laterMs - 10), (world.Rows<Horde.Beat>()[0].Runs, world.Rows<Horde.Beat>()[0].LastMs));
         Assert.Equal(laterMs - 310, Assert.Single(world.Rows<Chimes.Chime>().Skip(chimes)).AtMs);
     }

@@ -65,7 +65,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
 
             // Later lives begin from a snapshot, while the replay begins from the one before it.
             if (life == 1)
-                _world.World(null).Truth.Journal.RequestSnapshot();
+                _world.World(null).Transactor.Journal.RequestSnapshot();
             _world.Advance(seconds: 0.3);
             var trophies = _world.Rows<Horde.Trophy>();
             _world.Restart();

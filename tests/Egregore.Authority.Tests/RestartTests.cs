@@ -143,7 +143,7 @@ public sealed partial class RestartTests
         List<string> lines = [.. nextKeys];
         world.Advance(seconds: 1);
 
-        var (own, shared) = (world.World(room).Truth.Db, world.Server!.Shared!.Db);
+        var (own, shared) = (world.World(room).Transactor.Db, world.Server!.Shared!.Db);
         foreach (var (name, db) in new[] { ("room", own), ("shared", shared) })
             AddTables(name, db);
         foreach (var player in players)

@@ -18,7 +18,7 @@ public sealed partial class SharedMigrationTests
         world.AdvanceUntil(() => world.Rows<First.Purse>().Count > 0);
         if (!isKilledBeforeTheRoomStores)
             world.Advance(seconds: 1);
-        var room = world.World("a").Truth;
+        var room = world.World("a").Transactor;
         Assert.Equal(isKilledBeforeTheRoomStores, room.DurableTransaction < room.Transaction);
         world.StopServer(kill: true);
         ada.Leave();

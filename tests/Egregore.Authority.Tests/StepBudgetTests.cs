@@ -95,7 +95,7 @@ public sealed partial class StepBudgetTests
     {
         // A loop reports 32 iterations at a time.
         _world.Call(Calls.Walk(200_000 - 32, 1));
-        Assert.Equal(200_000 - 32, _world.World(null).Truth.Db.Meter.LastSteps);
+        Assert.Equal(200_000 - 32, _world.World(null).Transactor.Db.Meter.LastSteps);
         Overrun(() => _world.Call(Calls.Walk(200_000 + 32, 1)));
         Assert.Equal(999, _world.Call(Calls.Dive(998)));
         Overrun(() => _world.Call(Calls.Dive(999)));
@@ -150,7 +150,7 @@ public sealed partial class StepBudgetTests
         Assert.IsAssignableFrom<TimeoutException>(error.InnerException);
         Assert.Contains("RateLimited", Assert.Throws<InvalidOperationException>(() => eve.Call(Calls.Dive(1))).Message);
 
-        _world.World(null).Truth.Db.Meter.Clock = new Hurried();
+        _world.World(null).Transactor.Db.Meter.Clock = new Hurried();
         Assert.Contains($"{At("match")} ran for more", Overrun(() => ada.Call(Calls.Match("a", 30))).Message);
     }
 
@@ -184,7 +184,7 @@ public sealed partial class StepBudgetTests
         _world.Advance(seconds: 0.5);
 
         Assert.Equal(4, eve.Notices.Count);
-        Assert.InRange(_world.World(null).Truth.ReducersFailed, 2, 3);
+        Assert.InRange(_world.World(null).Transactor.ReducersFailed, 2, 3);
         Assert.Equal([(ada.Id, "45")], eve.Chat);
     }
 
@@ -229,18 +229,18 @@ public sealed partial class StepBudgetTests
     public void A_slow_call_runs_out_of_time_and_a_slow_loop_or_rule_has_to_pause()
     {
         var ada = _world.Join("Ada");
-        var truth = _world.World(null).Truth;
-        truth.Db.Meter.Clock = new Hurried();
+        var transactor = _world.World(null).Transactor;
+        transactor.Db.Meter.Clock = new Hurried();
 
         var error = Overrun(() => ada.Call(Calls.Walk(100_000, 1)));
         Assert.Contains($"{At("loop")} ran for more than 2,000 ms", error.Message, StringComparison.Ordinal);
         _world.Advance(seconds: 10);
         Assert.Contains("RateLimited", Assert.Throws<InvalidOperationException>(() => ada.Call(Calls.Dive(1))).Message);
 
-        var failed = truth.ReducersFailed;
+        var failed = transactor.ReducersFailed;
         _world.Call(Calls.Set("tick"));
         _world.Advance(seconds: 10);
-        Assert.Equal(failed + 1, truth.ReducersFailed);
+        Assert.Equal(failed + 1, transactor.ReducersFailed);
 
         for (var id = 0; id < 3; id++)
         {

@@ -86,7 +86,7 @@ public sealed class TransferTests(ITestOutputHelper output)
                 wallets.Sum(wallet => wallet.Coins) + pots.Sum(pot => pot.Value.Coins)
             );
             if (round % 20 == 0)
-                Array.ForEach(Rooms, room => _world.World(room).Truth.Journal.RequestSnapshot());
+                Array.ForEach(Rooms, room => _world.World(room).Transactor.Journal.RequestSnapshot());
         }
 
         output.WriteLine($"seed {seed}: {done} transfers in {round} rounds; kills: {string.Join(", ", _kills)}");
@@ -104,8 +104,8 @@ public sealed class TransferTests(ITestOutputHelper output)
             _writesLeft < 0 || (round % 2 == 1 && events++ == step * 3 % 100)
         );
         var isAhead = Rooms
-            .Select(room => _world.World(room).Truth)
-            .Any(truth => truth.Transaction > truth.DurableTransaction);
+            .Select(room => _world.World(room).Transactor)
+            .Any(transactor => transactor.Transaction > transactor.DurableTransaction);
         if (round % 2 == 1)
             Count(isAhead ? "while a room writes" : "while no room writes");
         _world.StopServer(kill: true);

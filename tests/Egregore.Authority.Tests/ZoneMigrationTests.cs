@@ -51,7 +51,7 @@ public sealed partial class ZoneMigrationTests
     public void A_player_between_two_zones_is_converted_once(bool hasArrived)
     {
         WalkEast();
-        var (west, east) = (_world.World(null).Truth, _world.World(East).Truth);
+        var (west, east) = (_world.World(null).Transactor, _world.World(East).Transactor);
         _world.AdvanceUntil(() =>
             hasArrived
                 ? east.Zone!.Players.WhereIs(_ada.Id) is { Zone: "" } && east.DurableTransaction == east.Transaction
@@ -62,8 +62,8 @@ public sealed partial class ZoneMigrationTests
 
         _isNew = true;
         _world.StartServer();
-        Assert.Single(_world.World(null).Truth.Zone!.Players.InTransit);
-        _world.AdvanceUntil(() => !_world.World(null).Truth.Zone!.Players.InTransit.Any());
+        Assert.Single(_world.World(null).Transactor.Zone!.Players.InTransit);
+        _world.AdvanceUntil(() => !_world.World(null).Transactor.Zone!.Players.InTransit.Any());
 
         Assert.Equal([new(_ada.Id, 100)], _world.Rows<NewFrontier.Purse>(East));
     }
@@ -75,15 +75,15 @@ public sealed partial class ZoneMigrationTests
         var flag = Assert.Single(_world.Rows<Frontier.Flag>());
         _ada.Leave();
         var quadrant = new ZoneId(1, 1, 1);
-        var truth = _world.World(null).Truth;
-        Assert.True(truth.Zone!.Regions.Give(quadrant, sightCells: 2, bytesMax: 1 << 20, _world.NowMs));
-        _world.AdvanceUntil(() => truth.Zone!.Regions.Handoffs.Any());
+        var transactor = _world.World(null).Transactor;
+        Assert.True(transactor.Zone!.Regions.Give(quadrant, sightCells: 2, bytesMax: 1 << 20, _world.NowMs));
+        _world.AdvanceUntil(() => transactor.Zone!.Regions.Handoffs.Any());
         _world.StopServer(kill: true);
 
         _isNew = true;
         _world.StartServer();
-        var handoff = Assert.Single(_world.World(null).Truth.Zone!.Regions.Handoffs);
-        Assert.True(_world.World(quadrant.ToString()).Truth.Zone!.Regions.Accept(handoff, _world.NowMs));
+        var handoff = Assert.Single(_world.World(null).Transactor.Zone!.Regions.Handoffs);
+        Assert.True(_world.World(quadrant.ToString()).Transactor.Zone!.Regions.Accept(handoff, _world.NowMs));
 
         Assert.Equal([new(2, flag.X, flag.Y)], _world.Rows<NewFrontier.Banner>(quadrant.ToString()));
     }

@@ -51,7 +51,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         Assert.True(new PgSharedJournal(_data, _options).Snapshots()[0] > 1);
         Assert.Equal(
             counts.Sum(),
-            OpenRoom(Node(new First()), new First(), "new").Truth.Db.Rows<First.Counter>()[0].Value
+            OpenRoom(Node(new First()), new First(), "new").Transactor.Db.Rows<First.Counter>()[0].Value
         );
     }
 
@@ -59,12 +59,12 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
     public void A_room_that_has_moved_cannot_commit_and_its_next_node_gets_what_it_had_committed()
     {
         var before = OpenRoom(Node(new First()), new First(), "room");
-        before.Truth.Run(First.Calls.Count(), default, 1);
+        before.Transactor.Run(First.Calls.Count(), default, 1);
         var after = OpenRoom(Node(new First()), new First(), "room");
-        before.Truth.Run(First.Calls.Count(), default, 2);
-        Assert.True(Assert.Throws<JournalStoreException>(before.Truth.Journal.TakeGroup).IsTaken);
-        Assert.Equal(1, after.Truth.Db.Rows<First.Counter>()[0].Value);
-        Assert.Equal(1, after.Truth.Db.Rows<First.Local>()[0].Value);
+        before.Transactor.Run(First.Calls.Count(), default, 2);
+        Assert.True(Assert.Throws<JournalStoreException>(before.Transactor.Journal.TakeGroup).IsTaken);
+        Assert.Equal(1, after.Transactor.Db.Rows<First.Counter>()[0].Value);
+        Assert.Equal(1, after.Transactor.Db.Rows<First.Local>()[0].Value);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         var newest = OpenRoom(Node(new WithField()), new WithField(), "new");
         Assert.Equal(Wire.RefusalCode.StorageUnavailable, room.Count());
         await ended.Task.WaitAsync(patience.Token);
-        Assert.Equal(2, newest.Truth.Db.Rows<WithField.Counter>()[0].Value);
+        Assert.Equal(2, newest.Transactor.Db.Rows<WithField.Counter>()[0].Value);
         Assert.Throws<SchemaRefusedException>(Node(new First()).Open);
     }
 
@@ -114,22 +114,22 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
     private Room OpenRoom(SharedData node, Game game, string name)
     {
         var store = new PgJournalStore(_data, name, _options);
-        var truth = node.OpenWorld(name, store, recovery =>
+        var transactor = node.OpenWorld(name, store, recovery =>
             WorldRecovery.Open(WorldDefinition.Of(game), store, recovery: recovery)
-        ).Truth;
-        _ = new SharedLink(node, truth, name, store, new SharedOptions());
-        return new Room(truth, store);
+        ).Transactor;
+        _ = new SharedLink(node, transactor, name, store, new SharedOptions());
+        return new Room(transactor, store);
     }
 
-    private sealed record Room(Truth Truth, IJournalStore Store)
+    private sealed record Room(Transactor Transactor, IJournalStore Store)
     {
         public Wire.RefusalCode Count()
         {
-            var outcome = Truth.Run(First.Calls.Count(), default, 1);
-            if (Truth.Journal.TakeGroup() is { } group)
+            var outcome = Transactor.Run(First.Calls.Count(), default, 1);
+            if (Transactor.Journal.TakeGroup() is { } group)
             {
                 Store.Append(group.Number, group.Bytes.Span);
-                Truth.Journal.Persisted(group);
+                Transactor.Journal.Persisted(group);
             }
 
             return outcome.Code;

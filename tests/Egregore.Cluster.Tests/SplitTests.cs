@@ -141,19 +141,19 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         return command.ExecuteScalar();
     }
 
-    private Truth Open(string world)
+    private Transactor Open(string world)
     {
         using var store = new PgJournalStore(
             _data,
             world,
             new ClusterOptions { Database = postgres.Database, NodeUrl = "http://test" }
         );
-        var truth = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new Unheard()).Truth;
-        truth.EnterZone(ZoneId.TryParse(world, out var zone) ? zone : default, splits: true, 0);
-        return truth;
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new Unheard()).Transactor;
+        transactor.EnterZone(ZoneId.TryParse(world, out var zone) ? zone : default, splits: true, 0);
+        return transactor;
     }
 
-    private sealed class Unheard : ITruthOutput
+    private sealed class Unheard : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -51,8 +51,8 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         var (awake, _) = await RestAsync(await BlastAsync(ada, 1.4));
         var after = await WorkAsync();
         PrintLateFrames(before, after, $"of a blast with {awake} bodies");
-        var (helped, truth) = AnswersBetween(before, after);
-        output.WriteLine($"{helped} answers by helpers, {truth} by the server");
+        var (helped, transactor) = AnswersBetween(before, after);
+        output.WriteLine($"{helped} answers by helpers, {transactor} by the server");
         Assert.True(helped > 0, $"no helper answered\n{after}");
         Assert.True(
             Helpers(after, "helpers").EnumerateArray().Sum(helper => helper.GetProperty("credits").GetDouble()) > 0,
@@ -144,7 +144,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         output.WriteLine($"{late} of {frames} frames {what} were late");
     }
 
-    private static (long Helped, long Truth) AnswersBetween(JsonElement before, JsonElement after) =>
+    private static (long Helped, long Transactor) AnswersBetween(JsonElement before, JsonElement after) =>
         (
             Physics(after, "byHelpers") - Physics(before, "byHelpers"),
             Physics(after, "byTruth") - Physics(before, "byTruth")

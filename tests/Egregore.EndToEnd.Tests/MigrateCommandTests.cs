@@ -8,7 +8,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary><c>egregore migrate</c> with CoinRush, on worlds whose coins had smaller coordinates.</summary>
 [Trait("Suite", "Full")]
-public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
+public sealed partial class MigrateCommandTests : ITransactorOutput, IDisposable
 {
     private const int CoinsPerCall = 4_000;
     private const int KilledBySigxfsz = 128 + 25;
@@ -50,22 +50,24 @@ public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
         Assert.Contains("2 of 3 journals were migrated", await RunAsync(0), StringComparison.Ordinal);
         Assert.StartsWith("0 of 3 journals would be", await RunAsync(0, "--dry-run"), StringComparison.Ordinal);
         using var store = new SqliteJournalStore(worlds[1]);
-        var coins = WorldRecovery.Open(WorldDefinition.Of(new CoinRush()), store, this).Truth.Db.Rows<CoinRush.Coin>();
+        var coins = WorldRecovery
+            .Open(WorldDefinition.Of(new CoinRush()), store, this)
+            .Transactor.Db.Rows<CoinRush.Coin>();
         Assert.Equal(Enumerable.Range(0, 40 * CoinsPerCall).Select(id => new CoinRush.Coin(id, -1, (short)id)), coins);
     }
 
-    void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+    void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
-    void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
+    void ITransactorOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
 
     private string Write(string folder, int calls)
     {
         var path = Path.Combine(_data, folder, "world.db");
         using var store = new SqliteJournalStore(path);
-        var truth = WorldRecovery.Open(WorldDefinition.Of(new SmallCoins()), store, this).Truth;
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new SmallCoins()), store, this).Transactor;
         for (var call = 0; call < calls; call++)
-            truth.Run(SmallCoins.Calls.Scatter(), default, 1);
-        var group = truth.Journal.TakeGroup()!;
+            transactor.Run(SmallCoins.Calls.Scatter(), default, 1);
+        var group = transactor.Journal.TakeGroup()!;
         store.Append(group.Number, group.Bytes.Span);
         return path;
     }

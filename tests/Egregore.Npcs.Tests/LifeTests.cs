@@ -167,7 +167,7 @@ public sealed class LifeTests
         world.IsDiskFull = false;
         world.Advance(1);
         Assert.Single(world.Rows<Npc>());
-        Assert.Equal(1, world.World(null).Truth.Simulation.Avatars.Count);
+        Assert.Equal(1, world.World(null).Transactor.Simulation.Avatars.Count);
     }
 
     [Fact]

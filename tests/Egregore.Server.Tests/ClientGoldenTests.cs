@@ -79,12 +79,12 @@ public sealed class ClientGoldenTests
         var json = File.ReadAllText(Golden("client-calls.json"));
         var calls = JsonSerializer.Deserialize<Dictionary<string, string>>(json)!;
         var output = new Output();
-        var truth = new Truth(World, new TruthOptions(), output);
-        var session = truth.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var transactor = new Transactor(World, new TransactorOptions(), output);
+        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
         uint request = 0;
         foreach (var (_, arguments) in calls)
         {
-            truth.Calls.Submit(
+            transactor.Calls.Submit(
                 session,
                 new ActionRequest
                 {
@@ -96,7 +96,7 @@ public sealed class ClientGoldenTests
             );
         }
 
-        var things = truth.Db.Table<EveryKindGame.Thing, ulong>();
+        var things = transactor.Db.Table<EveryKindGame.Thing, ulong>();
         Assert.Equal(Text(Full), Text(things.Find(Full.Id)));
         Assert.Equal(Text(Plain), Text(things.Find(Plain.Id)));
     }
@@ -113,7 +113,7 @@ public sealed class ClientGoldenTests
         return Path.Combine(folder, "web", "test", "golden", name);
     }
 
-    private sealed class Output : ITruthOutput
+    private sealed class Output : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -66,9 +66,9 @@ public sealed class ServerCodeTests
         Assert.Equal(World.Journal.SchemaDigest.Of(own).ToArray(), World.Journal.SchemaDigest.Of(page).ToArray());
         Assert.Null(type.GetMethod("Notify", Declared));
         var failures = new Failures();
-        var truth = new Truth(page, new TruthOptions(), failures);
-        truth.Run(Vault.Calls.Guess(""), default, 0);
-        truth.Run(Vault.Calls.Dig("ada"), default, 0);
+        var transactor = new Transactor(page, new TransactorOptions(), failures);
+        transactor.Run(Vault.Calls.Guess(""), default, 0);
+        transactor.Run(Vault.Calls.Dig("ada"), default, 0);
         Assert.Equal("Vault.Guess runs only on the server.", failures[0]);
         // The predicted reducer has run through the reducer that it calls, up to the effect that a prediction skips.
         Assert.StartsWith("notify is not an [Effect]", failures[1], StringComparison.Ordinal);
@@ -80,7 +80,7 @@ public sealed class ServerCodeTests
             bytes.AsSpan().IndexOf(encoding.GetBytes(text.ToLowerInvariant())) >= 0
         );
 
-    private sealed class Failures : List<string>, ITruthOutput
+    private sealed class Failures : List<string>, ITransactorOutput
     {
         public void Send(ulong session, Wire.Kind kind, ReadOnlySpan<byte> payload) { }
 

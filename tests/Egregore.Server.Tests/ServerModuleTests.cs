@@ -181,7 +181,7 @@ public sealed partial class ServerModuleTests
                 world.Send(player, Encoding.UTF8.GetBytes($"{greeting}, {name}"));
             }
 
-            public override object Report(long nowMs) => new { Guests = world.Truth.Db.Rows<Guest>().Count };
+            public override object Report(long nowMs) => new { Guests = world.Transactor.Db.Rows<Guest>().Count };
         }
     }
 

@@ -6,13 +6,13 @@ using Egregore.World;
 namespace Egregore.Storage.KillTarget;
 
 /// <summary>The smallest program on truth's thread: runs what was posted, and ticks.</summary>
-internal sealed class Inbox(Truth truth) : ITruthWork
+internal sealed class Inbox(Transactor transactor) : ILoopWork
 {
-    private readonly ConcurrentQueue<Action<Truth, long>> _posted = new();
+    private readonly ConcurrentQueue<Action<Transactor, long>> _posted = new();
     private volatile TaskCompletionSource _ticked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The host that runs this; set before the first post.</summary>
-    public TruthHost? Host { get; set; }
+    public WorldLoop? Host { get; set; }
 
     public bool IsStopped { get; private set; }
 
@@ -22,29 +22,29 @@ internal sealed class Inbox(Truth truth) : ITruthWork
     public Task NextTickAsync() => _ticked.Task;
 
     /// <summary>A host with an inbox, started.</summary>
-    public static (TruthHost Host, Inbox Inbox) Start(
-        Truth truth,
+    public static (WorldLoop Host, Inbox Inbox) Start(
+        Transactor transactor,
         World.Journal.IJournalStore store,
-        TruthHostOptions options
+        WorldLoopOptions options
     )
     {
-        var inbox = new Inbox(truth);
-        var host = new TruthHost(truth, store, inbox, options, TimeProvider.System, HostThreads.Dedicated());
+        var inbox = new Inbox(transactor);
+        var host = new WorldLoop(transactor, store, inbox, options, TimeProvider.System, HostThreads.Dedicated());
         inbox.Host = host;
         host.Start();
         return (host, inbox);
     }
 
-    public void Post(Action<Truth, long> work)
+    public void Post(Action<Transactor, long> work)
     {
         _posted.Enqueue(work);
         Host!.Wake();
     }
 
-    public Task<T> InvokeAsync<T>(Func<Truth, long, T> work)
+    public Task<T> InvokeAsync<T>(Func<Transactor, long, T> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post((truth, now) => done.SetResult(work(truth, now)));
+        Post((transactor, now) => done.SetResult(work(transactor, now)));
         return done.Task;
     }
 
@@ -52,7 +52,7 @@ internal sealed class Inbox(Truth truth) : ITruthWork
     {
         while (_posted.TryDequeue(out var work))
         {
-            work(truth, nowMs);
+            work(transactor, nowMs);
         }
     }
 
@@ -60,8 +60,8 @@ internal sealed class Inbox(Truth truth) : ITruthWork
     {
         var ticked = _ticked;
         _ticked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        truth.Tick(nowMs);
-        truth.Replicator.Flush();
+        transactor.Tick(nowMs);
+        transactor.Replicator.Flush();
         ticked.SetResult();
     }
 

@@ -18,21 +18,21 @@ var world = WorldRecovery.Open(
     definition,
     store,
     output,
-    new TruthOptions { RandomSecret = BitConverter.GetBytes((ulong)request + 1), ResumeWithinMs = 1_000_000_000 }
+    new TransactorOptions { RandomSecret = BitConverter.GetBytes((ulong)request + 1), ResumeWithinMs = 1_000_000_000 }
 );
 if (world.Damage is not null)
 {
     Console.Out.WriteLine($"damage {world.Damage}");
 }
 (var host, var inbox) = Inbox.Start(
-    world.Truth,
+    world.Transactor,
     store,
-    new TruthHostOptions { TickRateHz = 200, SnapshotEveryBytes = 100_000 }
+    new WorldLoopOptions { TickRateHz = 200, SnapshotEveryBytes = 100_000 }
 );
 using var running = host;
 var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-var opening = await inbox.InvokeAsync((truth, _) => truth.Sessions.Open(new PeerId(1, 1), session, 0, now));
-Console.Out.WriteLine($"session {opening.Session} {world.Truth.Transaction}");
+var opening = await inbox.InvokeAsync((transactor, _) => transactor.Sessions.Open(new PeerId(1, 1), session, 0, now));
+Console.Out.WriteLine($"session {opening.Session} {world.Transactor.Transaction}");
 while (true)
 {
     var number = request++;
@@ -48,11 +48,11 @@ while (true)
         }.ToArray(),
     }.ToArray();
     await output.WaitAsync();
-    inbox.Post((truth, time) => truth.Calls.Submit(opening.Session, action, time));
+    inbox.Post((transactor, time) => transactor.Calls.Submit(opening.Session, action, time));
 }
 
 /// <summary>Prints what is acknowledged, and lets a bounded number of requests be on their way.</summary>
-internal sealed class Acknowledge : ITruthOutput, IDisposable
+internal sealed class Acknowledge : ITransactorOutput, IDisposable
 {
     private readonly SemaphoreSlim _room = new(64);
 

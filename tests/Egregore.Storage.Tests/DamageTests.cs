@@ -41,22 +41,22 @@ public sealed class DamageTests
                 if (world.Damage is null)
                 {
                     // The bytes belonged to nothing that is kept.
-                    Assert.Equal(120ul, world.Truth.Transaction);
+                    Assert.Equal(120ul, world.Transactor.Transaction);
                     continue;
                 }
                 found++;
                 Assert.Equal(
-                    world.Damage.Transaction is 0 ? world.Truth.Transaction : world.Damage.Transaction - 1,
-                    world.Truth.Transaction
+                    world.Damage.Transaction is 0 ? world.Transactor.Transaction : world.Damage.Transaction - 1,
+                    world.Transactor.Transaction
                 );
-                Assert.Equal((int)world.Truth.Transaction, world.Truth.Db.Table(journal.Game.Counters).Count);
+                Assert.Equal((int)world.Transactor.Transaction, world.Transactor.Db.Table(journal.Game.Counters).Count);
                 Assert.Equal(bytes, File.ReadAllBytes(world.SetAside!));
                 // The world goes on from there.
-                Journal.Add(world.Truth, 1000, "after");
-                Journal.Persist(world.Truth, store);
+                Journal.Add(world.Transactor, 1000, "after");
+                Journal.Persist(world.Transactor, store);
                 var again = WorldRecovery.Open(journal.Definition, store, new Nobody());
                 Assert.Null(again.Damage);
-                Assert.Equal(world.Truth.Db.StateHash(), again.Truth.Db.StateHash());
+                Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
             }
             catch (JournalStoreException exception)
             {
@@ -80,7 +80,7 @@ public sealed class DamageTests
         using var store = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.NotNull(world.Damage);
-        Assert.InRange(world.Truth.Transaction, 10ul, 199ul);
+        Assert.InRange(world.Transactor.Transaction, 10ul, 199ul);
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class DamageTests
         using var store = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.Equal(51ul, world.Damage!.Transaction);
-        Assert.Equal(hash, world.Truth.Db.StateHash());
+        Assert.Equal(hash, world.Transactor.Db.StateHash());
         Assert.Equal(bytes, File.ReadAllBytes(world.SetAside!));
         Assert.False(File.Exists(journal.File + ".salvage"));
         Assert.Null(WorldRecovery.Open(journal.Definition, store, new Nobody()).Damage);
@@ -127,7 +127,7 @@ public sealed class DamageTests
         using var store = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.Contains("but had 50", world.Damage!.Reason, StringComparison.Ordinal);
-        Assert.InRange(world.Truth.Transaction, 1ul, 49ul);
+        Assert.InRange(world.Transactor.Transaction, 1ul, 49ul);
         Assert.Equal(log, File.ReadAllBytes(world.SetAside + "-wal"));
         Assert.Null(WorldRecovery.Open(journal.Definition, store, new Nobody()).Damage);
     }
@@ -159,7 +159,7 @@ public sealed class DamageTests
         File.Delete(journal.File + ".lock");
         File.Delete(journal.File + "-wal");
         using var anew = journal.Store();
-        Assert.Equal(0ul, WorldRecovery.Open(journal.Definition, anew, new Nobody()).Truth.Transaction);
+        Assert.Equal(0ul, WorldRecovery.Open(journal.Definition, anew, new Nobody()).Transactor.Transaction);
     }
 
     /// <summary>The files that a killed server leaves: 50 groups, all still in the write-ahead log.</summary>

@@ -37,22 +37,22 @@ public sealed class Journal : IDisposable
     /// <summary>The same in any store.</summary>
     public byte[] Fill(IJournalStore store, int groups, int noteBytes, bool snapshot = false)
     {
-        var truth = WorldRecovery.Open(Definition, store, new Nobody()).Truth;
+        var transactor = WorldRecovery.Open(Definition, store, new Nobody()).Transactor;
         for (var i = 1; i <= groups; i++)
         {
-            Add(truth, (ulong)i, new string('n', noteBytes));
-            Persist(truth, store);
+            Add(transactor, (ulong)i, new string('n', noteBytes));
+            Persist(transactor, store);
         }
         if (snapshot)
         {
-            truth.Journal.RequestSnapshot();
-            truth.Journal.TakeSnapshot()!.WriteAll(store);
+            transactor.Journal.RequestSnapshot();
+            transactor.Journal.TakeSnapshot()!.WriteAll(store);
         }
-        return truth.Db.StateHash();
+        return transactor.Db.StateHash();
     }
 
-    public static CallOutcome Add(Truth truth, ulong id, string note) =>
-        truth.Run(
+    public static CallOutcome Add(Transactor transactor, ulong id, string note) =>
+        transactor.Run(
             "add",
             new Add
             {
@@ -64,12 +64,12 @@ public sealed class Journal : IDisposable
             1_000_000
         );
 
-    public static void Persist(Truth truth, IJournalStore store)
+    public static void Persist(Transactor transactor, IJournalStore store)
     {
-        while (truth.Journal.TakeGroup() is { } group)
+        while (transactor.Journal.TakeGroup() is { } group)
         {
             store.Append(group.Number, group.Bytes.Span);
-            truth.Journal.Persisted(group);
+            transactor.Journal.Persisted(group);
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class Journal : IDisposable
 }
 
 /// <summary>Nobody listens.</summary>
-public sealed class Nobody : ITruthOutput
+public sealed class Nobody : ITransactorOutput
 {
     public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

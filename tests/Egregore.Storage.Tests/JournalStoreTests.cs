@@ -40,23 +40,23 @@ public abstract class JournalStoreTests
             hash = journal.Fill(filled, 50, 500, snapshot: true);
         using var store = Open(journal);
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
-        Assert.Equal(hash, world.Truth.Db.StateHash());
+        Assert.Equal(hash, world.Transactor.Db.StateHash());
         Assert.Equal(0, world.Transactions);
         for (var round = 0; round < 3; round++)
         {
             for (ulong i = 1; i <= 20; i++)
             {
-                Journal.Add(world.Truth, i, $"{round}");
-                Journal.Persist(world.Truth, store);
+                Journal.Add(world.Transactor, i, $"{round}");
+                Journal.Persist(world.Transactor, store);
             }
-            world.Truth.Journal.RequestSnapshot();
-            world.Truth.Journal.TakeSnapshot()!.WriteAll(store);
+            world.Transactor.Journal.RequestSnapshot();
+            world.Transactor.Journal.TakeSnapshot()!.WriteAll(store);
         }
         Assert.Equal(2, store.Snapshots().Count);
         Assert.Equal(20, store.ReadGroups(0).Count());
         Assert.Equal(
-            world.Truth.Db.StateHash(),
-            WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth.Db.StateHash()
+            world.Transactor.Db.StateHash(),
+            WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor.Db.StateHash()
         );
     }
 
@@ -79,12 +79,12 @@ public abstract class JournalStoreTests
         store.Append(8, [1, 2, 3]);
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.Equal(8ul, world.Damage!.Group);
-        Assert.Equal(7ul, world.Truth.Transaction);
+        Assert.Equal(7ul, world.Transactor.Transaction);
         Assert.NotEmpty(world.SetAside!);
-        Journal.Add(world.Truth, 1, "on it goes");
-        Journal.Persist(world.Truth, store);
+        Journal.Add(world.Transactor, 1, "on it goes");
+        Journal.Persist(world.Transactor, store);
         var again = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.Null(again.Damage);
-        Assert.Equal(world.Truth.Db.StateHash(), again.Truth.Db.StateHash());
+        Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
     }
 }

@@ -23,10 +23,10 @@ public sealed class KillTests
             using var store = journal.Store();
             var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
             Assert.Null(world.Damage);
-            Check(world.Truth, journal, acknowledged);
+            Check(world.Transactor, journal, acknowledged);
             var replay = JournalReplay.Run(journal.Definition, store);
             Assert.True(replay.IsEqual, string.Join("; ", replay.Mismatches.Take(3)));
-            Assert.Equal(Convert.ToHexStringLower(world.Truth.Db.StateHash()), replay.StateHash);
+            Assert.Equal(Convert.ToHexStringLower(world.Transactor.Db.StateHash()), replay.StateHash);
             // The next life sends again what was not acknowledged, as a client does.
             next = acknowledged + 1;
         }
@@ -34,11 +34,13 @@ public sealed class KillTests
     }
 
     /// <summary>Requests 1 to some n at least the last acknowledged ran, each once: the sums say so.</summary>
-    private static void Check(Truth truth, Journal journal, uint acknowledged)
+    private static void Check(Transactor transactor, Journal journal, uint acknowledged)
     {
         ulong[] sums =
         [
-            .. Enumerable.Range(0, 7).Select(id => truth.Db.Table(journal.Game.Counters).Find((ulong)id)?.Value ?? 0),
+            .. Enumerable
+                .Range(0, 7)
+                .Select(id => transactor.Db.Table(journal.Game.Counters).Find((ulong)id)?.Value ?? 0),
         ];
         var expected = new ulong[7];
         uint ran = 0;

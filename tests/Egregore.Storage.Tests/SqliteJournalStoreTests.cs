@@ -17,11 +17,11 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         using var store = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
         Assert.Null(world.Damage);
-        var counters = world.Truth.Db.Table(journal.Game.Counters);
+        var counters = world.Transactor.Db.Table(journal.Game.Counters);
         Assert.True(counters.Rows.Sum(counter => (long)counter.Value) >= 30 * 31 / 2);
         Assert.True(JournalReplay.Run(journal.Definition, store).IsEqual);
-        Journal.Add(world.Truth, 1, "on it goes");
-        Journal.Persist(world.Truth, store);
+        Journal.Add(world.Transactor, 1, "on it goes");
+        Journal.Persist(world.Transactor, store);
     }
 
     [Fact]
@@ -42,14 +42,14 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     {
         using var journal = new Journal();
         using var store = journal.Store(new SqliteJournalOptions { JournalSizeBytesMax = 300_000 });
-        var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
-        var kept = FillUp(truth, store);
+        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        var kept = FillUp(transactor, store);
         Assert.InRange(kept, 10, 60);
         // A snapshot replaces the groups: there is space again.
-        truth.Journal.RequestSnapshot();
+        transactor.Journal.RequestSnapshot();
         store.Append(ulong.MaxValue >> 1, [1]);
         store.CompleteSnapshot(0, (ulong)kept - 3, 0);
-        Assert.True(FillUp(truth, store) > 0);
+        Assert.True(FillUp(transactor, store) > 0);
     }
 
     [SmallDiskFact]
@@ -62,41 +62,41 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         byte[] hash;
         using (var store = journal.Store(new SqliteJournalOptions { CheckpointPages = 50 }))
         {
-            var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
-            Assert.True(FillUp(truth, store) > 0);
+            var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+            Assert.True(FillUp(transactor, store) > 0);
             System.IO.File.Delete(ballast);
-            Assert.True(FillUp(truth, store) > 0);
-            hash = truth.Db.StateHash();
+            Assert.True(FillUp(transactor, store) > 0);
+            hash = transactor.Db.StateHash();
         }
         using var again = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, again, new Nobody());
         Assert.Null(world.Damage);
-        Assert.Equal(hash, world.Truth.Db.StateHash());
+        Assert.Equal(hash, world.Transactor.Db.StateHash());
     }
 
     /// <summary>
     /// Appends until the store refuses; gives how many groups were kept. Truth is as after the last of them.
     /// </summary>
-    private static int FillUp(Truth truth, SqliteJournalStore store)
+    private static int FillUp(Transactor transactor, SqliteJournalStore store)
     {
         for (var kept = 0; kept < 2000; kept++)
         {
-            var before = truth.Db.StateHash();
-            var transaction = truth.Transaction;
-            Journal.Add(truth, (ulong)(kept % 5) + 1, new string('x', 8000));
-            var group = truth.Journal.TakeGroup()!;
+            var before = transactor.Db.StateHash();
+            var transaction = transactor.Transaction;
+            Journal.Add(transactor, (ulong)(kept % 5) + 1, new string('x', 8000));
+            var group = transactor.Journal.TakeGroup()!;
             try
             {
                 store.Append(group.Number, group.Bytes.Span);
-                truth.Journal.Persisted(group);
+                transactor.Journal.Persisted(group);
             }
             catch (JournalStoreException exception)
             {
                 Assert.True(exception.Full, exception.Message);
                 Assert.Contains("no space left", exception.Message, StringComparison.Ordinal);
-                truth.Journal.Failed(group, exception.Message);
-                Assert.Equal(before, truth.Db.StateHash());
-                Assert.Equal(transaction, truth.Transaction);
+                transactor.Journal.Failed(group, exception.Message);
+                Assert.Equal(before, transactor.Db.StateHash());
+                Assert.Equal(transaction, transactor.Transaction);
                 return kept;
             }
         }

@@ -5,7 +5,7 @@ using Egregore.World.Journal;
 namespace Egregore.Tests;
 
 /// <summary>A game on a truth of its own: players come, call reducers and get an answer.</summary>
-internal sealed class GameRun : ITruthOutput
+internal sealed class GameRun : ITransactorOutput
 {
     private readonly Dictionary<PeerId, ulong> _sessions = [];
     private readonly List<ActionResult> _results = [];
@@ -18,16 +18,16 @@ internal sealed class GameRun : ITruthOutput
     {
         _store = store;
         var world = WorldDefinition.Of(game);
-        Truth = store is null
-            ? new Truth(world, new TruthOptions(), this)
-            : WorldRecovery.Open(world, store, this).Truth;
+        Transactor = store is null
+            ? new Transactor(world, new TransactorOptions(), this)
+            : WorldRecovery.Open(world, store, this).Transactor;
     }
 
-    public Truth Truth { get; }
+    public Transactor Transactor { get; }
 
     public long Now { get; private set; } = 1_000_000;
 
-    public Database Db => Truth.Db;
+    public Database Db => Transactor.Db;
 
     public List<Exception> Failures { get; } = [];
 
@@ -36,18 +36,19 @@ internal sealed class GameRun : ITruthOutput
 
     public void Join(PeerId player)
     {
-        _sessions[player] = Truth.Sessions.Open(player, 0, 0, Now).Session;
+        _sessions[player] = Transactor.Sessions.Open(player, 0, 0, Now).Session;
         Persist();
     }
 
     public void Leave(PeerId player)
     {
-        Truth.Sessions.End(_sessions[player], Now);
+        Transactor.Sessions.End(_sessions[player], Now);
         Persist();
     }
 
     /// <summary>Puts a player somewhere, as the server does with what it hears.</summary>
-    public void Move(PeerId player, ReadOnlySpan<byte> state) => Truth.Simulation.Avatars.Set(player, state.ToArray());
+    public void Move(PeerId player, ReadOnlySpan<byte> state) =>
+        Transactor.Simulation.Avatars.Set(player, state.ToArray());
 
     /// <summary>Calls a reducer; gives why it was refused, or nothing.</summary>
     public string Call(PeerId player, ReducerCall call)
@@ -58,7 +59,7 @@ internal sealed class GameRun : ITruthOutput
             Reducer = call.Reducer,
             Arguments = call.Arguments,
         };
-        Truth.Calls.Submit(_sessions[player], request.ToArray(), Now);
+        Transactor.Calls.Submit(_sessions[player], request.ToArray(), Now);
         Persist();
         var result = Assert.Single(_results);
         _results.Clear();
@@ -68,19 +69,19 @@ internal sealed class GameRun : ITruthOutput
 
     public void TakeSnapshot()
     {
-        Truth.Journal.RequestSnapshot();
-        Truth.Journal.TakeSnapshot()!.WriteAll(_store!);
+        Transactor.Journal.RequestSnapshot();
+        Transactor.Journal.TakeSnapshot()!.WriteAll(_store!);
     }
 
     /// <summary>Time goes by, and what was scheduled runs.</summary>
     public void Wait(long ms)
     {
         Now += ms;
-        Truth.Tick(Now);
+        Transactor.Tick(Now);
         Persist();
     }
 
-    void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
+    void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
     {
         if (kind == Kind.ActionResult)
         {
@@ -89,16 +90,16 @@ internal sealed class GameRun : ITruthOutput
         }
     }
 
-    void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Failures.Add(exception);
+    void ITransactorOutput.ReducerFailed(string reducer, Exception exception) => Failures.Add(exception);
 
-    void ITruthOutput.ReducerRejected(string reducer, string reason) => Rejections.Add($"{reducer}: {reason}");
+    void ITransactorOutput.ReducerRejected(string reducer, string reason) => Rejections.Add($"{reducer}: {reason}");
 
     private void Persist()
     {
-        if (Truth.Journal.TakeGroup() is { } group)
+        if (Transactor.Journal.TakeGroup() is { } group)
         {
             _store?.Append(group.Number, group.Bytes.Span);
-            Truth.Journal.Persisted(group);
+            Transactor.Journal.Persisted(group);
         }
         Assert.Empty(Failures);
     }

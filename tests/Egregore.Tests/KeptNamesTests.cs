@@ -10,9 +10,9 @@ public sealed class KeptNamesTests
     {
         var run = new GameRun(new CoinRush());
         for (var i = 0; i <= StoredNames.NamesMax; i++)
-            StoredNames.Keep(run.Truth, new PeerId(1, (ulong)i), $"player {i}", i);
-        StoredNames.Keep(run.Truth, new PeerId(1, 1), "Ada", 5_000);
-        StoredNames.Keep(run.Truth, new PeerId(2, 0), "Bob", 6_000);
+            StoredNames.Keep(run.Transactor, new PeerId(1, (ulong)i), $"player {i}", i);
+        StoredNames.Keep(run.Transactor, new PeerId(1, 1), "Ada", 5_000);
+        StoredNames.Keep(run.Transactor, new PeerId(2, 0), "Bob", 6_000);
 
         var names = run.Db.Table<KeptName, string>();
         Assert.Equal(StoredNames.NamesMax, names.Count);

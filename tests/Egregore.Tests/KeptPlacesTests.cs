@@ -12,11 +12,11 @@ public sealed class KeptPlacesTests
     {
         var run = new GameRun(new SmallGame());
         for (var i = 0; i < 100; i++)
-            StoredPositions.Keep(new Still(), run.Truth, new PeerId(1, (ulong)i), [1], i);
-        StoredPositions.Keep(new Still(), run.Truth, new PeerId(1, 0), [2], 200);
+            StoredPositions.Keep(new Still(), run.Transactor, new PeerId(1, (ulong)i), [1], i);
+        StoredPositions.Keep(new Still(), run.Transactor, new PeerId(1, 0), [2], 200);
         Assert.Equal(100, run.Db.Table<KeptPlace, PeerId>().Count);
 
-        StoredPositions.Keep(new Still(), run.Truth, new PeerId(2, 0), [3], 201);
+        StoredPositions.Keep(new Still(), run.Transactor, new PeerId(2, 0), [3], 201);
         Assert.InRange(run.Db.Table<KeptPlace, PeerId>().Count, 90, 100);
         Assert.Equal([2], Find(run.Db, new PeerId(1, 0)));
         Assert.Null(Find(run.Db, new PeerId(1, 1)));
@@ -29,7 +29,7 @@ public sealed class KeptPlacesTests
     {
         var run = new GameRun(new SmallGame());
         IMotion before = new Standing<Xy>();
-        before.Keep(run.Truth, new PeerId(1, 1), [7, 9, 0], 0);
+        before.Keep(run.Transactor, new PeerId(1, 1), [7, 9, 0], 0);
         var state = new byte[3];
         before.Restore(new PeerId(1, 1), run.Db, state);
         Assert.Equal([7, 9, 0], state);
@@ -55,10 +55,10 @@ public sealed class KeptPlacesTests
             var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
             // The input at the end must not be taken for a push.
             byte[] stored = [.. MemoryMarshal.AsBytes(new ReadOnlySpan<TOld>(in old)), 127, 1];
-            ((IMotion)new Standing<TOld>()).Keep(run.Truth, player, stored, 77);
+            ((IMotion)new Standing<TOld>()).Keep(run.Transactor, player, stored, 77);
             if (!hasLayout)
             {
-                run.Truth.Run(
+                run.Transactor.Run(
                     "keep_place",
                     run.Db.Table<KeptPlace, PeerId>().Find(player)! with
                     {
@@ -79,7 +79,7 @@ public sealed class KeptPlacesTests
     public void A_shorter_state_with_other_fields_is_ignored()
     {
         var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
-        ((IMotion)new Standing<Polar>()).Keep(run.Truth, player, new byte[10], 77);
+        ((IMotion)new Standing<Polar>()).Keep(run.Transactor, player, new byte[10], 77);
         IMotion motion = new TopDown();
         var (state, spawn) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
         motion.Start(player, spawn);

@@ -65,7 +65,7 @@ public sealed class LimitTests
         _run.Call(Ada, Notebook.Calls.Fill(0, 4_000, 0));
         _run.Call(Ada, Notebook.Calls.Fill(4_000, rows - 4_000, 0));
         _run.Leave(Ada);
-        Assert.Equal((fits ? 0 : rows, 0), (Notes, _run.Truth.Sessions.Count));
+        Assert.Equal((fits ? 0 : rows, 0), (Notes, _run.Transactor.Sessions.Count));
         Assert.Equal(fits ? [] : [$"OnLeave: {TooManyChanges}"], _run.Rejections);
     }
 
@@ -113,7 +113,7 @@ public sealed class LimitTests
     [Fact]
     public void Calls_without_an_answer()
     {
-        var cache = new ClientCache(_run.Truth.Definition, Ada);
+        var cache = new ClientCache(_run.Transactor.Definition, Ada);
         for (var i = 1; i <= 256; i++)
             Assert.NotNull(cache.Act(Notebook.Calls.Plan(0, 0), 0));
         Assert.Null(cache.Act(Notebook.Calls.Plan(0, 0), 0));
@@ -139,7 +139,7 @@ public sealed class LimitTests
     /// <summary>A prediction must give up exactly where the server does.</summary>
     private void CheckWithPrediction(ReducerCall call, int rows, string refusal)
     {
-        var cache = new ClientCache(_run.Truth.Definition, Ada);
+        var cache = new ClientCache(_run.Transactor.Definition, Ada);
         cache.Act(call, 0);
         Assert.Equal(refusal, _run.Call(Ada, call));
         var expected = refusal.Length == 0 ? rows : 0;

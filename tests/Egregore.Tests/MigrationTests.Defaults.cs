@@ -12,7 +12,7 @@ public sealed partial class MigrationTests
     {
         using var store = Store();
         var run = new GameRun(new Noted(), store);
-        run.Truth.Run(Noted.Calls.Erase(), Ada, run.Now);
+        run.Transactor.Run(Noted.Calls.Erase(), Ada, run.Now);
         run.Wait(0);
 
         Assert.Equal(

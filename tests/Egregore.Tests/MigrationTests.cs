@@ -33,7 +33,7 @@ public sealed partial class MigrationTests : IDisposable
     {
         using var store = Store();
         var old = new GameRun(new V1(), store);
-        old.Truth.Run(V1.Calls.Announce(), Ada, old.Now);
+        old.Transactor.Run(V1.Calls.Announce(), Ada, old.Now);
         old.Wait(0);
         var run = new GameRun(new V2(), store);
 
@@ -73,7 +73,7 @@ public sealed partial class MigrationTests : IDisposable
         foreach (var id in (int[])[4, 5])
         {
             var run = new GameRun(new V2(), store);
-            run.Truth.Run(V2.Calls.Write(), Ada, run.Now);
+            run.Transactor.Run(V2.Calls.Write(), Ada, run.Now);
             run.Wait(0);
             Assert.Equal([1, 2, .. Enumerable.Range(4, id - 3)], run.Db.Rows<V2.Letter>().Select(letter => letter.Id));
             Assert.Equal(id - 3, run.Db.Rows<V2.Note>().Count);

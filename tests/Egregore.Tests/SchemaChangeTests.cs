@@ -110,7 +110,7 @@ public sealed class SchemaChangeTests : IDisposable
             Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
             Assert.DoesNotContain("deprecate", refusal.Message, StringComparison.Ordinal);
             Assert.Equal(bytes, File.ReadAllBytes(Journal));
-            Assert.Equal(state, Open(FirstGame()).Truth.Db.StateHash());
+            Assert.Equal(state, Open(FirstGame()).Transactor.Db.StateHash());
         }
     }
 
@@ -182,7 +182,7 @@ public sealed class SchemaChangeTests : IDisposable
             )
         );
         Assert.Contains(world.Schema.Steps, step => step is { Kind: SchemaStepKind.KeepTable, Table: "purses" });
-        Assert.Equal(state, Open(FirstGame()).Truth.Db.StateHash());
+        Assert.Equal(state, Open(FirstGame()).Transactor.Db.StateHash());
     }
 
     [Fact]
@@ -291,7 +291,7 @@ public sealed class SchemaChangeTests : IDisposable
     }
 
     private static IEnumerable<int> Counts(RecoveredWorld world, params string[] tables) =>
-        tables.Select(name => world.Truth.Db.Find(name)!.Count);
+        tables.Select(name => world.Transactor.Db.Find(name)!.Count);
 
     private static Game FirstGame() => (Game)Activator.CreateInstance(Filling.Value)!;
 

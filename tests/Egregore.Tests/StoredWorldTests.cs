@@ -29,6 +29,9 @@ public sealed class StoredWorldTests : IDisposable
         Assert.True(replay.IsEqual, string.Join('\n', replay.Mismatches));
 
         var run = new GameRun(game, store);
-        Assert.Equal((transactions, stateHash), (run.Truth.Transaction, Convert.ToHexStringLower(run.Db.StateHash())));
+        Assert.Equal(
+            (transactions, stateHash),
+            (run.Transactor.Transaction, Convert.ToHexStringLower(run.Db.StateHash()))
+        );
     }
 }

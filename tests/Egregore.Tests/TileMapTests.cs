@@ -212,7 +212,7 @@ public sealed partial class TileMapTests
         var walker = new Mover<TopDownState, TopDownInput>(new TopDown { Map = Corridor }) { World = run.Db };
         var runner = new Mover<PlatformerState, PlatformerInput>(new Platformer { Map = Corridor }) { World = run.Db };
         Assert.Equal(((2 * Unit) - HalfWidth, (2 * Unit) - HalfWidth), GoRight());
-        run.Truth.Run(Doors.Calls.Unlock(2), default, run.Now);
+        run.Transactor.Run(Doors.Calls.Unlock(2), default, run.Now);
         // A neighbour accepts these steps without the row, so they are no proof.
         Assert.Equal((5 * Unit, 5 * Unit), GoRight());
 

@@ -33,7 +33,7 @@ public sealed class ClientCacheTests
         _world.Persist();
         Assert.Empty(_settled);
         Assert.True(_cache.IsProvisional(_world.Game.Blocks, 1));
-        _world.Truth.Replicator.Flush();
+        _world.Transactor.Replicator.Flush();
         Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
         Assert.False(_cache.IsProvisional(_world.Game.Blocks, 1));
         Assert.Single(_changes);
@@ -91,17 +91,17 @@ public sealed class ClientCacheTests
         Send(_cache.Act("put-item", World.Item(3, 1), _world.Now)!);
         _world.Output.Caches.Clear();
         _world.Settle();
-        _world.Truth.Sessions.Disconnected(_session, _world.Now);
-        var opening = _world.Truth.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, _world.Now);
+        _world.Transactor.Sessions.Disconnected(_session, _world.Now);
+        var opening = _world.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, _world.Now);
         _world.Output.Caches[_session] = _cache;
         foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
         {
-            _world.Truth.Replicator.Subscribe(_session, payload);
+            _world.Transactor.Replicator.Subscribe(_session, payload);
         }
         Send(Next()!);
         _world.Settle();
         Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
-        Assert.Equal(1, _world.Truth.Calls.Repeated);
+        Assert.Equal(1, _world.Transactor.Calls.Repeated);
         Assert.Equal(0, _cache.PendingCount);
     }
 
@@ -119,11 +119,11 @@ public sealed class ClientCacheTests
         _world.Persist();
         _changes.Clear();
         var again = _world.Restart();
-        var opening = again.Truth.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
+        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
         again.Output.Caches[opening.Session] = _cache;
         foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
         {
-            again.Truth.Replicator.Subscribe(opening.Session, payload);
+            again.Transactor.Replicator.Subscribe(opening.Session, payload);
         }
         again.Settle();
         Assert.Equal(
@@ -141,10 +141,10 @@ public sealed class ClientCacheTests
         _world.Act(_session, 2, "put-block", new PutBlock { Key = 2, Kind = 2 });
         _world.Persist();
         var again = _world.Restart();
-        var opening = again.Truth.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
+        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), _session, _cache.Transaction, again.Now);
         foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
         {
-            again.Truth.Replicator.Subscribe(opening.Session, payload);
+            again.Transactor.Replicator.Subscribe(opening.Session, payload);
         }
         again.Settle();
         var refused = Assert.Single(again.Output.Sent, message => message.Kind == Kind.Refusal).Payload;
@@ -158,7 +158,7 @@ public sealed class ClientCacheTests
         Assert.Null(_cache.Db.Table(_world.Game.Blocks).Find(2));
         Assert.Equal(RefusalCode.None, _cache.SubscriptionRefused(refusal.Subscription));
         Assert.NotNull(_cache.Db.Table(_world.Game.Blocks).Find(2));
-        Assert.Equal(again.Truth.DurableTransaction, _cache.Transaction);
+        Assert.Equal(again.Transactor.DurableTransaction, _cache.Transaction);
         Assert.Single(_cache.Connected(sameSession: true, resumed: true));
     }
 
@@ -228,5 +228,5 @@ public sealed class ClientCacheTests
         return _cache.NextToSend(1, ref rate, ref bytes, 0);
     }
 
-    private void Send(ActionRequest request) => _world.Truth.Calls.Submit(_session, request.ToArray(), _world.Now);
+    private void Send(ActionRequest request) => _world.Transactor.Calls.Submit(_session, request.ToArray(), _world.Now);
 }

@@ -73,7 +73,7 @@ public sealed class MemoryStore : IJournalStore
 }
 
 /// <summary>What truth sent, and optional caches that it is handed to.</summary>
-public sealed class Output : ITruthOutput
+public sealed class Output : ITransactorOutput
 {
     public List<(ulong Session, Kind Kind, byte[] Payload)> Sent { get; } = [];
 
@@ -109,13 +109,13 @@ public sealed class Output : ITruthOutput
 /// <summary>A truth with its journal in memory.</summary>
 public sealed class World
 {
-    public World(TruthOptions? options = null, MemoryStore? store = null)
+    public World(TransactorOptions? options = null, MemoryStore? store = null)
     {
         (Game, Definition) = TestGame.Create();
         Store = store ?? new MemoryStore();
-        Options = options ?? new TruthOptions();
+        Options = options ?? new TransactorOptions();
         Recovered = WorldRecovery.Open(Definition, Store, Output, Options);
-        Truth = Recovered.Truth;
+        Transactor = Recovered.Transactor;
     }
 
     public TestGame Game { get; }
@@ -124,22 +124,22 @@ public sealed class World
 
     public MemoryStore Store { get; }
 
-    public TruthOptions Options { get; }
+    public TransactorOptions Options { get; }
 
     public Output Output { get; } = new();
 
     public RecoveredWorld Recovered { get; }
 
-    public Truth Truth { get; }
+    public Transactor Transactor { get; }
 
     public long Now { get; set; } = 1_000_000;
 
     public ulong Open(ulong peer, ulong session = 0, ulong last = 0) =>
-        Truth.Sessions.Open(new PeerId(1, peer), session, last, Now).Session;
+        Transactor.Sessions.Open(new PeerId(1, peer), session, last, Now).Session;
 
     public void Act<TArgs>(ulong session, uint request, string reducer, TArgs arguments)
         where TArgs : class, IFlatTable<TArgs> =>
-        Truth.Calls.Submit(
+        Transactor.Calls.Submit(
             session,
             new ActionRequest
             {
@@ -151,22 +151,22 @@ public sealed class World
         );
 
     public RefusalCode Subscribe(ulong session, Subscribe subscribe) =>
-        Truth.Replicator.Subscribe(session, subscribe.ToArray());
+        Transactor.Replicator.Subscribe(session, subscribe.ToArray());
 
     /// <summary>Persists everything.</summary>
     public void Persist()
     {
-        while (Truth.Journal.TakeGroup() is { } group)
+        while (Transactor.Journal.TakeGroup() is { } group)
         {
             Store.Append(group.Number, group.Bytes.Span);
-            Truth.Journal.Persisted(group);
+            Transactor.Journal.Persisted(group);
         }
     }
 
     public void Settle()
     {
         Persist();
-        Truth.Replicator.Flush();
+        Transactor.Replicator.Flush();
     }
 
     public ActionResult Result(uint request) => Output.Results.Last(result => result.Request == request);

@@ -23,8 +23,8 @@ public sealed class JournalTests
     [Fact]
     public void Golden_bytes_of_a_group()
     {
-        var truth = new Truth(TestGame.Create().Definition, new TruthOptions(), new Output());
-        truth.Run(
+        var transactor = new Transactor(TestGame.Create().Definition, new TransactorOptions(), new Output());
+        transactor.Run(
             "put-item",
             new PutItem
             {
@@ -36,10 +36,10 @@ public sealed class JournalTests
             new PeerId(0x0102030405060708, 9),
             1_000_000
         );
-        truth.Run("take-item", new TakeItem { Id = 1 }, default, 1_000_001);
+        transactor.Run("take-item", new TakeItem { Id = 1 }, default, 1_000_001);
         var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1-unseeded.hex"))
             .ReplaceLineEndings("");
-        Assert.Equal(golden, Convert.ToHexStringLower(truth.Journal.TakeGroup()!.Bytes.Span));
+        Assert.Equal(golden, Convert.ToHexStringLower(transactor.Journal.TakeGroup()!.Bytes.Span));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class JournalTests
         world.Store.Append(1, Convert.FromHexString(golden));
         var again = world.Restart();
         Assert.Null(again.Recovered.Damage);
-        Assert.Equal(2ul, again.Truth.Transaction);
+        Assert.Equal(2ul, again.Transactor.Transaction);
         Assert.True(JournalReplay.Run(again.Definition, again.Store).IsEqual);
     }
 
@@ -60,9 +60,9 @@ public sealed class JournalTests
     {
         var world = new World();
         var session = world.Open(1);
-        var hashes = new List<byte[]> { world.Truth.Db.StateHash() };
+        var hashes = new List<byte[]> { world.Transactor.Db.StateHash() };
         world.Persist();
-        hashes.Add(world.Truth.Db.StateHash());
+        hashes.Add(world.Transactor.Db.StateHash());
         for (uint i = 1; i <= 6; i++)
         {
             if (i % 3 == 0)
@@ -73,7 +73,7 @@ public sealed class JournalTests
             {
                 world.Act(session, i, "put-item", World.Item(i, 1));
             }
-            hashes.Add(world.Truth.Db.StateHash());
+            hashes.Add(world.Transactor.Db.StateHash());
             if (i % 3 == 0)
             {
                 world.Persist();
@@ -89,12 +89,12 @@ public sealed class JournalTests
                 var recovered = WorldRecovery.Open(world.Definition, damaged, new Output());
                 Assert.NotNull(recovered.Damage);
                 Assert.Equal(group, recovered.Damage.Group);
-                Assert.Equal(recovered.Truth.Transaction + 1, recovered.Damage.Transaction);
-                Assert.Equal(hashes[(int)recovered.Truth.Transaction], recovered.Truth.Db.StateHash());
+                Assert.Equal(recovered.Transactor.Transaction + 1, recovered.Damage.Transaction);
+                Assert.Equal(hashes[(int)recovered.Transactor.Transaction], recovered.Transactor.Db.StateHash());
                 Assert.Equal("aside 1", recovered.SetAside);
                 var again = WorldRecovery.Open(world.Definition, damaged, new Output());
                 Assert.Null(again.Damage);
-                Assert.Equal(recovered.Truth.Db.StateHash(), again.Truth.Db.StateHash());
+                Assert.Equal(recovered.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
             }
         }
     }
@@ -112,7 +112,7 @@ public sealed class JournalTests
         var bytes = world.Store.Groups[1];
         bytes[bytes.Length - 40] ^= 1;
         var again = world.Restart();
-        Assert.Equal(9ul, again.Truth.Transaction);
+        Assert.Equal(9ul, again.Transactor.Transaction);
         Assert.Equal(10ul, again.Recovered.Damage!.Transaction);
         Assert.True(again.Recovered.Damage.Byte > 64);
         Assert.Contains("checksum", again.Recovered.Damage.ToString(), StringComparison.Ordinal);
@@ -136,8 +136,8 @@ public sealed class JournalTests
         var world = new World();
         world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
-        world.Truth.Journal.RequestSnapshot();
-        world.Truth.Journal.TakeSnapshot()!.WriteAll(world.Store);
+        world.Transactor.Journal.RequestSnapshot();
+        world.Transactor.Journal.TakeSnapshot()!.WriteAll(world.Store);
         var parts = world.Store.Parts[world.Store.Snapshots()[0]];
         parts[0][4]++;
         Assert.NotNull(WorldRecovery.Open(world.Definition, world.Store.Copy(), new Output()).Damage);
@@ -169,7 +169,7 @@ public sealed class JournalTests
         world.Store.Groups.Remove(3);
         var again = world.Restart();
         Assert.Equal(3ul, again.Recovered.Damage!.Group);
-        Assert.Equal(3ul, again.Truth.Transaction);
+        Assert.Equal(3ul, again.Transactor.Transaction);
     }
 
     [Fact]
@@ -187,26 +187,26 @@ public sealed class JournalTests
             }
             // Taken while transactions go on.
             world.Act(session, ++request, "put-item", World.Item(request, round));
-            world.Truth.Journal.RequestSnapshot();
-            Assert.Null(world.Truth.Journal.TakeSnapshot());
-            var group = world.Truth.Journal.TakeGroup()!;
+            world.Transactor.Journal.RequestSnapshot();
+            Assert.Null(world.Transactor.Journal.TakeSnapshot());
+            var group = world.Transactor.Journal.TakeGroup()!;
             world.Act(session, ++request, "put-item", World.Item(1, 77 + round));
-            Assert.Null(world.Truth.Journal.TakeSnapshot());
+            Assert.Null(world.Transactor.Journal.TakeSnapshot());
             world.Store.Append(group.Number, group.Bytes.Span);
-            world.Truth.Journal.Persisted(group);
-            world.Truth.Journal.TakeSnapshot()!.WriteAll(world.Store);
+            world.Transactor.Journal.Persisted(group);
+            world.Transactor.Journal.TakeSnapshot()!.WriteAll(world.Store);
             world.Persist();
         }
         Assert.Equal(2, world.Store.Complete.Count);
         Assert.Equal(world.Store.Complete.First(), world.Store.Groups.Keys.First());
         var again = world.Restart();
-        Assert.Equal(world.Truth.Db.StateHash(), again.Truth.Db.StateHash());
+        Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
         Assert.Equal(world.Store.Complete.Last(), again.Recovered.Snapshot);
         // The newest snapshot is damaged: the one before it and the groups since give the same.
         world.Store.Parts[world.Store.Complete.Last()][3][30] ^= 1;
         var reserve = world.Restart();
         Assert.NotNull(reserve.Recovered.Damage);
-        Assert.Equal(world.Truth.Db.StateHash(), reserve.Truth.Db.StateHash());
+        Assert.Equal(world.Transactor.Db.StateHash(), reserve.Transactor.Db.StateHash());
     }
 
     [Fact]
@@ -216,22 +216,22 @@ public sealed class JournalTests
         var session = world.Open(1);
         world.Persist();
         world.Act(session, 1, "put-item", World.Item(1, 1));
-        world.Truth.Journal.RequestSnapshot();
-        var group = world.Truth.Journal.TakeGroup()!;
-        world.Truth.Journal.Failed(group, "full");
-        Assert.Null(world.Truth.Journal.TakeSnapshot());
-        var job = world.Truth.Journal.TakeSnapshot()!;
+        world.Transactor.Journal.RequestSnapshot();
+        var group = world.Transactor.Journal.TakeGroup()!;
+        world.Transactor.Journal.Failed(group, "full");
+        Assert.Null(world.Transactor.Journal.TakeSnapshot());
+        var job = world.Transactor.Journal.TakeSnapshot()!;
         job.WriteAll(world.Store);
-        Assert.Equal(world.Truth.Db.StateHash(), world.Restart().Truth.Db.StateHash());
+        Assert.Equal(world.Transactor.Db.StateHash(), world.Restart().Transactor.Db.StateHash());
     }
 
     [Fact]
     public void Replay_finds_rules_that_changed()
     {
         var world = new World();
-        world.Truth.Run("put-item", World.Item(1, 5), default, world.Now);
-        world.Truth.Run("put-item", World.Item(2, 5), default, world.Now);
-        world.Truth.Run("take-item", new TakeItem { Id = 2 }, default, world.Now);
+        world.Transactor.Run("put-item", World.Item(1, 5), default, world.Now);
+        world.Transactor.Run("put-item", World.Item(2, 5), default, world.Now);
+        world.Transactor.Run("take-item", new TakeItem { Id = 2 }, default, world.Now);
         world.Persist();
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
         var report = JournalReplay.Run(ChangedGame(), world.Store);

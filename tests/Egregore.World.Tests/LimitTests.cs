@@ -48,7 +48,7 @@ public sealed class LimitTests
         _world.Output.Sent.Clear();
         _world.Act(session, 1, "put-item", World.Item(1, 2));
         Assert.Equal(code, _world.Result(1).Code);
-        Assert.Equal(1, _world.Truth.Db.Table(_world.Game.Items).Find(1)!.Count);
+        Assert.Equal(1, _world.Transactor.Db.Table(_world.Game.Items).Find(1)!.Count);
     }
 
     [Theory]
@@ -59,8 +59,8 @@ public sealed class LimitTests
     {
         var session = _world.Open(1);
         _world.Settle();
-        _world.Truth.Sessions.Disconnected(session, _world.Now);
-        _world.Truth.Tick(_world.Now += ms);
+        _world.Transactor.Sessions.Disconnected(session, _world.Now);
+        _world.Transactor.Tick(_world.Now += ms);
         _world.Settle();
         Assert.Equal(resumes, _world.Open(1, session) == session);
     }

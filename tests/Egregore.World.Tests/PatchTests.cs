@@ -120,7 +120,7 @@ public sealed class PatchTests
             }
         );
         _world.Settle();
-        Assert.Equal(_world.Truth.Db.Table(_world.Game.Items).Rows, Rows);
+        Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
         Assert.Equal(0, _cache.UnreadTables);
     }
 
@@ -159,7 +159,7 @@ public sealed class PatchTests
             _world.Output.Sent.Clear();
             _world.Settle();
             patches += Deltas(_session).Sum(delta => delta.Tables.Count(table => table.Patches.Length > 0));
-            Assert.Equal(_world.Truth.Db.Table(_world.Game.Items).Rows, Rows);
+            Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
         }
         Assert.InRange(patches, 200, int.MaxValue);
         Assert.Equal(0, _cache.UnreadTables);
@@ -186,7 +186,7 @@ public sealed class PatchTests
         _world.Output.Sent.Clear();
         var reset = Settled();
         Assert.True(reset.Reset);
-        Assert.Equal(_world.Truth.Db.Table(_world.Game.Items).Rows, Rows);
+        Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
 
         _world.Output.Sent.Clear();
         Put(7, 3, Name);
@@ -238,7 +238,7 @@ public sealed class PatchTests
         Subscribe(new Subscribe { Id = 2, TableName = "block" });
         _world.Settle();
         // Another session: the second subscription arrives later than the first, and rows change and go between them.
-        _world.Truth.Sessions.End(_session, _world.Now);
+        _world.Transactor.Sessions.End(_session, _world.Now);
         _world.Settle();
         var session = _world.Open(1);
         _world.Output.Caches[session] = _cache;
@@ -247,15 +247,15 @@ public sealed class PatchTests
             .. _cache.Connected(sameSession: false, resumed: false).Select(message => message.Payload),
         ];
         Assert.Equal(2, subscribes.Length);
-        _world.Truth.Replicator.Subscribe(session, subscribes[0]);
+        _world.Transactor.Replicator.Subscribe(session, subscribes[0]);
         _world.Settle();
         Put(7, 2, Name);
         _world.Act(_other, ++_request, "take-item", new TakeItem { Id = 8 });
         _world.Settle();
         Assert.Equal(1, Rows.Find(7)!.Count);
-        _world.Truth.Replicator.Subscribe(session, subscribes[1]);
+        _world.Transactor.Replicator.Subscribe(session, subscribes[1]);
         _world.Settle();
-        Assert.Equal(_world.Truth.Db.Table(_world.Game.Items).Rows, Rows);
+        Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
         Assert.Equal(0, _cache.UnreadTables);
     }
 

@@ -19,35 +19,35 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void A_reducer_reads_who_is_where_and_a_replay_reads_the_same()
     {
-        var truth = WorldRecovery.Open(_game, _store, new Output()).Truth;
-        Assert.Equal("You are not in the world yet.", Put(truth, 1).Text);
-        truth.Simulation.Avatars.Set(Ann, At(100));
-        Assert.Equal("", Put(truth, 2).Text);
-        truth.Simulation.Avatars.Set(Bob, At(110));
-        Assert.Equal("", Put(truth, 3).Text);
-        truth.Simulation.Avatars.Set(Ann, At(-7_000));
-        Assert.Equal("", Put(truth, 4).Text);
-        truth.Simulation.Avatars.Remove(Ann);
-        Assert.Equal("You are not in the world yet.", Put(truth, 5).Text);
-        Assert.Equal(["100 near 1", "100 near 2", "-7000 near 1"], Items(truth.Db));
+        var transactor = WorldRecovery.Open(_game, _store, new Output()).Transactor;
+        Assert.Equal("You are not in the world yet.", Put(transactor, 1).Text);
+        transactor.Simulation.Avatars.Set(Ann, At(100));
+        Assert.Equal("", Put(transactor, 2).Text);
+        transactor.Simulation.Avatars.Set(Bob, At(110));
+        Assert.Equal("", Put(transactor, 3).Text);
+        transactor.Simulation.Avatars.Set(Ann, At(-7_000));
+        Assert.Equal("", Put(transactor, 4).Text);
+        transactor.Simulation.Avatars.Remove(Ann);
+        Assert.Equal("You are not in the world yet.", Put(transactor, 5).Text);
+        Assert.Equal(["100 near 1", "100 near 2", "-7000 near 1"], Items(transactor.Db));
 
-        Persist(truth);
+        Persist(transactor);
         var report = JournalReplay.Run(_game, _store);
         Assert.True(report.IsEqual);
         Assert.Equal((3, 0), (report.Transactions, report.WithoutStates));
         var again = WorldRecovery.Open(_game, _store, new Output());
         Assert.Null(again.Damage);
-        Assert.Equal(truth.Db.StateHash(), again.Truth.Db.StateHash());
+        Assert.Equal(transactor.Db.StateHash(), again.Transactor.Db.StateHash());
     }
 
     [Fact]
     public void A_journal_from_before_places_were_kept_is_replayed_as_it_is()
     {
         var before = new PlaceGame(asks: false).Build();
-        var truth = WorldRecovery.Open(before, _store, new Output()).Truth;
-        Assert.Equal("", Put(truth, 1).Text);
-        Assert.Equal("", Put(truth, 2).Text);
-        Persist(truth);
+        var transactor = WorldRecovery.Open(before, _store, new Output()).Transactor;
+        Assert.Equal("", Put(transactor, 1).Text);
+        Assert.Equal("", Put(transactor, 2).Text);
+        Persist(transactor);
         var report = JournalReplay.Run(_game, _store);
         Assert.True(report.IsEqual);
         Assert.Equal((2, 2), (report.Transactions, report.WithoutStates));
@@ -69,24 +69,27 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void A_transaction_asks_for_so_many_players_and_no_more()
     {
-        var options = new TruthOptions { StatesAskedMax = 3 };
-        var truth = WorldRecovery.Open(_game, _store, new Output(), options).Truth;
+        var options = new TransactorOptions { StatesAskedMax = 3 };
+        var transactor = WorldRecovery.Open(_game, _store, new Output(), options).Transactor;
         for (uint i = 1; i <= 3; i++)
-            truth.Simulation.Avatars.Set(new PeerId(1, i), At(0));
-        Assert.Equal("", Put(truth, 1).Text);
-        truth.Simulation.Avatars.Set(new PeerId(1, 4), At(0));
-        Assert.Equal("more than 3 players' places in one transaction", Put(truth, 2).Text);
+            transactor.Simulation.Avatars.Set(new PeerId(1, i), At(0));
+        Assert.Equal("", Put(transactor, 1).Text);
+        transactor.Simulation.Avatars.Set(new PeerId(1, 4), At(0));
+        Assert.Equal("more than 3 players' places in one transaction", Put(transactor, 2).Text);
     }
 
     [Fact]
     public void Golden_bytes_of_a_group_with_places()
     {
-        var truth = new Truth(_game, new TruthOptions(), new Output());
-        truth.Simulation.Avatars.Set(Ann, At(100));
-        truth.Simulation.Avatars.Set(Bob, At(-7));
-        Put(truth, 1);
-        Put(truth, 2);
-        Assert.Equal(Golden("group-v2-unseeded.hex"), Convert.ToHexStringLower(truth.Journal.TakeGroup()!.Bytes.Span));
+        var transactor = new Transactor(_game, new TransactorOptions(), new Output());
+        transactor.Simulation.Avatars.Set(Ann, At(100));
+        transactor.Simulation.Avatars.Set(Bob, At(-7));
+        Put(transactor, 1);
+        Put(transactor, 2);
+        Assert.Equal(
+            Golden("group-v2-unseeded.hex"),
+            Convert.ToHexStringLower(transactor.Journal.TakeGroup()!.Bytes.Span)
+        );
     }
 
     [Fact]
@@ -98,14 +101,14 @@ public sealed class PlaceTests : IDisposable
         Assert.Equal((2, 0), (report.Transactions, report.WithoutStates));
         var recovered = WorldRecovery.Open(_game, _store, new Output());
         Assert.Null(recovered.Damage);
-        Assert.Equal(["100 near 2", "100 near 2"], Items(recovered.Truth.Db));
+        Assert.Equal(["100 near 2", "100 near 2"], Items(recovered.Transactor.Db));
     }
 
     private static string Golden(string name = "group-v2.hex") =>
         File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", name)).ReplaceLineEndings("");
 
-    private static CallOutcome Put(Truth truth, ulong id) =>
-        truth.Run("put-item", new PutItem { Id = id }, Ann, 1_000_000);
+    private static CallOutcome Put(Transactor transactor, ulong id) =>
+        transactor.Run("put-item", new PutItem { Id = id }, Ann, 1_000_000);
 
     private static string[] Items(Database db) => [.. db.Table<Item, ulong>().Rows.Select(item => item.Name)];
 
@@ -116,12 +119,12 @@ public sealed class PlaceTests : IDisposable
         return state;
     }
 
-    private void Persist(Truth truth)
+    private void Persist(Transactor transactor)
     {
-        while (truth.Journal.TakeGroup() is { } group)
+        while (transactor.Journal.TakeGroup() is { } group)
         {
             _store.Append(group.Number, group.Bytes.Span);
-            truth.Journal.Persisted(group);
+            transactor.Journal.Persisted(group);
         }
     }
 

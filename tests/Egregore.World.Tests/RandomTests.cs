@@ -23,8 +23,8 @@ public sealed class RandomTests
     public void Numbers_of_one_transaction_do_not_reveal_the_next_ones()
     {
         var game = new DiceGame();
-        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
-        Roll(truth, count: 600);
+        var transactor = new Transactor(game.Build(), new TransactorOptions(), new Output());
+        Roll(transactor, count: 600);
         Assert.InRange(LinearComplexity([.. game.Drawn.Select(number => (Unscramble(number) & 1) != 0)]), 280, 330);
     }
 
@@ -35,9 +35,9 @@ public sealed class RandomTests
     public void First_numbers_do_not_reveal_the_seeds_of_later_calls(bool areRejected)
     {
         var game = new DiceGame();
-        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
+        var transactor = new Transactor(game.Build(), new TransactorOptions(), new Output());
         for (var i = 0; i < 600; i++)
-            Roll(truth, count: 1, areRejected);
+            Roll(transactor, count: 1, areRejected);
         Assert.InRange(
             LinearComplexity([.. game.Drawn.Select(first => (Unscramble(SeedOf(first)) & 1) != 0)]),
             280,
@@ -53,9 +53,9 @@ public sealed class RandomTests
     public void A_rejected_call_shows_numbers_that_no_other_call_gets()
     {
         var game = new DiceGame();
-        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
+        var transactor = new Transactor(game.Build(), new TransactorOptions(), new Output());
         for (var i = 0; i < 10; i++)
-            Assert.Equal(i < 9 ? RefusalCode.Rejected : RefusalCode.None, Roll(truth, 20, isRejected: i < 9).Code);
+            Assert.Equal(i < 9 ? RefusalCode.Rejected : RefusalCode.None, Roll(transactor, 20, isRejected: i < 9).Code);
         Assert.Equal(200, game.Drawn.Distinct().Count());
     }
 
@@ -82,15 +82,15 @@ public sealed class RandomTests
         var world = new World();
         world.Store.Append(1, Convert.FromHexString(golden.ReplaceLineEndings("")));
         world = world.Restart();
-        world.Truth.Run("roll", new Roll { Id = 3, Sides = 1_000_000 }, default, 1_000_000);
+        world.Transactor.Run("roll", new Roll { Id = 3, Sides = 1_000_000 }, default, 1_000_000);
         world.Persist();
         var report = JournalReplay.Run(world.Definition, world.Store);
         Assert.Equal((true, 3, null), (report.IsEqual, report.Transactions, report.Damage));
         Assert.Equal(JournalFormat.VersionWithRandomKeys, world.Store.Groups[2][4]);
     }
 
-    private static CallOutcome Roll(Truth truth, int count, bool isRejected = false) =>
-        truth.Run("draw", new Roll { Id = isRejected ? 0ul : 1, Sides = count }, default, 1_000_000);
+    private static CallOutcome Roll(Transactor transactor, int count, bool isRejected = false) =>
+        transactor.Run("draw", new Roll { Id = isRejected ? 0ul : 1, Sides = count }, default, 1_000_000);
 
     /// <summary>Undoes the output function of xoshiro256**: the factors are the inverses of 9 and 5.</summary>
     private static ulong Unscramble(ulong output) =>

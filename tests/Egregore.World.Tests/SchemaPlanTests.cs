@@ -24,7 +24,7 @@ public sealed class SchemaPlanTests
         );
         Assert.Contains("AddField: block: light: int", preview.Preview());
         var recovered = WorldRecovery.Open(later, world.Store, new Output());
-        var block = Assert.Single(recovered.Truth.Db.Table<Two.Block, long>().Rows);
+        var block = Assert.Single(recovered.Transactor.Db.Table<Two.Block, long>().Rows);
         Assert.Equal((5L, (byte)2, 15), (block.Key, block.Kind, block.Light));
         // The plan is applied once, and a version that has the table again finds its rows.
         Assert.True(SchemaPlan.Preview(later, world.Store).IsEmpty);
@@ -32,7 +32,7 @@ public sealed class SchemaPlanTests
         Assert.Contains(recovered.Schema.Steps, step =>
             step is { Table: "item", Text: "is back; its rows were kept aside" }
         );
-        Assert.Equal(3, recovered.Truth.Db.Table<Item, ulong>().Find(1)!.Count);
+        Assert.Equal(3, recovered.Transactor.Db.Table<Item, ulong>().Find(1)!.Count);
         // Going back to the first version would lose a field, so it is refused.
         Assert.Throws<SchemaRefusedException>(world.Restart);
     }
@@ -49,15 +49,15 @@ public sealed class SchemaPlanTests
             recovery: new RecoveryOptions { DropRemovedTables = true }
         );
         var back = WorldRecovery.Open(LaterGame(Items.AsBefore), world.Store, new Output());
-        Assert.Equal(0, back.Truth.Db.Table<Item, ulong>().Count);
-        Assert.Equal(1, back.Truth.Db.Table<Two.Block, long>().Count);
+        Assert.Equal(0, back.Transactor.Db.Table<Item, ulong>().Count);
+        Assert.Equal(1, back.Transactor.Db.Table<Two.Block, long>().Count);
     }
 
     [Fact]
     public void A_changed_type_is_refused_with_a_reason_and_nothing_is_touched()
     {
         var world = Played();
-        var before = world.Truth.Db.StateHash();
+        var before = world.Transactor.Db.StateHash();
         var exception = Assert.Throws<SchemaRefusedException>(() =>
             WorldRecovery.Open(LaterGame(Items.Changed), world.Store, new Output())
         );
@@ -66,15 +66,15 @@ public sealed class SchemaPlanTests
             exception.Message,
             StringComparison.Ordinal
         );
-        Assert.Equal(before, world.Restart().Truth.Db.StateHash());
+        Assert.Equal(before, world.Restart().Transactor.Db.StateHash());
     }
 
     private static World Played()
     {
         var world = new World();
-        world.Truth.Run("put-block", new PutBlock { Key = 5, Kind = 2 }, default, world.Now);
-        world.Truth.Run("put-item", World.Item(1, 3), default, world.Now);
-        world.Truth.Run(
+        world.Transactor.Run("put-block", new PutBlock { Key = 5, Kind = 2 }, default, world.Now);
+        world.Transactor.Run("put-item", World.Item(1, 3), default, world.Now);
+        world.Transactor.Run(
             "put-secret",
             new PutSecret
             {

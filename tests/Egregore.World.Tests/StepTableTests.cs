@@ -9,14 +9,14 @@ public sealed class StepTableTests
 
     private static readonly PeerId Ann = new(1, 1);
 
-    private readonly Truth _truth = new World().Truth;
+    private readonly Transactor _transactor = new World().Transactor;
 
     [Fact]
     public void A_step_reads_the_current_rows_and_never_those_of_a_rejected_call()
     {
         Assert.Null(Count);
-        Assert.Equal("", _truth.Run("put-item", World.Item(1, 1), Ann, StartMs).Text);
-        Assert.Equal("as asked", _truth.Run("put-item", World.Item(1, 2, fail: 1), Ann, StartMs).Text);
+        Assert.Equal("", _transactor.Run("put-item", World.Item(1, 1), Ann, StartMs).Text);
+        Assert.Equal("as asked", _transactor.Run("put-item", World.Item(1, 2, fail: 1), Ann, StartMs).Text);
         Assert.Equal(1, Count);
     }
 
@@ -42,5 +42,5 @@ public sealed class StepTableTests
         Assert.StartsWith("A step reads the table item, whose rows are hidden", error.Message);
     }
 
-    private int? Count => new StepContext(_truth.Db, Ann, StartMs).Table<Item, ulong>().Find(1)?.Count;
+    private int? Count => new StepContext(_transactor.Db, Ann, StartMs).Table<Item, ulong>().Find(1)?.Count;
 }

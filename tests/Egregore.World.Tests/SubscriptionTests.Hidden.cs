@@ -97,10 +97,10 @@ public sealed partial class SubscriptionTests
                 B = 2,
             }
         );
-        var state = world.Truth.Db.StateHash();
+        var state = world.Transactor.Db.StateHash();
         Whole(world, theirs, other, 2, "secret");
-        world.Truth.Replicator.Flush();
-        Assert.Equal(state, world.Truth.Db.StateHash());
+        world.Transactor.Replicator.Flush();
+        Assert.Equal(state, world.Transactor.Db.StateHash());
         world.Settle();
 
         Assert.DoesNotContain(world.Output.Sent, message => message.Payload.AsSpan().IndexOf("hidden word"u8) >= 0);
@@ -120,12 +120,12 @@ public sealed partial class SubscriptionTests
                 world.Reducer<Item>("put", (ctx, item) => ctx.Table(items).Put(item));
             });
             var output = new Output();
-            var truth = new Truth(definition, new TruthOptions(), output);
+            var transactor = new Transactor(definition, new TransactorOptions(), output);
             var sessions = new List<ulong>();
             for (var viewer = 1UL; viewer <= viewers; viewer++)
             {
-                sessions.Add(truth.Sessions.Open(new PeerId(1, viewer), 0, 0, 0).Session);
-                truth.Replicator.Subscribe(sessions[^1], new Subscribe { Id = 1, TableName = "item" }.ToArray());
+                sessions.Add(transactor.Sessions.Open(new PeerId(1, viewer), 0, 0, 0).Session);
+                transactor.Replicator.Subscribe(sessions[^1], new Subscribe { Id = 1, TableName = "item" }.ToArray());
             }
             Settle();
             checks = 0;
@@ -137,7 +137,7 @@ public sealed partial class SubscriptionTests
                 Reducer = "put",
                 Arguments = new Item { Id = 1, Owner = 1 }.ToArray(),
             };
-            truth.Calls.Submit(sessions[0], call.ToArray(), 0);
+            transactor.Calls.Submit(sessions[0], call.ToArray(), 0);
             Settle();
             Assert.NotEqual(0, checks);
             return (checks, output.Sent.Count);
@@ -150,8 +150,8 @@ public sealed partial class SubscriptionTests
 
             void Settle()
             {
-                truth.Journal.Persisted(truth.Journal.TakeGroup()!);
-                truth.Replicator.Flush();
+                transactor.Journal.Persisted(transactor.Journal.TakeGroup()!);
+                transactor.Replicator.Flush();
             }
         }
     }

@@ -15,7 +15,7 @@ public sealed partial class SubscriptionTests
     [InlineData(24, 200)]
     public void Caches_are_truth_filtered_by_subscription_and_visibility(int seed, int recent)
     {
-        var world = new World(new TruthOptions { RecentChangesMax = recent, DeltaBytesMax = 20_000 });
+        var world = new World(new TransactorOptions { RecentChangesMax = recent, DeltaBytesMax = 20_000 });
         world.Output.Keep = false;
         var random = new DeterministicRandom((ulong)seed);
         var clients = new List<Client>();
@@ -93,30 +93,30 @@ public sealed partial class SubscriptionTests
                 case 12:
                     world.Act(actor, ++request, "take-block", new TakeBlock { Key = random.Next(100) });
                     break;
-                case 13 when random.Chance(1, 3) && world.Truth.Journal.TakeGroup() is { } group:
+                case 13 when random.Chance(1, 3) && world.Transactor.Journal.TakeGroup() is { } group:
                     if (random.Chance(1, 2))
                     {
-                        world.Truth.Journal.Failed(group, "full");
+                        world.Transactor.Journal.Failed(group, "full");
                         request += 1000;
                     }
                     else
                     {
-                        world.Truth.Journal.Persisted(group);
+                        world.Transactor.Journal.Persisted(group);
                     }
                     break;
                 case 14:
-                    world.Truth.Replicator.Flush();
+                    world.Transactor.Replicator.Flush();
                     break;
                 default:
                     foreach (var each in clients)
                     {
                         each.Reconnect();
                     }
-                    while (world.Truth.Journal.TakeGroup() is { } open)
+                    while (world.Transactor.Journal.TakeGroup() is { } open)
                     {
-                        world.Truth.Journal.Persisted(open);
+                        world.Transactor.Journal.Persisted(open);
                     }
-                    world.Truth.Replicator.Flush();
+                    world.Transactor.Replicator.Flush();
                     foreach (var each in clients)
                     {
                         each.Check();
@@ -186,14 +186,14 @@ public sealed partial class SubscriptionTests
             }
             _deaf = false;
             _dumb = false;
-            var opening = _world.Truth.Sessions.Open(_peer, _session, _cache.Transaction, _world.Now);
+            var opening = _world.Transactor.Sessions.Open(_peer, _session, _cache.Transaction, _world.Now);
             _session = opening.Session;
             _connected = true;
             _world.Output.Caches[_session] = _cache;
             foreach ((var kind, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
             {
                 Assert.Equal(Kind.Subscribe, kind);
-                Assert.Equal(RefusalCode.None, _world.Truth.Replicator.Subscribe(_session, payload));
+                Assert.Equal(RefusalCode.None, _world.Transactor.Replicator.Subscribe(_session, payload));
             }
         }
 
@@ -203,7 +203,7 @@ public sealed partial class SubscriptionTests
             {
                 _connected = false;
                 _world.Output.Caches.Remove(_session);
-                _world.Truth.Sessions.Disconnected(_session, _world.Now);
+                _world.Transactor.Sessions.Disconnected(_session, _world.Now);
             }
         }
 
@@ -285,7 +285,7 @@ public sealed partial class SubscriptionTests
             );
             Equal(_world.Game.Friends, _ => _wanted.Values.Any(want => want.TableName == "friend"));
             Equal(_world.Game.Secrets, secret =>
-                _wanted.ContainsKey(7) && _world.Game.SeesSecret(_peer, secret, _world.Truth.Db)
+                _wanted.ContainsKey(7) && _world.Game.SeesSecret(_peer, secret, _world.Transactor.Db)
             );
             Assert.Equal(_cache.Db.Table(_world.Game.Blocks).Rows.Select(block => block.Key), _mirror.Keys.Order());
             Assert.Equal(0, _cache.UnreadTables);
@@ -307,6 +307,6 @@ public sealed partial class SubscriptionTests
         private void Equal<TRow, TKey>(TableDefinition<TRow, TKey> table, Func<TRow, bool> wanted)
             where TRow : class, IFlatTable<TRow>
             where TKey : notnull, IComparable<TKey> =>
-            Assert.Equal(_world.Truth.Db.Table(table).Rows.Where(wanted), _cache.Db.Table(table).Rows);
+            Assert.Equal(_world.Transactor.Db.Table(table).Rows.Where(wanted), _cache.Db.Table(table).Rows);
     }
 }

@@ -23,19 +23,19 @@ public sealed partial class SubscriptionTests
         }
         world.Settle();
         world.Output.Caches.Remove(session);
-        world.Truth.Sessions.Disconnected(session, world.Now);
+        world.Transactor.Sessions.Disconnected(session, world.Now);
         Put(world, other, 21, 99, 1, 1);
         world.Act(other, 22, "take-block", new TakeBlock { Key = 3 });
         Put(world, other, 23, 98, 999, 1);
         world.Settle();
         world.Output.Sent.Clear();
-        var opening = world.Truth.Sessions.Open(new PeerId(1, 1), session, cache.Transaction, world.Now);
+        var opening = world.Transactor.Sessions.Open(new PeerId(1, 1), session, cache.Transaction, world.Now);
         Assert.True(opening.Resumed);
         world.Output.Caches[session] = cache;
         foreach ((var kind, var payload) in cache.Connected(opening.SameSession, opening.Resumed))
         {
             Assert.Equal(Kind.Subscribe, kind);
-            world.Truth.Replicator.Subscribe(session, payload);
+            world.Transactor.Replicator.Subscribe(session, payload);
         }
         world.Settle();
         Assert.Equal(VerifyError.None, Delta.TryRead(Assert.Single(world.Output.Sent).Payload, out var delta));
@@ -60,12 +60,12 @@ public sealed partial class SubscriptionTests
         world.Output.Caches.Clear();
         Area(world, cache, session, 1, 10, 0, 1);
         world.Settle();
-        world.Truth.Sessions.Disconnected(session, world.Now);
-        var opening = world.Truth.Sessions.Open(new PeerId(1, 1), session, cache.Transaction, world.Now);
+        world.Transactor.Sessions.Disconnected(session, world.Now);
+        var opening = world.Transactor.Sessions.Open(new PeerId(1, 1), session, cache.Transaction, world.Now);
         world.Output.Caches[session] = cache;
         foreach ((_, var payload) in cache.Connected(opening.SameSession, opening.Resumed))
         {
-            world.Truth.Replicator.Subscribe(session, payload);
+            world.Transactor.Replicator.Subscribe(session, payload);
         }
         world.Settle();
         Assert.Equal([9L, 10L, 11L], Keys(world, cache));

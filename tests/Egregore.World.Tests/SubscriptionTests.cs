@@ -26,7 +26,7 @@ public sealed partial class SubscriptionTests
         world.Act(session, 4, "take-block", new TakeBlock { Key = 10 });
         world.Settle();
         Assert.Equal([12L], Keys(world, cache));
-        Assert.Equal(world.Truth.DurableTransaction, cache.Transaction);
+        Assert.Equal(world.Transactor.DurableTransaction, cache.Transaction);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed partial class SubscriptionTests
         var session = world.Open(1);
         var cache = Attach(world, session, 1);
         world.Subscribe(session, cache.Subscribed(new Subscribe { Id = 1, TableName = "item" }));
-        world.Truth.Replicator.Flush();
+        world.Transactor.Replicator.Flush();
         Assert.False(cache.IsComplete(1));
         world.Settle();
         Assert.True(cache.IsComplete(1));
@@ -100,20 +100,20 @@ public sealed partial class SubscriptionTests
         world.Settle();
         world.Act(session, 2, "take-block", new TakeBlock { Key = 1 });
         Put(world, session, 3, 2, 0, 0);
-        var group = world.Truth.Journal.TakeGroup()!;
+        var group = world.Transactor.Journal.TakeGroup()!;
         Put(world, session, 4, 3, 0, 0);
         Area(world, cache, session, 1, 0, 0, 1);
-        world.Truth.Replicator.Flush();
+        world.Transactor.Replicator.Flush();
         Assert.Equal([1L], Keys(world, cache));
-        world.Truth.Journal.Failed(group, "full");
-        world.Truth.Replicator.Flush();
+        world.Transactor.Journal.Failed(group, "full");
+        world.Transactor.Replicator.Flush();
         Assert.Equal([1L], Keys(world, cache));
     }
 
     [Fact]
     public void Bad_subscriptions_get_a_clear_answer()
     {
-        var world = new World(new TruthOptions { SubscriptionsPerSessionMax = 2, RadiusMax = 3 });
+        var world = new World(new TransactorOptions { SubscriptionsPerSessionMax = 2, RadiusMax = 3 });
         var session = world.Open(1);
         Assert.Equal(
             RefusalCode.UnknownTarget,

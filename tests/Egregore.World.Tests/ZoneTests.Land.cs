@@ -37,11 +37,11 @@ public sealed partial class ZoneTests
         for (var key = 1; key <= 5_000; key++)
             parent.Mint(key, x: key % 16);
 
-        Assert.False(parent.Truth.Zone!.Regions.Give(Quadrant, Sight, bytesMax: 500_000, 0));
+        Assert.False(parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, bytesMax: 500_000, 0));
         Assert.Equal(RefusalCode.None, parent.Mint(5_001, x: 0));
-        Assert.True(parent.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         Assert.Equal(RefusalCode.Rejected, parent.Mint(5_002, x: 0));
-        Assert.Empty(parent.Truth.Zone!.Regions.Handoffs);
+        Assert.Empty(parent.Transactor.Zone!.Regions.Handoffs);
         parent.Restart();
         parent.SendTo(child);
 
@@ -52,18 +52,22 @@ public sealed partial class ZoneTests
     public void A_key_that_is_used_on_both_sides_costs_no_row()
     {
         var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
-        parent.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0);
+        parent.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0);
         parent.SendTo(child);
         parent.Mint(7, x: -1);
         child.Mint(7, x: 1);
 
-        parent.Truth.Zone!.Borders.Apply(child.Truth.Zone!.Borders.Watch(default, Sight).Take([])!, Quadrant, 0);
-        Assert.True(child.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        parent.Transactor.Zone!.Borders.Apply(
+            child.Transactor.Zone!.Borders.Watch(default, Sight).Take([])!,
+            Quadrant,
+            0
+        );
+        Assert.True(child.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         child.SendTo(parent);
         parent.SendTo(child);
 
         Assert.Equal((-1, 1), (parent.Coins.Find(7)!.X, child.Coins.Find(7)!.X));
-        Assert.Equal([new Ownership(Quadrant, 3)], child.Truth.Zone!.Regions.Ownerships);
+        Assert.Equal([new Ownership(Quadrant, 3)], child.Transactor.Zone!.Regions.Ownerships);
     }
 
     [Fact]
@@ -71,12 +75,12 @@ public sealed partial class ZoneTests
     {
         var zone = new OneZone(default);
         zone.Mint(1, x: 0);
-        var dueMs = zone.Truth.Scheduler.NextDueMs!.Value;
-        zone.Truth.Simulation.LagMs = 500;
+        var dueMs = zone.Transactor.Scheduler.NextDueMs!.Value;
+        zone.Transactor.Simulation.LagMs = 500;
 
-        zone.Truth.Tick(dueMs + 499);
+        zone.Transactor.Tick(dueMs + 499);
         Assert.Equal(0, zone.Coins.Find(1)!.Kind);
-        zone.Truth.Tick(dueMs + 500);
+        zone.Transactor.Tick(dueMs + 500);
         Assert.Equal(1, zone.Coins.Find(1)!.Kind);
     }
 
@@ -86,7 +90,7 @@ public sealed partial class ZoneTests
     public void An_older_version_takes_rows_only_while_their_new_column_has_its_default(int light, bool isTaken)
     {
         var (newer, older) = (new OneZone(default, LitCoinGame()), new OneZone(Quadrant));
-        newer.Truth.Run(
+        newer.Transactor.Run(
             "mint",
             new Two.Block
             {
@@ -97,13 +101,16 @@ public sealed partial class ZoneTests
             default,
             0
         );
-        Assert.True(newer.Truth.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
+        Assert.True(newer.Transactor.Zone!.Regions.Give(Quadrant, Sight, RegionBytesMax, 0));
         newer.Restart();
 
-        Assert.Equal(isTaken, older.Truth.Zone!.Regions.Accept(newer.Truth.Zone!.Regions.Handoffs.Single(), 0));
+        Assert.Equal(
+            isTaken,
+            older.Transactor.Zone!.Regions.Accept(newer.Transactor.Zone!.Regions.Handoffs.Single(), 0)
+        );
         var upgraded = new OneZone(Quadrant, LitCoinGame());
         newer.SendTo(upgraded);
-        Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
+        Assert.Equal(light, upgraded.Transactor.Db.Table<Two.Block, long>().Find(1)!.Light);
     }
 
     private static WorldDefinition LitCoinGame() => WorldDefinition.Create("coins", 1, world =>
@@ -120,47 +127,48 @@ public sealed partial class ZoneTests
         public OneZone(ZoneId at, WorldDefinition? game = null)
         {
             _game = game ?? new CoinGame().Build();
-            Truth = Open(at);
+            Transactor = Open(at);
         }
 
         public MemoryStore Store { get; } = new();
 
-        public Truth Truth { get; private set; }
+        public Transactor Transactor { get; private set; }
 
-        public Table<Block, long> Coins => Truth.Db.Table<Block, long>();
+        public Table<Block, long> Coins => Transactor.Db.Table<Block, long>();
 
-        public RefusalCode Mint(long key, int x) => Truth.Run("mint", new Block { Key = key, X = x }, default, 0).Code;
+        public RefusalCode Mint(long key, int x) =>
+            Transactor.Run("mint", new Block { Key = key, X = x }, default, 0).Code;
 
         public void Restart()
         {
             Persist();
-            Truth.Journal.RequestSnapshot();
-            Truth.Journal.TakeSnapshot()!.WriteAll(Store);
-            Truth = Open(Truth.Zone!.Map.Here);
+            Transactor.Journal.RequestSnapshot();
+            Transactor.Journal.TakeSnapshot()!.WriteAll(Store);
+            Transactor = Open(Transactor.Zone!.Map.Here);
         }
 
         public void SendTo(OneZone other)
         {
             Persist();
-            Assert.True(other.Truth.Zone!.Regions.Accept(Truth.Zone!.Regions.Handoffs.Single(), 0));
+            Assert.True(other.Transactor.Zone!.Regions.Accept(Transactor.Zone!.Regions.Handoffs.Single(), 0));
             other.Persist();
-            Truth.Zone!.Regions.ApplyOwnerships(other.Truth.Zone!.Regions.Ownerships, 0);
-            Assert.False(Truth.Zone!.Regions.IsInTransit);
+            Transactor.Zone!.Regions.ApplyOwnerships(other.Transactor.Zone!.Regions.Ownerships, 0);
+            Assert.False(Transactor.Zone!.Regions.IsInTransit);
         }
 
-        private Truth Open(ZoneId at)
+        private Transactor Open(ZoneId at)
         {
-            var truth = WorldRecovery.Open(_game, Store, new Output()).Truth;
-            truth.EnterZone(at, splits: true, 0);
-            return truth;
+            var transactor = WorldRecovery.Open(_game, Store, new Output()).Transactor;
+            transactor.EnterZone(at, splits: true, 0);
+            return transactor;
         }
 
         private void Persist()
         {
-            if (Truth.Journal.TakeGroup() is not { } group)
+            if (Transactor.Journal.TakeGroup() is not { } group)
                 return;
             Store.Append(group.Number, group.Bytes.Span);
-            Truth.Journal.Persisted(group);
+            Transactor.Journal.Persisted(group);
         }
     }
 }

@@ -163,7 +163,7 @@ public sealed partial class ZoneTests
         {
             _now += 10;
             var zone = _zones[_random.Next(_zones.Count)];
-            zone.Truth.Tick(_now);
+            zone.Transactor.Tick(_now);
             if (_splits)
                 MoveLand(zone);
             switch (_random.Next(100))
@@ -203,7 +203,7 @@ public sealed partial class ZoneTests
                     Persist(zone, fails: false);
                     SendLand(zone, loses: false);
                     Deliver(zone, loses: false);
-                    zone.Truth.Tick(_now);
+                    zone.Transactor.Tick(_now);
                     Tell(zone, loses: false);
                 }
                 foreach (var client in _clients)
@@ -218,7 +218,7 @@ public sealed partial class ZoneTests
             {
                 Zone[] homes = [.. _zones.Where(zone => IsHome(zone, client.Peer))];
                 Assert.Single(homes);
-                var purse = homes[0].Truth.Db.Table(_game.Purses).Find(client.Peer)?.Coins ?? 0;
+                var purse = homes[0].Transactor.Db.Table(_game.Purses).Find(client.Peer)?.Coins ?? 0;
                 Assert.Equal(client.Coins, purse);
                 coins += purse;
             }
@@ -226,13 +226,13 @@ public sealed partial class ZoneTests
             {
                 coins += Own(zone).Length;
                 Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
-                Assert.False(zone.Truth.Zone!.Regions.IsInTransit);
+                Assert.False(zone.Transactor.Zone!.Regions.IsInTransit);
                 // What lies beyond the borders is seen as it is there, and nothing else is kept.
-                zone.Truth.Zone!.Regions.ForgetFarRows(Sight, _now);
+                zone.Transactor.Zone!.Regions.ForgetFarRows(Sight, _now);
                 var there = _zones
                     .SelectMany(Own)
                     .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= Sight);
-                Assert.Equal(there.OrderBy(coin => coin.Key), zone.Truth.Db.Table(_game.Coins).Rows);
+                Assert.Equal(there.OrderBy(coin => coin.Key), zone.Transactor.Db.Table(_game.Coins).Rows);
                 Assert.True(JournalReplay.Run(_definition, zone.Store).IsEqual);
             }
             Assert.Equal(Coins * Squares, coins);
@@ -269,18 +269,18 @@ public sealed partial class ZoneTests
                 // Few quadrants, so that each changes hands often. They meet at the border of the first two squares.
                 case < 2 when zone.At is { Depth: < 2, X: < 2 }:
                     var quadrant = zone.At.Quadrant(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
-                    zone.Truth.Zone!.Regions.Give(quadrant, Sight, RegionBytesMax, _now);
+                    zone.Transactor.Zone!.Regions.Give(quadrant, Sight, RegionBytesMax, _now);
                     break;
                 case 2:
-                    zone.Truth.Zone!.Regions.Give(zone.At, Sight, RegionBytesMax, _now);
+                    zone.Transactor.Zone!.Regions.Give(zone.At, Sight, RegionBytesMax, _now);
                     break;
                 // A handoff that was believed lost comes after all.
                 case 3 when _sent.Count > 0:
                     var late = _sent[_random.Next(_sent.Count)];
-                    Assert.True(Find(late.Ownership.Holder).Truth.Zone!.Regions.Accept(late, _now));
+                    Assert.True(Find(late.Ownership.Holder).Transactor.Zone!.Regions.Accept(late, _now));
                     break;
                 case 4:
-                    zone.Truth.Zone!.Regions.ForgetFarRows(Sight, _now);
+                    zone.Transactor.Zone!.Regions.ForgetFarRows(Sight, _now);
                     break;
                 case < 12:
                     SendLand(zone, loses: true);
@@ -292,32 +292,36 @@ public sealed partial class ZoneTests
 
         private void SendLand(Zone zone, bool loses)
         {
-            foreach (var handoff in zone.Truth.Zone!.Regions.Handoffs.ToArray())
+            foreach (var handoff in zone.Transactor.Zone!.Regions.Handoffs.ToArray())
             {
                 _sent.Add(handoff);
                 if (loses && _random.Next(3) == 0)
                     continue;
                 var next = Find(handoff.Ownership.Holder);
-                Assert.True(next.Truth.Zone!.Regions.Accept(handoff, _now));
-                zone.Truth.Zone!.Regions.ApplyOwnerships(next.Truth.Zone!.Regions.Ownerships, _now);
+                Assert.True(next.Transactor.Zone!.Regions.Accept(handoff, _now));
+                zone.Transactor.Zone!.Regions.ApplyOwnerships(next.Transactor.Zone!.Regions.Ownerships, _now);
             }
         }
 
         private Block[] Own(Zone zone) =>
-            [.. zone.Truth.Db.Table(_game.Coins).Rows.Where(coin => zone.Map.Of(new Cell(coin.X, coin.Z)) == zone.At)];
+            [
+                .. zone
+                    .Transactor.Db.Table(_game.Coins)
+                    .Rows.Where(coin => zone.Map.Of(new Cell(coin.X, coin.Z)) == zone.At),
+            ];
 
         private static bool IsHome(Zone zone, PeerId player) =>
-            zone.Truth.Zone!.Players.WhereIs(player) is { } place ? place.Zone.Length == 0 : zone.At == default;
+            zone.Transactor.Zone!.Players.WhereIs(player) is { } place ? place.Zone.Length == 0 : zone.At == default;
 
         /// <summary>Starts a zone's host, after a crash if it ran before.</summary>
         private void Start(Zone zone)
         {
             zone.Output.Sent.Clear();
             var isNew = zone.Store.Complete.Count == 0;
-            var options = new TruthOptions { RandomSecret = BitConverter.GetBytes(_random.NextUInt64()) };
-            zone.Truth = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Truth;
-            zone.Truth.EnterZone(zone.At, _splits, _now);
-            zone.Truth.Zone!.Redirect = (_, next) =>
+            var options = new TransactorOptions { RandomSecret = BitConverter.GetBytes(_random.NextUInt64()) };
+            zone.Transactor = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Transactor;
+            zone.Transactor.EnterZone(zone.At, _splits, _now);
+            zone.Transactor.Zone!.Redirect = (_, next) =>
             {
                 zone.Drawn.Add(next);
                 return true;
@@ -341,28 +345,28 @@ public sealed partial class ZoneTests
                     X = x,
                     Z = AnyCell().Z,
                 };
-                Assert.Equal(RefusalCode.None, zone.Truth.Run("mint", coin, default, _now).Code);
+                Assert.Equal(RefusalCode.None, zone.Transactor.Run("mint", coin, default, _now).Code);
             }
             Persist(zone, fails: false);
         }
 
         private static void Persist(Zone zone, bool fails)
         {
-            if (zone.Truth.Journal.TakeGroup() is { } group)
+            if (zone.Transactor.Journal.TakeGroup() is { } group)
             {
                 if (fails)
                 {
-                    zone.Truth.Journal.Failed(group, "full");
+                    zone.Transactor.Journal.Failed(group, "full");
                     // What neighbours told may be gone with it.
                     zone.Asked.Clear();
                 }
                 else
                 {
                     zone.Store.Append(group.Number, group.Bytes.Span);
-                    zone.Truth.Journal.Persisted(group);
+                    zone.Transactor.Journal.Persisted(group);
                 }
             }
-            zone.Truth.Replicator.Flush();
+            zone.Transactor.Replicator.Flush();
         }
 
         private void Act(Client client, bool onlyAgain = false)
@@ -395,16 +399,16 @@ public sealed partial class ZoneTests
                             }.ToArray(),
                         };
             }
-            client.Zone.Truth.Calls.Submit(client.Session, client.Waiting.ToArray(), _now);
+            client.Zone.Transactor.Calls.Submit(client.Session, client.Waiting.ToArray(), _now);
             foreach (var next in client.Zone.Drawn.ToArray())
-                client.Zone.Truth.Zone!.Players.Depart(client.Peer, next, _now);
+                client.Zone.Transactor.Zone!.Players.Depart(client.Peer, next, _now);
             client.Zone.Drawn.Clear();
             Read(client);
         }
 
         private long Any(Zone zone)
         {
-            var coins = zone.Truth.Db.Table(_game.Coins);
+            var coins = zone.Transactor.Db.Table(_game.Coins);
             return coins.Count == 0 ? 1 : coins.Rows.ElementAt(_random.Next(coins.Count)).Key;
         }
 
@@ -426,14 +430,14 @@ public sealed partial class ZoneTests
                 client.Waiting = null;
             }
             client.Zone.Output.Sent.RemoveAll(message => message.Session == client.Session);
-            if (client.IsLive && client.Zone.Truth.Sessions.PeerOf(client.Session) is null)
+            if (client.IsLive && client.Zone.Transactor.Sessions.PeerOf(client.Session) is null)
                 client.IsLive = false;
         }
 
         /// <summary>Follows the player from zone to zone, as a server leads its client.</summary>
         private bool Connect(Client client)
         {
-            var place = client.Zone.Truth.Zone!.Players.WhereIs(client.Peer);
+            var place = client.Zone.Transactor.Zone!.Players.WhereIs(client.Peer);
             if (place is { Handoff.Length: > 0 })
                 return false;
             if (place is null ? client.Zone.At != default : place.Value.Zone.Length > 0)
@@ -442,7 +446,7 @@ public sealed partial class ZoneTests
                 client.Crossings++;
                 return false;
             }
-            var opening = client.Zone.Truth.Sessions.Open(client.Peer, client.Session, 0, _now);
+            var opening = client.Zone.Transactor.Sessions.Open(client.Peer, client.Session, 0, _now);
             if (opening.Code != RefusalCode.None)
                 return false;
             if (!opening.SameSession)
@@ -450,7 +454,7 @@ public sealed partial class ZoneTests
                 // What was under way may have been done or not: the player looks.
                 client.Request = 0;
                 client.Waiting = null;
-                client.Coins = client.Zone.Truth.Db.Table(_game.Purses).Find(client.Peer)?.Coins ?? 0;
+                client.Coins = client.Zone.Transactor.Db.Table(_game.Purses).Find(client.Peer)?.Coins ?? 0;
             }
             client.Session = opening.Session;
             return client.IsLive = true;
@@ -462,23 +466,23 @@ public sealed partial class ZoneTests
                 return;
             var to = client.Zone.Map.Of(AnyCell());
             if (to != client.Zone.At)
-                client.Zone.Truth.Zone!.Players.Depart(client.Peer, to, _now);
+                client.Zone.Transactor.Zone!.Players.Depart(client.Peer, to, _now);
         }
 
         /// <summary>Brings durable handoffs to the next zone; some get lost, and some answers.</summary>
         private void Deliver(Zone zone, bool loses = true)
         {
-            foreach (var player in zone.Truth.Zone!.Players.InTransit.ToArray())
+            foreach (var player in zone.Transactor.Zone!.Players.InTransit.ToArray())
             {
-                var place = zone.Truth.Zone!.Players.WhereIs(player)!.Value;
+                var place = zone.Transactor.Zone!.Players.WhereIs(player)!.Value;
                 // What is not durable may still be undone.
-                if (zone.Truth.DurableTransaction < zone.Truth.Transaction || (loses && _random.Next(3) == 0))
+                if (zone.Transactor.DurableTransaction < zone.Transactor.Transaction || (loses && _random.Next(3) == 0))
                     continue;
                 var next = Find(place.Zone);
                 // The zone is full for a moment, and then another copy of the handoff comes.
                 if (loses && _random.Next(5) == 0)
-                    next.Truth.Zone!.Players.Reject(player, place.Number, zone.At, _now);
-                var outcome = next.Truth.Zone!.Players.Arrive(place.Handoff, place.Number, _now);
+                    next.Transactor.Zone!.Players.Reject(player, place.Number, zone.At, _now);
+                var outcome = next.Transactor.Zone!.Players.Arrive(place.Handoff, place.Number, _now);
                 if (outcome.Code == RefusalCode.Rejected)
                 {
                     Persist(next, fails: false);
@@ -486,7 +490,7 @@ public sealed partial class ZoneTests
                     {
                         Assert.Equal(
                             RefusalCode.None,
-                            zone.Truth.Zone!.Players.Arrive(place.Handoff, place.Number + 1, _now).Code
+                            zone.Transactor.Zone!.Players.Arrive(place.Handoff, place.Number + 1, _now).Code
                         );
                     }
                     _turnedAway++;
@@ -495,10 +499,15 @@ public sealed partial class ZoneTests
                 Assert.Equal(RefusalCode.None, outcome.Code);
                 Persist(next, loses && _random.Next(10) == 0);
                 Persist(next, fails: false);
-                var isThere = next.Truth.Zone!.Players.WhereIs(player) is { } there && there.Number >= place.Number;
-                if (isThere && next.Truth.DurableTransaction >= outcome.Transaction && !(loses && _random.Next(3) == 0))
+                var isThere =
+                    next.Transactor.Zone!.Players.WhereIs(player) is { } there && there.Number >= place.Number;
+                if (
+                    isThere
+                    && next.Transactor.DurableTransaction >= outcome.Transaction
+                    && !(loses && _random.Next(3) == 0)
+                )
                 {
-                    zone.Truth.Zone!.Players.Delivered(player, place.Number, _now);
+                    zone.Transactor.Zone!.Players.Delivered(player, place.Number, _now);
                 }
             }
         }
@@ -515,16 +524,16 @@ public sealed partial class ZoneTests
                 .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
             foreach (var zone in near.Distinct().Select(Find).ToArray())
             {
-                zone.Truth.Zone!.Regions.ApplyOwnerships(next.Truth.Zone!.Regions.Ownerships, _now);
+                zone.Transactor.Zone!.Regions.ApplyOwnerships(next.Transactor.Zone!.Regions.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
-                    zone.Watches.Add(next, watch = zone.Truth.Zone!.Borders.Watch(next.At, Sight));
+                    zone.Watches.Add(next, watch = zone.Transactor.Zone!.Borders.Watch(next.At, Sight));
                 // A new neighbour needs everything.
                 if (next.Asked.Add(zone))
                     watch.Restart();
                 // News is under way until the next time, while land may change hands.
                 if (next.Coming.Remove(zone, out var earlier))
-                    next.Truth.Zone!.Borders.Apply(earlier, zone.At, _now);
-                next.Truth.Zone!.Regions.ApplyOwnerships(zone.Truth.Zone!.Regions.Ownerships, _now);
+                    next.Transactor.Zone!.Borders.Apply(earlier, zone.At, _now);
+                next.Transactor.Zone!.Regions.ApplyOwnerships(zone.Transactor.Zone!.Regions.Ownerships, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
                 if (watch.Take(players) is not { } news)
                     continue;
@@ -539,7 +548,7 @@ public sealed partial class ZoneTests
         {
             public required ZoneId At { get; init; }
 
-            public ZoneMap Map => Truth.Zone!.Map;
+            public ZoneMap Map => Transactor.Zone!.Map;
 
             public long AskedVersion { get; set; }
 
@@ -549,7 +558,7 @@ public sealed partial class ZoneTests
 
             public Output Output { get; } = new();
 
-            public Truth Truth { get; set; } = null!;
+            public Transactor Transactor { get; set; } = null!;
 
             public Dictionary<Zone, BorderWatch> Watches { get; } = [];
 

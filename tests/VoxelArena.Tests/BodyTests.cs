@@ -54,7 +54,7 @@ public sealed class BodyTests : IDisposable
         Assert.Equal("There is no room to throw.", _world.Throw(0, 127));
         _world.Stand(_world.Feet with { X = 65_500 * Block });
         Assert.Equal("That is outside of the world.", _world.Throw(0, 0));
-        _world.Truth.Simulation.Avatars.Remove(BodyWorld.Ann);
+        _world.Transactor.Simulation.Avatars.Remove(BodyWorld.Ann);
         Assert.Equal("You are not here yet.", _world.Throw(0, 0));
         Assert.Equal(7, _world.Bodies.Count);
     }
@@ -142,12 +142,12 @@ public sealed class BodyTests : IDisposable
     [Fact]
     public void A_blast_is_refused_with_a_reason_and_leaves_no_trace()
     {
-        var before = _world.Truth.Db.StateHash();
+        var before = _world.Transactor.Db.StateHash();
         Assert.Equal("A blast reaches 3 or 4 blocks.", _world.Blast(new BlockAt(0, Floor, 0), 9));
         Assert.Equal("That is too far away.", _world.Blast(new BlockAt(40, Floor, 0), 3));
         Assert.Equal("That is outside of the world.", _world.Blast(new BlockAt(0, 64, 0), 3));
         Assert.Equal("There is nothing to blast.", _world.Blast(new BlockAt(0, Floor + 14, 0), 3));
-        Assert.Equal(before, _world.Truth.Db.StateHash());
+        Assert.Equal(before, _world.Transactor.Db.StateHash());
 
         Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, -6), 3));
         Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, 12), 3));

@@ -12,7 +12,7 @@ namespace VoxelArena.Tests;
 /// <summary>
 /// A truth with its journal in memory, and Ann who stands on the plaza. It has no modules, so bodies stand still.
 /// </summary>
-internal sealed class BodyWorld : ITruthOutput, IDisposable
+internal sealed class BodyWorld : ITransactorOutput, IDisposable
 {
     public static readonly PeerId Ann = new(1, 1);
 
@@ -23,14 +23,16 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
 
     public BodyWorld()
     {
-        Truth = WorldRecovery.Open(WorldDefinition.Of(Game, Options), _journal, this, new TruthOptions()).Truth;
-        _session = Truth.Sessions.Open(Ann, 0, 0, Now).Session;
+        Transactor = WorldRecovery
+            .Open(WorldDefinition.Of(Game, Options), _journal, this, new TransactorOptions())
+            .Transactor;
+        _session = Transactor.Sessions.Open(Ann, 0, 0, Now).Session;
         Stand(Feet);
     }
 
     public VoxelArenaGame Game { get; } = new();
 
-    public Truth Truth { get; }
+    public Transactor Transactor { get; }
 
     public ClientCache Cache => _cache!;
 
@@ -39,9 +41,9 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     /// <summary>Where Ann came in.</summary>
     public MoveState Feet { get; } = VoxelArenaGame.Spawn(Ann);
 
-    public Table<Body, ulong> Rows => Truth.Db.Table<Body, ulong>();
+    public Table<Body, ulong> Rows => Transactor.Db.Table<Body, ulong>();
 
-    public Table<Block, ulong> Blocks => Truth.Db.Table<Block, ulong>();
+    public Table<Block, ulong> Blocks => Transactor.Db.Table<Block, ulong>();
 
     public List<Body> Bodies => [.. Rows.Rows];
 
@@ -50,7 +52,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
     /// <summary>Truth has Ann there now.</summary>
-    public void Stand(in MoveState body) => Truth.Simulation.Avatars.Set(Ann, Bytes(body));
+    public void Stand(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
 
     public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
 
@@ -75,7 +77,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     public T Ask<T>(string query, byte[] arguments)
         where T : class, IFlatTable<T>
     {
-        var answer = Truth.Definition.FindQuery(query)!.Ask(Truth.Db, arguments);
+        var answer = Transactor.Definition.FindQuery(query)!.Ask(Transactor.Db, arguments);
         Assert.Equal(VerifyError.None, T.TryRead(answer, out var value));
         return value!;
     }
@@ -86,7 +88,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
         for (var end = Now + ms; Now < end; )
         {
             Now = Math.Min(end, Now + 500);
-            Truth.Tick(Now);
+            Transactor.Tick(Now);
         }
     }
 
@@ -99,7 +101,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     /// <summary>A cache of Ann's that has subscribed to the bodies.</summary>
     public void Follow()
     {
-        _cache = new ClientCache(Truth.Definition, Ann);
+        _cache = new ClientCache(Transactor.Definition, Ann);
         _cache.States.Set(Ann, Bytes(Feet));
         var subscribe = _cache.Subscribed(
             new Subscribe
@@ -113,19 +115,19 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
             }
         );
         _cache.Connected(sameSession: false, resumed: false);
-        Truth.Replicator.Subscribe(_session, subscribe.ToArray());
+        Transactor.Replicator.Subscribe(_session, subscribe.ToArray());
         Persist();
-        Truth.Replicator.Flush();
+        Transactor.Replicator.Flush();
     }
 
     /// <summary>What truth did goes to the cache, with its answer to a request.</summary>
     public void Answer(uint request)
     {
         Persist();
-        Truth.Replicator.Flush();
+        Transactor.Replicator.Flush();
         _cache!.Receive(
             Kind.ActionResult,
-            new ActionResult { Request = request, Transaction = Truth.Transaction }.ToArray()
+            new ActionResult { Request = request, Transaction = Transactor.Transaction }.ToArray()
         );
     }
 
@@ -146,13 +148,13 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
         return state;
     }
 
-    private string Run(ReducerCall call) => Truth.Run(call, Ann, Now).Text;
+    private string Run(ReducerCall call) => Transactor.Run(call, Ann, Now).Text;
 
     private void Persist()
     {
-        if (Truth.Journal.TakeGroup() is not { } group)
+        if (Transactor.Journal.TakeGroup() is not { } group)
             return;
         _journal.Append(group.Number, group.Bytes.Span);
-        Truth.Journal.Persisted(group);
+        Transactor.Journal.Persisted(group);
     }
 }

@@ -15,7 +15,7 @@ namespace VoxelArena.Tests;
 /// schema file, and has players, blocks, crates and rubble, by every reducer that there was. stored-world.db is from
 /// when <c>PeerId</c> and <c>Cell</c> were in other namespaces.
 /// </summary>
-public sealed class KeptWorldTests : ITruthOutput, IDisposable
+public sealed class KeptWorldTests : ITransactorOutput, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("arena-kept-");
     private readonly WorldDefinition _arena = WorldDefinition.Of(new VoxelArenaGame(), new WorldOptions { Seed = 7 });
@@ -26,11 +26,11 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
     public void Every_stored_row_is_kept_and_every_body_is_where_it_was(string file, string stateHash)
     {
         using var original = Copy(file);
-        var before = WorldRecovery.Open(WorldDefinition.Of(new FirstArena()), original, this).Truth;
+        var before = WorldRecovery.Open(WorldDefinition.Of(new FirstArena()), original, this).Transactor;
         Assert.Equal(stateHash, Convert.ToHexStringLower(before.Db.StateHash()));
 
         using var store = Copy(file);
-        var after = WorldRecovery.Open(_arena, store, this).Truth;
+        var after = WorldRecovery.Open(_arena, store, this).Transactor;
 
         Assert.Equal(before.Transaction, after.Transaction);
         foreach (var name in before.Definition.Tables.Select(table => table.Name).Except(["bodies"]))
@@ -72,7 +72,7 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
         using var store = Copy("kept-world.db");
         var changed = SchemaPlan.Preview(_arena, store).Steps.Where(step => step.Kind != SchemaStepKind.AddTable);
         Assert.Equal(["bodies", "paces"], changed.Select(step => step.Table).Order(StringComparer.Ordinal));
-        var world = WorldRecovery.Open(_arena, store, this).Truth;
+        var world = WorldRecovery.Open(_arena, store, this).Transactor;
         var bob = world.Db.Table<Player, PeerId>().Find(new PeerId(2, 0xABCDEF0123456789))!;
         Assert.Equal(("Bob", true, 50_000, 90_112, -3), (bob.Name, bob.Online, bob.X, bob.Y, bob.Z));
         Assert.Equal(BlockKind.Planks, world.Db.Table<Block, ulong>().Find(new BlockAt(1, 21, 1).Packed)!.Kind);
@@ -114,9 +114,9 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+    void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
-    void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
+    void ITransactorOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
 
     private SqliteJournalStore Copy(string file)
     {

@@ -19,7 +19,7 @@ public sealed class PhotoTests
         );
         var kinds = new byte[width * height * depth];
         kinds.AsSpan().Fill(99);
-        world.Game.Photos.Copy(world.Truth.Db, new PhotoBounds(x, y, z, width, height, depth), kinds);
+        world.Game.Photos.Copy(world.Transactor.Db, new PhotoBounds(x, y, z, width, height, depth), kinds);
         var voxels = new VoxelWorld(world.Game.Terrain, world.Blocks);
         for (var i = 0; i < kinds.Length; i++)
         {
@@ -37,7 +37,7 @@ public sealed class PhotoTests
         var at = new BlockAt(world.Feet.X >> 12, TerrainGenerator.PlazaLevel + 1, (world.Feet.Z >> 12) + 2);
         Assert.Equal("", world.Stack(at));
         var kinds = new byte[8 * 8 * 8];
-        world.Game.Photos.Copy(world.Truth.Db, new PhotoBounds(at.X - 3, at.Y - 2, at.Z - 4, 8, 8, 8), kinds);
+        world.Game.Photos.Copy(world.Transactor.Db, new PhotoBounds(at.X - 3, at.Y - 2, at.Z - 4, 8, 8, 8), kinds);
         Assert.Equal(ArenaPhotos.CrateKind, kinds[(((2 * 8) + 4) * 8) + 3]);
     }
 

@@ -34,7 +34,7 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
 
         Assert.Equal(BodyKind.Crate, Assert.Single(_world.Rows<Body>()).Kind);
         Assert.Empty(_world.Log);
-        var report = JournalReplay.Run(_world.World(null).Truth.Definition, _world.Journal(""));
+        var report = JournalReplay.Run(_world.World(null).Transactor.Definition, _world.Journal(""));
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
     }
 

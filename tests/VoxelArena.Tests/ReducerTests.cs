@@ -8,19 +8,23 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;
 
-public sealed class ReducerTests : ITruthOutput
+public sealed class ReducerTests : ITransactorOutput
 {
     private static readonly PeerId Ann = new(1, 1);
     private static readonly PeerId Bob = new(2, 2);
 
     private readonly VoxelArenaGame _game = new();
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private long _now = 1_000_000;
 
     public ReducerTests()
     {
-        _truth = new Truth(WorldDefinition.Of(_game, new WorldOptions { Seed = 7 }), new TruthOptions(), this);
-        _truth.Sessions.Open(Ann, 0, 0, _now);
+        _transactor = new Transactor(
+            WorldDefinition.Of(_game, new WorldOptions { Seed = 7 }),
+            new TransactorOptions(),
+            this
+        );
+        _transactor.Sessions.Open(Ann, 0, 0, _now);
         Stand(Ann, Spawn(Ann));
     }
 
@@ -42,14 +46,14 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal(VoxelClass.Solid, Voxels.At(1, 21, 1));
         Assert.Equal("There is a block already.", Place(at));
         Assert.Equal("", Dig(at));
-        Assert.Equal(0, _truth.Db.Table<Block, ulong>().Count);
+        Assert.Equal(0, _transactor.Db.Table<Block, ulong>().Count);
         Assert.Equal("There is nothing to dig.", Dig(at));
 
         Assert.Equal("", Dig(new BlockAt(1, 20, 1)));
-        Assert.Equal(BlockKind.Air, _truth.Db.Table<Block, ulong>().Find(new BlockAt(1, 20, 1).Packed)!.Kind);
+        Assert.Equal(BlockKind.Air, _transactor.Db.Table<Block, ulong>().Find(new BlockAt(1, 20, 1).Packed)!.Kind);
         Assert.Equal(BlockKind.Air, Voxels.KindAt(1, 20, 1));
         var chunk = new byte[TerrainGenerator.ChunkBytes];
-        VoxelWorld.CopyChunk(_game.Terrain, _truth.Db.Table<Block, ulong>(), 0, 0, chunk);
+        VoxelWorld.CopyChunk(_game.Terrain, _transactor.Db.Table<Block, ulong>(), 0, 0, chunk);
         Assert.Equal((byte)BlockKind.Air, chunk[((16 + 1) * 64) + 20]);
         Assert.Equal((byte)BlockKind.Dirt, chunk[((16 + 1) * 64) + 19]);
     }
@@ -57,7 +61,7 @@ public sealed class ReducerTests : ITruthOutput
     [Fact]
     public void What_cannot_be_is_refused_with_a_reason_and_leaves_no_trace()
     {
-        var before = _truth.Db.StateHash();
+        var before = _transactor.Db.StateHash();
         Assert.Equal("That is too far away.", Place(new BlockAt(12, 21, 0)));
         Assert.Equal("That is too far away.", Place(new BlockAt(0, 30, 0)));
         Assert.Equal("That is outside of the world.", Place(new BlockAt(0, 64, 0)));
@@ -67,7 +71,7 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal("A block needs another one to hold on to.", Place(new BlockAt(1, 24, 1)));
         var ann = Player(Ann);
         Assert.Equal("Somebody stands there.", Place(new BlockAt(ann.X >> 12, 21, ann.Z >> 12)));
-        Assert.Equal(before, _truth.Db.StateHash());
+        Assert.Equal(before, _transactor.Db.StateHash());
     }
 
     [Fact]
@@ -83,7 +87,7 @@ public sealed class ReducerTests : ITruthOutput
         Stand(Bob, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Place(at));
         Assert.Equal("Somebody stands there.", Place(new BlockAt(2, 21, 0)));
-        _truth.Simulation.Avatars.Remove(Bob);
+        _transactor.Simulation.Avatars.Remove(Bob);
         Assert.Equal("", Place(new BlockAt(2, 21, 0)));
     }
 
@@ -94,7 +98,7 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal("That is too far away.", Dig(new BlockAt(1, 20, 1)));
         Stand(Ann, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Dig(new BlockAt(1, 20, 1)));
-        _truth.Simulation.Avatars.Remove(Ann);
+        _transactor.Simulation.Avatars.Remove(Ann);
         Assert.Equal("You are not here yet.", Dig(new BlockAt(2, 20, 1)));
     }
 
@@ -137,7 +141,7 @@ public sealed class ReducerTests : ITruthOutput
     public void A_name_is_something_that_others_can_read(string wish, string? name, string reason)
     {
         var before = Player(Ann).Name;
-        var outcome = _truth.Run(Calls.SetName(wish, 0), Ann, _now);
+        var outcome = _transactor.Run(Calls.SetName(wish, 0), Ann, _now);
         Assert.Equal(reason, outcome.Text);
         Assert.Equal(name ?? before, Player(Ann).Name);
     }
@@ -145,13 +149,13 @@ public sealed class ReducerTests : ITruthOutput
     [Fact]
     public void A_player_who_left_comes_back_under_the_same_name_to_the_same_place()
     {
-        var session = _truth.Sessions.Open(Bob, 0, 0, _now).Session;
-        _truth.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
-        _truth.Run(Calls.PlayerMoved(Bob, 500_000, 90_000, -3), default, _now);
-        _truth.Sessions.Disconnected(session, _now);
-        _truth.Tick(_now += 120_000);
+        var session = _transactor.Sessions.Open(Bob, 0, 0, _now).Session;
+        _transactor.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);
+        _transactor.Run(Calls.PlayerMoved(Bob, 500_000, 90_000, -3), default, _now);
+        _transactor.Sessions.Disconnected(session, _now);
+        _transactor.Tick(_now += 120_000);
         Assert.False(Player(Bob).Online);
-        _truth.Sessions.Open(Bob, 0, 0, _now);
+        _transactor.Sessions.Open(Bob, 0, 0, _now);
         var bob = Player(Bob);
         Assert.Equal(
             (true, "Bob", 0x00FF00u, 500_000, 90_000, -3),
@@ -174,24 +178,24 @@ public sealed class ReducerTests : ITruthOutput
     public void A_client_predicts_no_fall_where_its_rows_are_missing()
     {
         var inAir = MoveState.AtBlock(1, 30, 1);
-        Assert.Equal(inAir.Y, Hold(inAir, MoveButtons.None, new ClientCache(_truth.Definition, Ann).Db).Y);
+        Assert.Equal(inAir.Y, Hold(inAir, MoveButtons.None, new ClientCache(_transactor.Definition, Ann).Db).Y);
     }
 
-    void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+    void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
-    void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
+    void ITransactorOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
 
-    private IMotionRules Rules => _truth.Definition.Motion!;
+    private IMotionRules Rules => _transactor.Definition.Motion!;
 
-    private VoxelWorld Voxels => new(_game.Terrain, _truth.Db.Table<Block, ulong>());
+    private VoxelWorld Voxels => new(_game.Terrain, _transactor.Db.Table<Block, ulong>());
 
-    private Player Player(PeerId peer) => _truth.Db.Table<Player, PeerId>().Find(peer)!;
+    private Player Player(PeerId peer) => _transactor.Db.Table<Player, PeerId>().Find(peer)!;
 
     private void Stand(PeerId peer, MoveState body)
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);
-        _truth.Simulation.Avatars.Set(peer, state);
+        _transactor.Simulation.Avatars.Set(peer, state);
     }
 
     /// <summary>The body after it has held some buttons for a second.</summary>
@@ -201,13 +205,13 @@ public sealed class ReducerTests : ITruthOutput
         body.Write(state);
         var input = MemoryMarshal.AsBytes([new VoxelInput(0, 0, buttons)]);
         for (var tick = 0; tick < Rules.TickRateHz; tick++)
-            Rules.Step([.. state], input, new StepContext(world ?? _truth.Db, Ann, _now), state);
+            Rules.Step([.. state], input, new StepContext(world ?? _transactor.Db, Ann, _now), state);
         Assert.True(MoveState.TryRead(state, out body));
         return body;
     }
 
     private string Place(BlockAt at, BlockKind kind = BlockKind.Planks) =>
-        _truth.Run(Calls.PlaceBlock(at.X, at.Y, at.Z, kind), Ann, _now).Text;
+        _transactor.Run(Calls.PlaceBlock(at.X, at.Y, at.Z, kind), Ann, _now).Text;
 
-    private string Dig(BlockAt at) => _truth.Run(Calls.DigBlock(at.X, at.Y, at.Z), Ann, _now).Text;
+    private string Dig(BlockAt at) => _transactor.Run(Calls.DigBlock(at.X, at.Y, at.Z), Ann, _now).Text;
 }

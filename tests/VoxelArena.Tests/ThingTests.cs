@@ -15,7 +15,7 @@ public sealed class ThingTests : IDisposable
 
     public ThingTests()
     {
-        _world.Truth.Sessions.Open(Bob, 0, 0, _world.Now);
+        _world.Transactor.Sessions.Open(Bob, 0, 0, _world.Now);
         Stand(Bob, _world.Feet);
     }
 
@@ -59,7 +59,7 @@ public sealed class ThingTests : IDisposable
     [Fact]
     public void Truth_believes_nobody_what_they_bring()
     {
-        var before = _world.Truth.Db.StateHash();
+        var before = _world.Transactor.Db.StateHash();
         Assert.StartsWith("The bytes are not a creation", Put([1, 2, 3]), StringComparison.Ordinal);
         Assert.StartsWith("The bytes are not a creation", Put([]), StringComparison.Ordinal);
         var strong = ContentGenerator.Make(new Recipe(ThingType.Item, 1));
@@ -68,7 +68,7 @@ public sealed class ThingTests : IDisposable
         item = (Item)strong.Thing.Value! with { Name = "<img src=x onerror=alert(1)>" };
         Assert.Contains("name", Put((strong with { Thing = Egregore.Content.Thing.Item(item) }).ToArray()));
         Assert.Equal("Stand beside a character who is to tell it.", Put(Make(ThingType.Dialog)));
-        Assert.Equal(before, _world.Truth.Db.StateHash());
+        Assert.Equal(before, _world.Transactor.Db.StateHash());
     }
 
     [Fact]
@@ -136,9 +136,9 @@ public sealed class ThingTests : IDisposable
 
     public void Dispose() => _world.Dispose();
 
-    private Table<VoxelArenaGame.Thing, ulong> Things => _world.Truth.Db.Table<VoxelArenaGame.Thing, ulong>();
+    private Table<VoxelArenaGame.Thing, ulong> Things => _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
 
-    private Table<Belonging, ulong> Belongings => _world.Truth.Db.Table<Belonging, ulong>();
+    private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
 
     /// <summary>Where the land hardly rises or falls for 24 blocks in each direction.</summary>
     private MoveState FlatGround(int x = 40)
@@ -161,12 +161,12 @@ public sealed class ThingTests : IDisposable
     }
 
     private string Run(ReducerCall call, PeerId? player = null) =>
-        _world.Truth.Run(call, player ?? BodyWorld.Ann, _world.Now).Text;
+        _world.Transactor.Run(call, player ?? BodyWorld.Ann, _world.Now).Text;
 
     private void Stand(PeerId player, MoveState body)
     {
         var state = new byte[MoveState.SizeBytes];
         body.Write(state);
-        _world.Truth.Simulation.Avatars.Set(player, state);
+        _world.Transactor.Simulation.Avatars.Set(player, state);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class VillageWorld : TestWorld
     public Position Where(string name) => PositionOf(Named(name))!.Value;
 
     public BlockKind KindAt(int x, int y, int z) =>
-        new VoxelWorld(Land, World(null).Truth.Db.Table<Block, ulong>()).KindAt(x, y, z);
+        new VoxelWorld(Land, World(null).Transactor.Db.Table<Block, ulong>()).KindAt(x, y, z);
 
     /// <summary>The lowest free block above all others of a column.</summary>
     public BlockAt Above(double x, double z)

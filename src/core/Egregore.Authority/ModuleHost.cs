@@ -23,7 +23,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public string Name => world.Name;
 
-    public Truth Truth => world.Truth;
+    public Transactor Transactor => world.Transactor;
 
     public IServiceProvider Services => services.ForModules;
 
@@ -86,7 +86,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public CallOutcome Call(ReducerCall call)
     {
-        var outcome = Truth.Run(call, sender: default, world.NowMs);
+        var outcome = Transactor.Run(call, sender: default, world.NowMs);
         // A call from Report or PlayerLeft must not wait for a resting world's next tick to be stored.
         world.Loop.Wake();
         return outcome;
@@ -146,7 +146,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     void INpcWorld.Fail(string what, Exception exception) => world.Log.ModuleFailed(name, what, exception);
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
-    private StepScope BeginScope() => _hasBudget ? Truth.Db.Meter.Begin() : default;
+    private StepScope BeginScope() => _hasBudget ? Transactor.Db.Meter.Begin() : default;
 
     public void Guard<T>(string member, T argument, Action<WorldModule, T> call)
     {

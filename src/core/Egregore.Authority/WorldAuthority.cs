@@ -25,7 +25,7 @@ namespace Egregore.Authority;
 /// loop and run at once, except that in a game with a motion, inputs and calls wait for their tick. Each tick steps the
 /// simulation, runs the modules, and sends each session its deltas and snapshots in one write.
 /// </remarks>
-internal sealed class WorldAuthority : ITruthWork, IDisposable
+internal sealed class WorldAuthority : ILoopWork, IDisposable
 {
     /// <summary>How far back a player may find itself after a crash.</summary>
     public const int StorePositionsSeconds = 10;
@@ -65,29 +65,29 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
         Modules = new ModuleSet(Log);
         _queue = new CommandQueue(options.CommandsMax, services.Budgets);
-        Truth = Recover(setup, out _shared);
-        Truth.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
-        Truth.Journal.BeforeGroup = () => Modules.BeforeCommit(NowMs);
+        Transactor = Recover(setup, out _shared);
+        Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
+        Transactor.Journal.BeforeGroup = () => Modules.BeforeCommit(NowMs);
         var zone = ZoneId.TryParse(Name, out var named) ? named : default;
-        Room = new RoomState(Game, Truth, isZone: zone != default);
-        Chat = new ChatHost(options, Sessions, Truth, Game.FiltersChat, _time);
+        Room = new RoomState(Game, Transactor, isZone: zone != default);
+        Chat = new ChatHost(options, Sessions, Transactor, Game.FiltersChat, _time);
         if (setup.Room is { } room)
         {
             var idleSeconds = Game.RoomIdleSeconds;
-            Seats = new RoomSeats(options, Sessions, Truth, room, Room, idleSeconds, services.Visits, Log);
+            Seats = new RoomSeats(options, Sessions, Transactor, room, Room, idleSeconds, services.Visits, Log);
             _pace = new RoomPace(idleSeconds, options, Sessions, services.Slots);
         }
 
-        Status = new RoomStatus(Truth.Simulation, Room, Sessions, _pace);
+        Status = new RoomStatus(Transactor.Simulation, Room, Sessions, _pace);
         Accounts = new AccountSync(this, services.Accounts);
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
         Departures = new Departures(this, options);
         Commands = new CommandRunner(this, _queue, services.Budgets, _time);
         Requests = new HostRequests(this, options.CommandsMax);
         if (setup.ReachableSinceMs is { } sinceMs)
-            Truth.Sessions.AwaitResume(sinceMs);
+            Transactor.Sessions.AwaitResume(sinceMs);
 
-        var (gameLog, ctx) = (new GameLogWriter(options, services.Game.Log, _time), Truth.Context);
+        var (gameLog, ctx) = (new GameLogWriter(options, services.Game.Log, _time), Transactor.Context);
         ctx.Log = new GameLog(
             (level, text) =>
                 gameLog.Write(level, ctx.Running?.Name, ctx.Sender, Sessions.FindBody(ctx.Sender)?.Name, text)
@@ -97,11 +97,11 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         if (Definition.Motion is IMotion rules)
         {
             Crowd = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
-            Moderation = new Moderation(Truth, Sessions, services.Conduct, Crowd);
-            Truth.Context.Kicked = Moderation.Kick;
+            Moderation = new Moderation(Transactor, Sessions, services.Conduct, Crowd);
+            Transactor.Context.Kicked = Moderation.Kick;
         }
 
-        var loopOptions = new TruthHostOptions
+        var loopOptions = new WorldLoopOptions
         {
             TickRateHz = options.TickRateHz,
             FollowsMotion = motion is not null,
@@ -111,8 +111,8 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
                     ? options.SnapshotEveryBytes
                     : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
         };
-        Loop = new TruthHost(Truth, setup.Store, this, loopOptions, _time, setup.Schedulers);
-        Health = new WorldHealth(Name, Loop, Truth.Context, Log, _time);
+        Loop = new WorldLoop(Transactor, setup.Store, this, loopOptions, _time, setup.Schedulers);
+        Health = new WorldHealth(Name, Loop, Transactor.Context, Log, _time);
         _queue.Woken = Loop.Wake;
         try
         {
@@ -146,7 +146,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
 
     public Game Game { get; }
 
-    public WorldDefinition Definition => Truth.Definition;
+    public WorldDefinition Definition => Transactor.Definition;
 
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => _options.World;
@@ -160,9 +160,9 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
 
     public WorldLog Log { get; }
 
-    public Truth Truth { get; }
+    public Transactor Transactor { get; }
 
-    public TruthHost Loop { get; }
+    public WorldLoop Loop { get; }
 
     public WorldHealth Health { get; }
 
@@ -232,7 +232,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
                 && Modules.AreIdle
                 && Zone is not { IsBusy: true }
                 && Step < LoadStep.FewerUpdates;
-            return _isResting ? RestUntil(Math.Max(1, _options.TickRateHz / 2), Truth.Scheduler.NextDueMs) : 0;
+            return _isResting ? RestUntil(Math.Max(1, _options.TickRateHz / 2), Transactor.Scheduler.NextDueMs) : 0;
         }
     }
 
@@ -249,7 +249,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
             Crowd?.Store(session);
     }
 
-    void ITruthWork.Take(long nowMs)
+    void ILoopWork.Take(long nowMs)
     {
         if (!IsSlow)
             RunTicks(nowMs);
@@ -268,7 +268,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         StorePositions();
     }
 
-    void ITruthWork.Tick(long tick, long nowMs)
+    void ILoopWork.Tick(long tick, long nowMs)
     {
         var started = _time.GetTimestamp();
         (_tickBefore, _tick) = (_tick, tick);
@@ -278,7 +278,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         {
             RunTicks(nowMs);
             Crowd?.Update(nowMs);
-            Truth.Tick(nowMs);
+            Transactor.Tick(nowMs);
         }
 
         Effects?.Tick(nowMs);
@@ -309,12 +309,12 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         Refresh();
     }
 
-    void ITruthWork.Committed(GroupCommit commit)
+    void ILoopWork.Committed(GroupCommit commit)
     {
         ServerMeter.Committed(commit);
-        Requests.Settle(commit.Failure is null ? null : TruthHost.CannotStore);
+        Requests.Settle(commit.Failure is null ? null : WorldLoop.CannotStore);
         if (_sendsAfterCommit)
-            Truth.Replicator.Flush();
+            Transactor.Replicator.Flush();
         _sendsAfterCommit = false;
         if (commit.Failure is null)
             return;
@@ -323,7 +323,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
     }
 
     /// <summary>Answers do not wait for the tick.</summary>
-    void ITruthWork.EndTurn()
+    void ILoopWork.EndTurn()
     {
         Zone?.Settle(NowMs);
         Seats?.Update(NowMs);
@@ -333,14 +333,14 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         Sender.FlushQueued();
     }
 
-    void ITruthWork.Stopped()
+    void ILoopWork.Stopped()
     {
         Refresh();
         Status.Publish(NowMs);
         ShutDown("the server is going down");
     }
 
-    void ITruthWork.Faulted(Exception exception)
+    void ILoopWork.Faulted(Exception exception)
     {
         // The journal holds what was acknowledged, and players reconnect to the next host of the world.
         HasFaulted = true;
@@ -353,30 +353,30 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
     }
 
     /// <summary>Opens the journal, and links the world to the shared tables if the game has any.</summary>
-    private Truth Recover(WorldSetup setup, out SharedLink? link)
+    private Transactor Recover(WorldSetup setup, out SharedLink? link)
     {
-        var options = new TruthOptions
+        var options = new TransactorOptions
         {
             SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
             // Clients subscribe to every table. A subscription that is being changed counts twice.
             SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
             ResumeWithinMs = _options.ResumeSeconds * 1000L,
             // Loops run in the server's ticks, so the time between two of these is not a delay.
-            LoopCatchUpMsMax = Math.Max(new TruthOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
+            LoopCatchUpMsMax = Math.Max(new TransactorOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
             RandomSecret = Random.NextBytes(32),
         };
         var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(null);
         link =
             setup.Shared is var (shared, name) && SharedData.IsUsedBy(setup.Definition)
-                ? new SharedLink(shared, world.Truth, name, setup.Store, _options.Shared)
+                ? new SharedLink(shared, world.Transactor, name, setup.Store, _options.Shared)
                 : null;
         if (world.Damage is { } damage)
-            Log.LogDamage(damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
+            Log.LogDamage(damage.ToString(), world.Transactor.Transaction, world.SetAside ?? "");
         foreach (var step in world.Schema.Preview())
             Log.LogSchema(Name, step);
-        world.Truth.Db.Meter.Clock = _time;
-        world.Truth.Replicator.BoundViews(Game.ViewCells);
-        return world.Truth;
+        world.Transactor.Db.Meter.Clock = _time;
+        world.Transactor.Replicator.BoundViews(Game.ViewCells);
+        return world.Transactor;
 
         RecoveredWorld Open(RecoveryOptions? recovery) =>
             WorldRecovery.Open(setup.Definition, setup.Store, new Output(this), options, recovery);
@@ -386,7 +386,7 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
     {
         Status.Start(isRoom: Seats is not null, nowMs);
         if (SpectatorsMax > 0)
-            Truth.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
+            Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
         Admission.RebuildRows(nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);
@@ -400,9 +400,9 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
         if (sends)
         {
-            Truth.Replicator.Flush();
+            Transactor.Replicator.Flush();
             // Calls run in the tick, so their outcomes would otherwise wait for the next one.
-            _sendsAfterCommit = Crowd?.Ticks.HasTicks == true && Truth.DurableTransaction < Truth.Transaction;
+            _sendsAfterCommit = Crowd?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
         }
 
         Sender.SendBacklogs(nowMs);
@@ -430,8 +430,8 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
     /// <summary>When the next scheduled call is due or a grace period ends. A slow room does both on time.</summary>
     private long NextDeadlineMs()
     {
-        var atMs = Truth.Simulation.Timers.NextCallMs ?? long.MaxValue;
-        foreach (var session in Truth.Sessions.All)
+        var atMs = Transactor.Simulation.Timers.NextCallMs ?? long.MaxValue;
+        foreach (var session in Transactor.Sessions.All)
         {
             if (session is { HasEnded: false, DisconnectedMs: { } sinceMs })
                 atMs = Math.Min(atMs, sinceMs + (_options.ResumeSeconds * 1_000L));
@@ -449,13 +449,13 @@ internal sealed class WorldAuthority : ITruthWork, IDisposable
         foreach (var connection in Sessions.Connections)
             connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
         Modules.Stop();
-        Truth.Scheduler.AbandonPostponed();
+        Transactor.Scheduler.AbandonPostponed();
         _shared?.Stop();
     }
 
     private void Refresh() => Statistics?.Refresh(_queue.Count, _relays.Percent, NowMs);
 
-    private sealed class Output(WorldAuthority world) : ITruthOutput
+    private sealed class Output(WorldAuthority world) : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {

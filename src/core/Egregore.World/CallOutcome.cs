@@ -8,7 +8,7 @@ namespace Egregore;
 /// <param name="Text">The reason for a refusal.</param>
 /// <param name="Transaction">
 /// The transaction's number, or 0 if the call was refused. The transaction is durable once
-/// <see cref="Truth.DurableTransaction"/> has reached this number.
+/// <see cref="Transactor.DurableTransaction"/> has reached this number.
 /// </param>
 public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong Transaction)
 {

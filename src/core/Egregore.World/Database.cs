@@ -14,7 +14,7 @@ internal readonly record struct RowChange(Table Table, object? Before, object? A
     public override string ToString() => nameof(RowChange);
 }
 
-/// <summary>Bounds of one transaction; see <see cref="TruthOptions"/> for the defaults.</summary>
+/// <summary>Bounds of one transaction; see <see cref="TransactorOptions"/> for the defaults.</summary>
 internal readonly record struct TransactionLimits(int RowChangesMax, int RowSizeBytesMax);
 
 /// <summary>

@@ -46,10 +46,10 @@ public static class JournalReplay
     /// <summary>Replays a store under a game's rules.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
     /// <exception cref="SchemaRefusedException">The rows are not of this version of the game.</exception>
-    public static ReplayReport Run(WorldDefinition definition, IJournalStore store, TruthOptions? options = null)
+    public static ReplayReport Run(WorldDefinition definition, IJournalStore store, TransactorOptions? options = null)
     {
-        options ??= new TruthOptions();
-        definition = definition.ForTruth();
+        options ??= new TransactorOptions();
+        definition = definition.ForServer();
         Rerun? rerun = null;
         var loading = new WorldRecovery.Loading(definition, store, options, new RecoveryOptions())
         {
@@ -109,7 +109,7 @@ public static class JournalReplay
         private readonly PartWriter _scratch = new();
         private readonly bool _hasSharedTables;
 
-        public Rerun(Database start, TruthOptions options)
+        public Rerun(Database start, TransactorOptions options)
         {
             _simulation = new Simulation(new Database(start.Definition), options.Limits);
             Db.CopyFrom(start);

@@ -33,9 +33,9 @@ internal static class StoredAccounts
         RowsOf(db).Find(player) is { } row ? new(row.Created, row.Providers, row.Roles) : PlayerAccount.Guest;
 
     /// <summary>Runs a transaction if the row differs from the account. Otherwise it does not allocate.</summary>
-    public static void Keep(Truth truth, PeerId player, PlayerAccount account, long nowMs)
+    public static void Keep(Transactor transactor, PeerId player, PlayerAccount account, long nowMs)
     {
-        var isSame = RowsOf(truth.Db).Find(player) is { } row
+        var isSame = RowsOf(transactor.Db).Find(player) is { } row
             ? row.Created == account.CreatedMs
                 && row.Providers.AsSpan().SequenceEqual(account.Providers.AsSpan())
                 && row.Roles.AsSpan().SequenceEqual(account.Roles.AsSpan())
@@ -51,15 +51,15 @@ internal static class StoredAccounts
             Roles = account.Roles,
             Written = nowMs,
         };
-        truth.Run(ReducerName, kept, player, nowMs);
+        transactor.Run(ReducerName, kept, player, nowMs);
     }
 
     /// <summary>Deletes the oldest row of an absent player, if there are too many.</summary>
-    public static void Evict(Truth truth, Func<PeerId, bool> isHere, long nowMs)
+    public static void Evict(Transactor transactor, Func<PeerId, bool> isHere, long nowMs)
     {
-        var rows = RowsOf(truth.Db);
-        if (rows.Count > truth.Sessions.Count + AbsentMax && Oldest(rows, isHere) is { } oldest)
-            Keep(truth, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
+        var rows = RowsOf(transactor.Db);
+        if (rows.Count > transactor.Sessions.Count + AbsentMax && Oldest(rows, isHere) is { } oldest)
+            Keep(transactor, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
     }
 
     private static KeptAccount? Oldest(Table<KeptAccount, PeerId> rows, Func<PeerId, bool> isHere) =>

@@ -371,7 +371,7 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    internal override TableFeed CreateFeed(ITruthOutput output) => new TableFeed<TRow, TKey>(this, output);
+    internal override TableFeed CreateFeed(ITransactorOutput output) => new TableFeed<TRow, TKey>(this, output);
 
     internal override bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle)
     {

@@ -150,7 +150,7 @@ public abstract class Table
 
     internal abstract void CopyFrom(Table other);
 
-    internal abstract TableFeed CreateFeed(ITruthOutput output);
+    internal abstract TableFeed CreateFeed(ITransactorOutput output);
 
     internal abstract TableWatch CreateWatch();
 

@@ -123,7 +123,7 @@ public sealed class WorldDefinition
     }
 
     /// <summary>With the tables that only the server has.</summary>
-    internal WorldDefinition ForTruth()
+    internal WorldDefinition ForServer()
     {
         if (ZoneCells == 0 || Moved is not null)
         {

@@ -17,7 +17,7 @@ public sealed record RecoveryOptions
 }
 
 /// <summary>A world opened from its journal.</summary>
-/// <param name="Truth">As after its last good transaction.</param>
+/// <param name="Transactor">As after its last good transaction.</param>
 /// <param name="Schema">What was applied to rows of an older version of the game.</param>
 /// <param name="Damage">Where the journal was damaged, or null.</param>
 /// <param name="SetAside">Where the damaged journal is kept, or null.</param>
@@ -25,7 +25,7 @@ public sealed record RecoveryOptions
 /// <param name="Transactions">Transactions applied on top of the snapshot.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveredWorld(
-    Truth Truth,
+    Transactor Transactor,
     SchemaPlan Schema,
     JournalDamage? Damage,
     string? SetAside,
@@ -59,15 +59,15 @@ public static class WorldRecovery
     public static RecoveredWorld Open(
         WorldDefinition definition,
         IJournalStore store,
-        ITruthOutput? output = null,
-        TruthOptions? options = null,
+        ITransactorOutput? output = null,
+        TransactorOptions? options = null,
         RecoveryOptions? recovery = null
     )
     {
-        options ??= new TruthOptions();
+        options ??= new TransactorOptions();
         recovery ??= new RecoveryOptions();
         options.Validate();
-        definition = definition.ForTruth();
+        definition = definition.ForServer();
         var loading = new Loading(definition, store, options, recovery);
         loading.Run();
         if (loading.Plan.IsRefused)
@@ -75,25 +75,25 @@ public static class WorldRecovery
             throw loading.Plan.ToException("its world");
         }
         var aside = loading.Damage is null ? null : store.SetAside();
-        var truth = new Truth(loading.Target, loading.Position, options, output);
+        var transactor = new Transactor(loading.Target, loading.Position, options, output);
         if (loading.Damage is not null || loading.Snapshot == 0)
         {
-            WriteSnapshot(truth, store);
+            WriteSnapshot(transactor, store);
         }
         else if (!loading.Header!.Describes(definition, loading.Target.Kept))
         {
             try
             {
                 // The next version is compared with this one, also after a harmless change.
-                AppendEmptyGroup(truth.Journal, store);
-                WriteSnapshot(truth, store, keepsReserve: !loading.NeedsMigration);
+                AppendEmptyGroup(transactor.Journal, store);
+                WriteSnapshot(transactor, store, keepsReserve: !loading.NeedsMigration);
             }
             catch (JournalStoreException exception) when (exception.Full && loading.Plan.IsEmpty)
             {
                 // The stored schemas still fit the rows, so a full journal need not keep the world from opening.
             }
         }
-        return new(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
+        return new(transactor, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
     }
 
     /// <summary>
@@ -117,10 +117,10 @@ public static class WorldRecovery
         journal.Persisted(group);
     }
 
-    private static void WriteSnapshot(Truth truth, IJournalStore store, bool keepsReserve = true)
+    private static void WriteSnapshot(Transactor transactor, IJournalStore store, bool keepsReserve = true)
     {
-        truth.Journal.RequestSnapshot();
-        var snapshot = truth.Journal.TakeSnapshot()!;
+        transactor.Journal.RequestSnapshot();
+        var snapshot = transactor.Journal.TakeSnapshot()!;
         snapshot.KeepsReserve = keepsReserve;
         snapshot.WriteAll(store);
     }
@@ -129,7 +129,7 @@ public static class WorldRecovery
     internal sealed class Loading(
         WorldDefinition definition,
         IJournalStore store,
-        TruthOptions options,
+        TransactorOptions options,
         RecoveryOptions recovery
     )
     {

@@ -132,5 +132,5 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
-        await _calls.Find(room, writes: false).ReadAsync(truth => read(truth.Db));
+        await _calls.Find(room, writes: false).ReadAsync(transactor => read(transactor.Db));
 }

@@ -77,7 +77,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             return;
         }
 
-        if (PhotoScene.Cut(_source, _world.Truth.Db, request) is not { } scene)
+        if (PhotoScene.Cut(_source, _world.Transactor.Db, request) is not { } scene)
         {
             Refuse(player, request.Photo, "the eye is too far above or below the world");
             return;
@@ -221,7 +221,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         if (_photos.Count >= _options.PhotosMax || _startedMs.Count >= 64 * _options.PhotosMax)
             return "too many pictures are being traced: try again";
         // Who walks sees what is around; a picture is no way to look elsewhere.
-        if (_world.MotionState(player).IsEmpty || _world.Truth.Definition.Motion is not { } rules)
+        if (_world.MotionState(player).IsEmpty || _world.Transactor.Definition.Motion is not { } rules)
             return "the server does not know where you stand";
         var feet = rules.Position(_world.MotionState(player));
         var reach = (long)_options.EyeBlocksMax * MoveState.BlockUnits;

@@ -28,7 +28,7 @@ internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
         var size = bounds.Width * bounds.Height * bounds.Depth;
         if (_buffer.Length < size)
             _buffer = new byte[size];
-        source.CopyPublic(world.Truth.Db, bounds, _buffer.AsSpan(0, size));
+        source.CopyPublic(world.Transactor.Db, bounds, _buffer.AsSpan(0, size));
         return _buffer.AsSpan(0, size);
     }
 

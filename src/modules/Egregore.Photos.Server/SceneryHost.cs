@@ -110,7 +110,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
         if (Tasks.HelperCount == 0)
             return "there is no helper";
         // The server's position decides what a player gets, so scenery is no way to look elsewhere.
-        if (world.MotionState(player).IsEmpty || world.Truth.Definition.Motion is not { } motion)
+        if (world.MotionState(player).IsEmpty || world.Transactor.Definition.Motion is not { } motion)
             return "the server does not know where you stand";
         var feet = motion.Position(world.MotionState(player));
         var isChunk = request.Kind == SceneryKind.Chunk;

@@ -43,7 +43,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
     public PhysicsHost(PhysicsModule module, CascadeOptions options, IWorkHost work, IWorldHost world)
     {
         (_world, _work) = (world, work);
-        _bodies = new BodyWorld(module, options, world.Truth, this);
+        _bodies = new BodyWorld(module, options, world.Transactor, this);
         _cascade = _bodies.Cascade;
         _tag = work.Listen(this);
     }

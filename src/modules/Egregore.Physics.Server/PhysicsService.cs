@@ -19,7 +19,7 @@ internal sealed class PhysicsService : IPhysicsService
 
     public WorldModule Open(PhysicsModule module, IWorldHost world)
     {
-        var definition = world.Truth.Definition;
+        var definition = world.Transactor.Definition;
         var options = module.OptionsFor(definition.Motion!);
         var problem =
             module.Is3D
@@ -30,7 +30,7 @@ internal sealed class PhysicsService : IPhysicsService
             : options.Gravity is not (>= 0 and <= 100)
                 ? FormattableString.Invariant($"Gravity is {options.Gravity}; it must be 0 to 100")
             : CascadeBounds.Problem(options) is { } option ? $"Options.{option}"
-            : !BodyWorld.HasBodies(world.Truth) ? "no table has a RigidBody field; add one, or remove the module"
+            : !BodyWorld.HasBodies(world.Transactor) ? "no table has a RigidBody field; add one, or remove the module"
             : null;
         return problem is null
             ? new PhysicsHost(module, options, _work, world)

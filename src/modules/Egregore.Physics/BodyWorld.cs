@@ -29,7 +29,7 @@ internal sealed class BodyWorld : IBodies
     // Bodies whose bounds are closer than this may touch. In units.
     private const double Margin = 0.1;
 
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly BodyIndex _index;
     private readonly CascadeOptions _options;
     private readonly Walls _walls;
@@ -53,25 +53,25 @@ internal sealed class BodyWorld : IBodies
     private bool _arePlayersStale;
     private bool _needsTick;
 
-    public BodyWorld(PhysicsModule module, CascadeOptions options, Truth truth, IIslandWork work)
+    public BodyWorld(PhysicsModule module, CascadeOptions options, Transactor transactor, IIslandWork work)
     {
-        var index = (BodyIndex)truth.Db.Obstacles!;
-        (_truth, _index, _options) = (truth, index, options);
-        _walls = new Walls(module, truth, options);
-        _players = new NearPlayers(truth, index, _walls, options);
-        _writer = new MoveWriter(truth);
+        var index = (BodyIndex)transactor.Db.Obstacles!;
+        (_transactor, _index, _options) = (transactor, index, options);
+        _walls = new Walls(module, transactor, options);
+        _players = new NearPlayers(transactor, index, _walls, options);
+        _writer = new MoveWriter(transactor);
         Cascade = new Cascade(this, work, options);
         (index.BodyChanged, index.CountMax) = (OnChanged, options.BodiesMax);
         if (options.Gravity > 0)
             index.WallsChanged = cell => _changedWalls.Add(cell);
-        foreach (var table in truth.Db.Tables)
+        foreach (var table in transactor.Db.Tables)
         {
             foreach (var row in table.Definition.Bodies is null ? [] : table.Objects)
                 OnChanged(index.Find(table, row)!);
         }
 
         // Notes the blocks around sleepers before a reducer can change them.
-        Observe(truth.WorldTimeMs);
+        Observe(transactor.WorldTimeMs);
     }
 
     public Cascade Cascade { get; }
@@ -82,7 +82,7 @@ internal sealed class BodyWorld : IBodies
         && _changed.Count + _changedWalls.Count + _carried.Count == 0
         && !_players.IsAny;
 
-    public static bool HasBodies(Truth truth) => truth.Db.Obstacles is not null;
+    public static bool HasBodies(Transactor transactor) => transactor.Db.Obstacles is not null;
 
     /// <summary>Once in each tick of the world.</summary>
     public void Tick(long nowMs)
@@ -219,7 +219,7 @@ internal sealed class BodyWorld : IBodies
         BodyContact[] contacts = [.. _contacts];
         _contacts.Clear();
         foreach (var contact in contacts)
-            _truth.Run(BodyTable.ContactReducer, contact, sender: default, nowMs);
+            _transactor.Run(BodyTable.ContactReducer, contact, sender: default, nowMs);
         Observe(nowMs);
         foreach (var body in _kicked)
         {

@@ -6,7 +6,7 @@ namespace Egregore.Physics;
 /// <summary>
 /// Writes bodies' rows through a reducer, so that the journal replays them without computing physics.
 /// </summary>
-internal sealed class MoveWriter(Truth truth)
+internal sealed class MoveWriter(Transactor transactor)
 {
     // With these, the arguments stay below the size of a message, which the journal's reader expects.
     private const int MovesMax = 256;
@@ -30,7 +30,7 @@ internal sealed class MoveWriter(Truth truth)
                 var key = table.Key.KeyOf(body.Tracked.Row);
                 var move = BodyRecord.MoveOf(state, kind, key.Length);
                 if (
-                    truth.Db.IsLocal is not null
+                    transactor.Db.IsLocal is not null
                     && !body.IsLocalAs(
                         table.Key.With(body.Tracked.Row, BodyTable.Moved(body.Tracked.Body, move, nowMs))
                     )
@@ -73,6 +73,6 @@ internal sealed class MoveWriter(Truth truth)
         };
         _moves.Clear();
         _keys.Clear();
-        truth.Run(BodyTable.MoveReducer, moves, sender: default, nowMs);
+        transactor.Run(BodyTable.MoveReducer, moves, sender: default, nowMs);
     }
 }

@@ -4,7 +4,7 @@ using Egregore.World;
 namespace Egregore.Physics;
 
 /// <summary>The players who are near bodies: they stop them, and push them.</summary>
-internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, CascadeOptions options)
+internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls walls, CascadeOptions options)
 {
     private const int NearUnits = 4;
 
@@ -19,7 +19,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
     // Bodies meet a slightly smaller player, so that one who pushes or stands on a body does not press on it.
     private const float Skin = 0.06f;
 
-    private readonly IPhysicalMotion? _motion = truth.Definition.Motion as IPhysicalMotion;
+    private readonly IPhysicalMotion? _motion = transactor.Definition.Motion as IPhysicalMotion;
     private readonly List<Player> _near = [];
 
     public bool IsAny => _near.Count > 0;
@@ -31,7 +31,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         if (_motion is null || index.SolidCount == 0)
             return;
         var units = Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax));
-        foreach (var avatar in truth.Simulation.Avatars.All)
+        foreach (var avatar in transactor.Simulation.Avatars.All)
         {
             if (avatar.IsPresent && _motion.BoxOf(avatar.State) is var box && index.IsNear(box, units))
                 _near.Add(new Player(avatar.Id, box, _motion.WishOf(avatar.State)));
@@ -133,7 +133,7 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, Cas
         {
             Id = IdOf(player.Peer),
             IsPlayer = true,
-            IsHidden = truth.Definition.HidesPositions?.Value == true,
+            IsHidden = transactor.Definition.HidesPositions?.Value == true,
             X = box.MinX + ((box.MaxX - box.MinX) / 2),
             Y = box.MinY + ((box.MaxY - box.MinY) / 2),
             Z = box.MinZ + ((box.MaxZ - box.MinZ) / 2),

@@ -3,9 +3,9 @@ using Egregore.World;
 namespace Egregore.Physics;
 
 /// <summary>The blocks that stop bodies: the game's, and all that belong to another zone.</summary>
-internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions options)
+internal sealed class Walls(PhysicsModule module, Transactor transactor, CascadeOptions options)
 {
-    private readonly IPhysicalMotion? _motion = truth.Definition.Motion as IPhysicalMotion;
+    private readonly IPhysicalMotion? _motion = transactor.Definition.Motion as IPhysicalMotion;
     private (Cell Cell, long Version, bool IsForeign)? _last;
 
     /// <summary>Whether no body can fall out of the world.</summary>
@@ -14,9 +14,9 @@ internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions op
 
     public bool IsSolid(int x, int y, int z)
     {
-        if (truth.Db.IsLocal is not null && IsForeign(new Cell(x >> 4, (options.IsFlat ? y : z) >> 4)))
+        if (transactor.Db.IsLocal is not null && IsForeign(new Cell(x >> 4, (options.IsFlat ? y : z) >> 4)))
             return true;
-        var step = new StepContext(truth.Db, default, truth.HostTimeMs);
+        var step = new StepContext(transactor.Db, default, transactor.HostTimeMs);
         if (module.IsSolid is { } rule)
             return rule(step, x, y, z);
         if (module.Map is { } map)
@@ -42,7 +42,7 @@ internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions op
 
     private bool IsForeign(Cell cell)
     {
-        var map = truth.Zone!.Map;
+        var map = transactor.Zone!.Map;
         if (_last is not { } last || last.Cell != cell || last.Version != map.Version)
             _last = last = (cell, map.Version, map.Of(cell) != map.Here);
         return last.IsForeign;

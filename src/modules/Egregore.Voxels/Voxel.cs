@@ -223,8 +223,8 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
         StoredPositions.Restore(this, peer, world, state);
 
     /// <inheritdoc/>
-    public virtual void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
-        StoredPositions.Keep(this, truth, peer, state, timeMs);
+    public virtual void Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+        StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
     // In a look, in this order behind the flags.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;

@@ -193,8 +193,8 @@ public abstract class Motion<
         StoredPositions.Restore(this, peer, world, state);
 
     /// <inheritdoc/>
-    void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
-        StoredPositions.Keep(this, truth, peer, state, timeMs);
+    void IMotionStore.Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+        StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 

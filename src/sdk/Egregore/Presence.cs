@@ -45,8 +45,8 @@ internal static class Presence
             }.ToArray()
         );
 
-    public static void MarkDropped(Truth truth, PeerId player, bool isDropped, long nowMs) =>
-        truth.Run(new ReducerCall(isDropped ? MarkName : WorldBuilder.ForgetName, default), player, nowMs);
+    public static void MarkDropped(Transactor transactor, PeerId player, bool isDropped, long nowMs) =>
+        transactor.Run(new ReducerCall(isDropped ? MarkName : WorldBuilder.ForgetName, default), player, nowMs);
 
     /// <summary>Deletes the sender's rows.</summary>
     public static void Forget(ReducerContext ctx)

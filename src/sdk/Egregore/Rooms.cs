@@ -50,11 +50,11 @@ public static class Rooms
 
     internal static RoomLock LockOf(Database world) => (RoomLock)(world.Table<KeptMatch, int>().Find(0)?.State ?? 0);
 
-    internal static void SetLock(Truth truth, RoomLock state, long nowMs) =>
-        truth.Run(LockReducerName, new KeptMatch { State = (int)state }, default, nowMs);
+    internal static void SetLock(Transactor transactor, RoomLock state, long nowMs) =>
+        transactor.Run(LockReducerName, new KeptMatch { State = (int)state }, default, nowMs);
 
-    internal static void Reopen(Truth truth, long nowMs) =>
-        truth.Run(new ReducerCall(ReopenName, default), default, nowMs);
+    internal static void Reopen(Transactor transactor, long nowMs) =>
+        transactor.Run(new ReducerCall(ReopenName, default), default, nowMs);
 
     internal static void MarkCreated(ReducerContext ctx, byte[] options)
     {
@@ -64,10 +64,10 @@ public static class Rooms
     }
 
     /// <summary>Runs <c>OnCreate</c> again for its non-durable rows, if it has run in this world.</summary>
-    internal static void Rebuild(Truth truth, long nowMs)
+    internal static void Rebuild(Transactor transactor, long nowMs)
     {
-        if (Creations(truth.Db).Find(0) is { } call)
-            truth.Rebuild("OnCreate", new(Game.CreateName, call.Options), Presence.IdOf(call.Creator), nowMs);
+        if (Creations(transactor.Db).Find(0) is { } call)
+            transactor.Rebuild("OnCreate", new(Game.CreateName, call.Options), Presence.IdOf(call.Creator), nowMs);
     }
 
     internal static bool IsCopy(Database world) => world.Table<KeptRoom, int>().Find(0) is { IsCopy: true };

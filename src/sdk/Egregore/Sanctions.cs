@@ -81,8 +81,8 @@ public static class Sanctions
         !ctx.IsPrediction && ctx.Db.Table<KeptMute, PeerId>().Delete(player);
 
     /// <summary>What a muted player reads; null if the player is not muted.</summary>
-    internal static string? FindMute(Truth truth, PeerId player) =>
-        truth.Db.Table<KeptMute, PeerId>().Find(player)?.Until - truth.WorldTimeMs is > 0 and var leftMs
+    internal static string? FindMute(Transactor transactor, PeerId player) =>
+        transactor.Db.Table<KeptMute, PeerId>().Find(player)?.Until - transactor.WorldTimeMs is > 0 and var leftMs
             ? $"You are muted for {Duration(leftMs)}."
             : null;
 
@@ -96,18 +96,18 @@ public static class Sanctions
     }
 
     /// <summary>What a banned player reads; null if the player is not banned.</summary>
-    internal static string? FindBan(Truth truth, PeerId player) =>
-        truth.Db.Find(TableName) is Table<KeptBan, PeerId> bans
+    internal static string? FindBan(Transactor transactor, PeerId player) =>
+        transactor.Db.Find(TableName) is Table<KeptBan, PeerId> bans
         && bans.Find(player) is { } ban
-        && ban.Until > truth.WorldTimeMs
-            ? TextOf(ban, truth.WorldTimeMs)
+        && ban.Until > transactor.WorldTimeMs
+            ? TextOf(ban, transactor.WorldTimeMs)
             : null;
 
     /// <summary>Runs the game's <c>OnSanction</c> in a transaction of its own.</summary>
-    internal static void Announce(Truth truth, PeerId player, Sanction sanction, long nowMs)
+    internal static void Announce(Transactor transactor, PeerId player, Sanction sanction, long nowMs)
     {
         var notice = new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason };
-        truth.Scheduler.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
+        transactor.Scheduler.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
     }
 
     private static string TextOf(KeptBan ban, long nowMs) =>

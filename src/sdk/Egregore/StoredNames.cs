@@ -22,11 +22,11 @@ internal static class StoredNames
     }
 
     /// <summary>Call it before the player's session opens: then the name comes no later than other rows.</summary>
-    public static void Keep(Truth truth, PeerId player, string name, long nowMs)
+    public static void Keep(Transactor transactor, PeerId player, string name, long nowMs)
     {
-        if (truth.Db.Definition.FindReducer(ReducerName) is null)
+        if (transactor.Db.Definition.FindReducer(ReducerName) is null)
             return;
-        truth.Run(
+        transactor.Run(
             ReducerName,
             new KeptName
             {

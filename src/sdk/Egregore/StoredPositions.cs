@@ -53,8 +53,14 @@ public static class StoredPositions
     }
 
     /// <summary>Stores a player's motion state, in a transaction of its own.</summary>
-    public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long timeMs) =>
-        truth.Run(
+    public static void Keep(
+        IMotion motion,
+        Transactor transactor,
+        PeerId player,
+        ReadOnlySpan<byte> state,
+        long timeMs
+    ) =>
+        transactor.Run(
             ReducerName,
             new KeptPlace
             {

@@ -191,14 +191,14 @@ public partial class TestWorld
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
-        where TRow : class, IFlatTable<TRow> => World(room).Truth.Db.Rows<TRow>();
+        where TRow : class, IFlatTable<TRow> => World(room).Transactor.Db.Rows<TRow>();
 
     /// <summary>The server's position of a player or an NPC; null if it is not in the world.</summary>
     /// <param name="player">Its id.</param>
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public Position? PositionOf(PeerId player, string? room = null) =>
-        World(room).Truth.Simulation.Avatars.Find(player) is { IsEmpty: false } state
+        World(room).Transactor.Simulation.Avatars.Find(player) is { IsEmpty: false } state
             ? World(room).Definition.Motion!.Position(state)
             : null;
 

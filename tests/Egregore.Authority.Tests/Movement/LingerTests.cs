@@ -35,7 +35,7 @@ public sealed class LingerTests
     {
         var world = Start(true, lingerSeconds);
         var (_, bob) = (world.Join("Ada"), world.Join("Bob"));
-        var (states, sinceMs) = (world.World(null).Truth.Simulation.Avatars, world.NowMs);
+        var (states, sinceMs) = (world.World(null).Transactor.Simulation.Avatars, world.NowMs);
         bob.IsOffline = true;
         world.AdvanceUntil(() => states.Find(bob.Id).IsEmpty, secondsMax: 70);
 

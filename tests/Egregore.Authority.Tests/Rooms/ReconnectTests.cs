@@ -86,7 +86,7 @@ public sealed partial class ReconnectTests : ParlourTest
 
         ada.Drop();
         World.Advance(seconds: 4);
-        Assert.False(World.World(Room).Truth.Simulation.Avatars.Find(ada.Id).IsEmpty);
+        Assert.False(World.World(Room).Transactor.Simulation.Avatars.Find(ada.Id).IsEmpty);
     }
 
     [Fact]

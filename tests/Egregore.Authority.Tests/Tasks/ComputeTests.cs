@@ -201,7 +201,7 @@ public sealed class ComputeTests
 
     private void AssertEndedAndReplays()
     {
-        Assert.Empty(Outbox.Calls(_world.World(null).Truth.Db).Rows);
+        Assert.Empty(Outbox.Calls(_world.World(null).Transactor.Db).Rows);
         var report = JournalReplay.Run(WorldDefinition.Of(new Maze()), _world.Journal(""));
         Assert.True(report is { IsEqual: true, Transactions: > 1 }, string.Join('\n', report.Mismatches));
     }

@@ -58,7 +58,7 @@ internal sealed class Match
             _world.SetNetwork(_cheater.Player.Test, _rival.Player.Test, Far);
     }
 
-    private Database Server => _world.World(null).Truth.Db;
+    private Database Server => _world.World(null).Transactor.Db;
 
     public MatchResult Play(Cheater cheater)
     {
@@ -100,7 +100,7 @@ internal sealed class Match
 
     private void Advance(int ms, Func<bool>? isDone = null)
     {
-        var simulation = _world.World(null).Truth.Simulation;
+        var simulation = _world.World(null).Transactor.Simulation;
         for (var endMs = _world.NowMs + ms; _world.NowMs < endMs && isDone?.Invoke() != true; )
         {
             var untilUs = _world.Clock.NowUs + (1_000 * Math.Min(SampleMs, endMs - _world.NowMs));

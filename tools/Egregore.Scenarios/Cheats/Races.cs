@@ -56,7 +56,7 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
         if (
             to.RawX != from.RawX
             && player.ReactionsMs.Count == 0
-            && SignalOf(player.World.World(null).Truth.Db) is { } signal
+            && SignalOf(player.World.World(null).Transactor.Db) is { } signal
         )
         {
             player.ReactionsMs.Add(atMs - signal.AtMs);

@@ -42,7 +42,7 @@ public sealed class Town : IServiceProvider
 
     internal NpcWorld Npcs => Module.World!;
 
-    private NpcsModule Module => field ??= NpcsModule.Of(World.World(null).Truth.Definition);
+    private NpcsModule Module => field ??= NpcsModule.Of(World.World(null).Transactor.Definition);
 
     /// <summary>The arena's village at 02:00, with 111 times its nine inhabitants, and a raid of six.</summary>
     /// <param name="thinkMs">Replaces the time between two thoughts of every kind. Null: as the arena has them.</param>

@@ -49,7 +49,7 @@ public sealed class BenchRunner
             new RoomArea(),
             new RoomsArea(),
             new TabArea(),
-            new TruthArea(),
+            new TransactorArea(),
             new WasmArea(),
             new WebRtcArea(),
             new WireArea(),

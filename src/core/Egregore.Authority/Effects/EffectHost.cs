@@ -17,7 +17,7 @@ internal sealed partial class EffectHost
     private const long DayMs = 86_400_000;
 
     private readonly WorldAuthority _world;
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly EffectOptions _options;
     private readonly AuthorityServices _services;
     private readonly GameLogWriter _gameLog;
@@ -40,10 +40,10 @@ internal sealed partial class EffectHost
     )
     {
         (_world, _options, _services, _gameLog, _log) = (world, options, services, gameLog, log);
-        _truth = world.Truth;
-        foreach (var call in Outbox.Calls(_truth.Db).Rows)
+        _transactor = world.Transactor;
+        foreach (var call in Outbox.Calls(_transactor.Db).Rows)
             OnCallChanged(null, call);
-        _truth.Replicator.CallChanged = OnCallChanged;
+        _transactor.Replicator.CallChanged = OnCallChanged;
     }
 
     /// <summary>Whether an effect runs, or waits for its next attempt. Any thread.</summary>
@@ -180,7 +180,7 @@ internal sealed partial class EffectHost
             Cancellation = cancel.Token,
         };
         var task = definition?.OnTask is not null
-            ? definition.Run(context, EffectData.Read(_truth.Db, effect.Key))
+            ? definition.Run(context, EffectData.Read(_transactor.Db, effect.Key))
             : _services.Game.Effects.Start(async () =>
                 await (definition ?? throw context.Fail("the game no longer has this effect")).Run(
                     context,
@@ -251,8 +251,8 @@ internal sealed partial class EffectHost
 
     /// <summary>Null if a transaction that is not durable yet has changed the effect. It may still be undone.</summary>
     private CallOutcome? Report(Entry entry, ScheduledId id, EffectUpdate update, long nowMs) =>
-        Outbox.Calls(_truth.Db).Contains(id)
-            ? _truth.Run(Outbox.EndReducer, update with { Id = id.Number, At = id.AtMs }, entry.Sender, nowMs)
+        Outbox.Calls(_transactor.Db).Contains(id)
+            ? _transactor.Run(Outbox.EndReducer, update with { Id = id.Number, At = id.AtMs }, entry.Sender, nowMs)
             : null;
 
     private static void Count(string outcome) =>

@@ -30,15 +30,15 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     {
         if (accounts is null)
             return;
-        StoredAccounts.Evict(world.Truth, player => world.Sessions.Find(player) is not null, nowMs);
-        StoredAccounts.Keep(world.Truth, login.Player, login.Account, nowMs);
+        StoredAccounts.Evict(world.Transactor, player => world.Sessions.Find(player) is not null, nowMs);
+        StoredAccounts.Keep(world.Transactor, login.Player, login.Account, nowMs);
     }
 
     /// <summary>A write is undone if the journal fails, and that must not bring back a revoked role.</summary>
     public void Restore(Session session, long nowMs)
     {
         if (accounts is not null && session.Login is { } login)
-            StoredAccounts.Keep(world.Truth, session.Peer, login.Account, nowMs);
+            StoredAccounts.Keep(world.Transactor, session.Peer, login.Account, nowMs);
     }
 
     /// <summary>
@@ -51,7 +51,7 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     public void CallAs(PeerId device, ReducerCall call, Action<CallOutcome> done)
     {
         if (accounts is null || device.IsNone)
-            world.Requests.Run(nowMs => world.Truth.Run(call, device, nowMs), done);
+            world.Requests.Run(nowMs => world.Transactor.Run(call, device, nowMs), done);
         else
             accounts.Find(device, login => world.Requests.Run(nowMs => Run(login, nowMs), done));
 
@@ -62,7 +62,7 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
             if (RefusalOf(login, login.Player, nowMs) is var (code, text))
                 return new CallOutcome(code, text, 0);
             Store(login, nowMs);
-            return world.Truth.Run(call, login.Player, nowMs);
+            return world.Transactor.Run(call, login.Player, nowMs);
         }
     }
 

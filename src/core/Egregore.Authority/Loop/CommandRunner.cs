@@ -15,7 +15,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     /// <summary>After so much time on commands, the loop ticks, and other worlds on its thread run.</summary>
     private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
 
-    private readonly Truth _truth = world.Truth;
+    private readonly Transactor _transactor = world.Transactor;
     private long _receivedMs;
 
     public void RunQueued(long nowMs)
@@ -54,7 +54,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     /// <summary>Runs or refuses a call whose tick has come.</summary>
     public void RunHeldCall(Session session, ReadOnlySpan<byte> payload, bool isExcess)
     {
-        var (started, tickMs) = (time.GetTimestamp(), _truth.HostTimeMs);
+        var (started, tickMs) = (time.GetTimestamp(), _transactor.HostTimeMs);
         // A kicked player's next call must not run.
         world.Departures.RemoveKicked(tickMs);
         if (!session.IsOpen)
@@ -66,7 +66,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
 
     public void OnSubscribe(Session session, ReadOnlySpan<byte> payload)
     {
-        var code = session.IsMoving ? RefusalCode.None : _truth.Replicator.Subscribe(session.Id, payload);
+        var code = session.IsMoving ? RefusalCode.None : _transactor.Replicator.Subscribe(session.Id, payload);
         if (code != RefusalCode.None)
             ServerMeter.Refused(code);
     }
@@ -140,9 +140,9 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
             return;
         world.Statistics?.Actions += isExcess ? 0 : 1;
         if (CallRefusal(session, payload, isExcess) is not var (code, text))
-            _truth.Calls.Submit(session.Id, payload, nowMs);
+            _transactor.Calls.Submit(session.Id, payload, nowMs);
         else if (!session.IsMoving && ActionRequestView.TryRead(payload, out var call) == VerifyError.None)
-            _truth.Calls.Decline(session.Id, call.Request, code, text);
+            _transactor.Calls.Decline(session.Id, call.Request, code, text);
     }
 
     /// <summary>Why a call may not run, although its session is open; null if it may.</summary>

@@ -13,7 +13,7 @@ internal sealed class GroupWriter : IDisposable
     private readonly Action _done;
     private readonly IScheduledLoop _seat;
     private readonly Lock _statisticsLock = new();
-    private TruthHostStatistics _statistics;
+    private JournalStatistics _statistics;
 
     // Handed over by exchange, each way once: a flag and a field read apart would let the same group be written twice.
     private JournalGroup? _handed;
@@ -49,7 +49,7 @@ internal sealed class GroupWriter : IDisposable
     /// <summary>When the current write began, milliseconds since the Unix epoch; 0: none runs.</summary>
     public long WritingSinceMs => Volatile.Read(ref _writingSinceMs);
 
-    public TruthHostStatistics Statistics
+    public JournalStatistics Statistics
     {
         get
         {

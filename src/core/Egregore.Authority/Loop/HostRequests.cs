@@ -10,7 +10,7 @@ namespace Egregore.Authority.Loop;
 /// </summary>
 internal sealed class HostRequests(WorldAuthority world, int countMax)
 {
-    private readonly Truth _truth = world.Truth;
+    private readonly Transactor _transactor = world.Transactor;
     private readonly ConcurrentQueue<(Action Run, Action<string> Fail)> _requests = new();
     private readonly Queue<(ulong Transaction, CallOutcome Outcome, Action<CallOutcome> Done)> _calls = new();
     private volatile bool _hasStopped;
@@ -40,7 +40,7 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
                     ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
                 : world.Room.Create(default, creator: default, nowMs) is { Code: not RefusalCode.None } refused
                     ? refused
-                : _truth.Run(call, sender: default, nowMs),
+                : _transactor.Run(call, sender: default, nowMs),
             done
         );
 
@@ -58,10 +58,10 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
                 world.Status.OnPlay(world.NowMs);
                 var outcome = run(world.NowMs);
                 world.Status.OnHostCall(outcome.Code);
-                if (outcome.Code != RefusalCode.None || _truth.Transaction == _truth.DurableTransaction)
+                if (outcome.Code != RefusalCode.None || _transactor.Transaction == _transactor.DurableTransaction)
                     done(outcome);
                 else
-                    _calls.Enqueue((_truth.Transaction, outcome, done));
+                    _calls.Enqueue((_transactor.Transaction, outcome, done));
             },
             why => done(new CallOutcome(RefusalCode.Overloaded, why, 0))
         );
@@ -77,7 +77,7 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
     {
         while (_calls.TryPeek(out var call))
         {
-            var isDurable = call.Transaction <= _truth.DurableTransaction;
+            var isDurable = call.Transaction <= _transactor.DurableTransaction;
             if (!isDurable && failure is null)
                 return;
             _calls.Dequeue();

@@ -12,7 +12,7 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.INpcWorld.Add"/>
     public NpcBody AddNpc(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
-        using (_world.Truth.Db.Meter.Begin())
+        using (_world.Transactor.Db.Meter.Begin())
         {
             _rules.Start(id, _state);
             if (!state.IsEmpty)

@@ -61,7 +61,7 @@ internal sealed partial class MotionHost
     {
         (_world, _rules, _options, Id) = (world, rules, options, id);
         _startedMs = world.NowMs;
-        _simulation = world.Truth.Simulation;
+        _simulation = world.Transactor.Simulation;
         _states = UncompressedStates.Of(rules);
         _visibility = game.ActiveVisibility;
         var rate = world.SendRateHz;
@@ -200,9 +200,9 @@ internal sealed partial class MotionHost
     /// <returns>The time of the stored state; 0 if there is none.</returns>
     public long Prepare(PeerId player, Session? old)
     {
-        using var scope = _world.Truth.Db.Meter.Begin();
-        var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
-        _world.Truth.Simulation.Avatars.Set(player, old?.Avatar?.State ?? _state);
+        using var scope = _world.Transactor.Db.Meter.Begin();
+        var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Transactor.Db, _state) : 0;
+        _world.Transactor.Simulation.Avatars.Set(player, old?.Avatar?.State ?? _state);
         return storedMs;
     }
 
@@ -247,7 +247,7 @@ internal sealed partial class MotionHost
             return;
         session.MovedSinceKept = session.NeedsStoring = false;
         _rules.Keep(
-            _world.Truth,
+            _world.Transactor,
             session.Peer,
             session.LastState,
             new MotionClock(_rules.TickRateHz).TimeOf(TickOf(session))
@@ -452,10 +452,10 @@ internal sealed partial class MotionHost
         var (viewer, target) = (_byHandle[viewerHandle]!, _byHandle[targetHandle]!);
         if (target.IsSpectator || _visibility is null)
             return !target.IsSpectator;
-        var outer = ReducerContext.Enter(_world.Truth.Db.Reading);
+        var outer = ReducerContext.Enter(_world.Transactor.Db.Reading);
         try
         {
-            using var scope = _world.Truth.Db.Meter.BeginShort(_visibilityThrottle);
+            using var scope = _world.Transactor.Db.Meter.BeginShort(_visibilityThrottle);
             return _visibility(
                 viewer.Peer,
                 viewer.Camera ?? _rules.Position(viewer.LastState),

@@ -34,7 +34,7 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody,
     public CallOutcome Call(ReducerCall call) =>
         world.Room.ClosedBecause is { } reason
             ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
-            : world.Truth.Calls.RunAsPlayer(call, session.Peer, world.NowMs);
+            : world.Transactor.Calls.RunAsPlayer(call, session.Peer, world.NowMs);
 
     public void Remove() => world.Crowd!.RemoveNpc(session);
 }

@@ -54,7 +54,7 @@ internal sealed class TickRunner
     /// </param>
     public TickRunner(WorldAuthority world, IMotion motion, Action<Session, AvatarChanges> changed)
     {
-        (_world, _motion, _simulation, _changed) = (world, motion, world.Truth.Simulation, changed);
+        (_world, _motion, _simulation, _changed) = (world, motion, world.Transactor.Simulation, changed);
         _clock = new MotionClock(motion.TickRateHz);
         _simulation.Tick = _clock.TickAt(world.NowMs);
         _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world.Sessions, _simulation);
@@ -197,8 +197,8 @@ internal sealed class TickRunner
         CollectChanges(hasStepped: false);
         while (_simulation.Tick < due)
         {
-            _world.Truth.Scheduler.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
-            _simulation.Step(_simulation.Tick + 1, _world.Truth.Scheduler, _runCalls);
+            _world.Transactor.Scheduler.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
+            _simulation.Step(_simulation.Tick + 1, _world.Transactor.Scheduler, _runCalls);
             CollectChanges(hasStepped: true);
         }
     }
@@ -273,7 +273,7 @@ internal sealed class TickRunner
                 avatar,
                 next,
                 next == tick ? input : released,
-                next > owed.QuietUntilTick ? _world.Truth.Scheduler : null
+                next > owed.QuietUntilTick ? _world.Transactor.Scheduler : null
             );
             if (avatar.Changes.HasFlag(AvatarChanges.Edited))
                 EndCatchUp(session);

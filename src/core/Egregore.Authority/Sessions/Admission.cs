@@ -18,12 +18,12 @@ internal sealed class Admission(
     bool isMatch
 )
 {
-    private readonly Truth _truth = world.Truth;
+    private readonly Transactor _transactor = world.Transactor;
     private readonly SessionTable _sessions = world.Sessions;
     private readonly RoomState _room = world.Room;
 
     // The earliest time whose movement this world can have lost before it started.
-    private readonly long _downSinceMs = world.Truth.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
+    private readonly long _downSinceMs = world.Transactor.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
 
     // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
     private readonly Queue<(Connection Connection, Greeting Greeting)> _waiting = [];
@@ -50,7 +50,7 @@ internal sealed class Admission(
             return;
         // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
         world.RunTicks(now);
-        _truth.Tick(now);
+        _transactor.Tick(now);
         var old = _sessions.Find(greeting.Peer) is { IsSpectator: false } player ? player : null;
         if (RefusalOf(greeting, connection.Address, hasSession: old is not null, now) is var (code, text))
         {
@@ -77,19 +77,19 @@ internal sealed class Admission(
     {
         if (!world.Definition.HasNonDurableTables)
             return;
-        Rooms.Rebuild(_truth, nowMs);
-        var names = _truth.Db.Table<KeptName, string>();
-        var peers = _truth.Sessions.All.Select(state => state.Peer).Distinct();
+        Rooms.Rebuild(_transactor, nowMs);
+        var names = _transactor.Db.Table<KeptName, string>();
+        var peers = _transactor.Sessions.All.Select(state => state.Peer).Distinct();
         foreach (var peer in peers.OrderBy(peer => names.Find(peer.ToString())?.Came).ToArray())
         {
-            if (Presence.Spectators(_truth.Db).Find(peer) is { } spectator)
+            if (Presence.Spectators(_transactor.Db).Find(peer) is { } spectator)
             {
-                _truth.Rebuild("OnSpectatorJoin", Presence.Spectate(peer, spectator.Name), peer, nowMs);
+                _transactor.Rebuild("OnSpectatorJoin", Presence.Spectate(peer, spectator.Name), peer, nowMs);
             }
             else if (PrepareMotion(peer, old: null) is not null)
             {
-                _truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), peer, nowMs);
-                _truth.Simulation.Avatars.Remove(peer);
+                _transactor.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), peer, nowMs);
+                _transactor.Simulation.Avatars.Remove(peer);
             }
         }
     }
@@ -130,7 +130,7 @@ internal sealed class Admission(
             name = "Guest";
         // A player who arrives from another zone has its name stored only there.
         if (!hello.IsSpectator && (hello.Session == 0 || (world.Zone is not null && old is null)))
-            StoredNames.Keep(_truth, peer, name, now);
+            StoredNames.Keep(_transactor, peer, name, now);
         if ((hello.IsSpectator ? 0 : PrepareMotion(peer, old)) is not { } storedMs)
         {
             connection.Refuse(RefusalCode.Internal, "the game failed to spawn the player");
@@ -138,13 +138,13 @@ internal sealed class Admission(
         }
 
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(peer, name) : null;
-        var opening = _truth.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
+        var opening = _transactor.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
         if (old is not null && old.Id != opening.Session)
             world.Crowd?.Hide(old);
         if (opening.Code != RefusalCode.None)
         {
-            _truth.Simulation.Avatars.Remove(peer);
-            if (old is not null && _truth.Sessions.PeerOf(old.Id) is null)
+            _transactor.Simulation.Avatars.Remove(peer);
+            if (old is not null && _transactor.Sessions.PeerOf(old.Id) is null)
                 world.Departures.Remove(old);
             if (opening.Beyond is { } zone && world.Zone!.TrySendOn(peer, zone))
                 _waiting.Enqueue((connection, greeting));
@@ -185,7 +185,7 @@ internal sealed class Admission(
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
         connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(peer) ?? connection.Allowance;
-        _truth.Sessions.Find(session.Id)!.Feed.Budget = connection.Allowance.Subscriptions;
+        _transactor.Sessions.Find(session.Id)!.Feed.Budget = connection.Allowance.Subscriptions;
         connection.Session = session;
         session.Connection = connection;
         world.Seats?.Joined(session, now);
@@ -243,7 +243,7 @@ internal sealed class Admission(
     private (RefusalCode, string)? RefusalOf(Greeting greeting, string address, bool hasSession, long nowMs)
     {
         var (peer, hello) = (greeting.Peer, greeting.Hello);
-        if (Sanctions.FindBan(_truth, peer) is { } ban)
+        if (Sanctions.FindBan(_transactor, peer) is { } ban)
             return (RefusalCode.Removed, ban);
         if (_room.ClosedBecause is { } reason)
             return (RefusalCode.RoomClosed, reason);
@@ -253,10 +253,10 @@ internal sealed class Admission(
             return SpectatorRefusal(peer, address);
         if (_room.Lock == RoomLock.Locked && !IsSeated(peer) && !_room.Reservations.Contains(peer))
         {
-            if (isMatch || _truth.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
+            if (isMatch || _transactor.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
                 return (RefusalCode.RoomLocked, "This room is locked, and takes no new players.");
             // Nobody is left who could unlock it.
-            Rooms.SetLock(_truth, RoomLock.Open, nowMs);
+            Rooms.SetLock(_transactor, RoomLock.Open, nowMs);
         }
 
         return world.Seats is { } seats ? SeatRefusal(seats, peer, address, nowMs)
@@ -282,13 +282,13 @@ internal sealed class Admission(
             : (RefusalCode.Overloaded, "too many spectators from this address");
     }
 
-    private bool IsSeated(PeerId peer) => _truth.Sessions.Find(peer) is not null && !_room.IsSpectator(peer);
+    private bool IsSeated(PeerId peer) => _transactor.Sessions.Find(peer) is not null && !_room.IsSpectator(peer);
 
     private (RefusalCode, string)? SeatRefusal(RoomSeats seats, PeerId player, string address, long nowMs)
     {
         foreach (var session in _sessions.All)
         {
-            if (session.DetachedMs != 0 && _truth.Sessions.PeerOf(session.Id) is null)
+            if (session.DetachedMs != 0 && _transactor.Sessions.PeerOf(session.Id) is null)
                 world.Departures.Remove(session);
         }
 
@@ -319,7 +319,7 @@ internal sealed class Admission(
                 : (RefusalCode.Overloaded, "too many sessions from this address");
         }
 
-        _truth.Sessions.End(lost.Id, nowMs);
+        _transactor.Sessions.End(lost.Id, nowMs);
         world.Departures.Remove(lost);
         return null;
     }
@@ -337,12 +337,12 @@ internal sealed class Admission(
             Seed = options.Seed,
             TickRateHz = (byte)world.SendRateHz,
             Time = (ulong)world.NowMs,
-            Transaction = _truth.DurableTransaction,
+            Transaction = _transactor.DurableTransaction,
             Resumed = resumed,
-            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, _truth.Options.ResultsPerSessionMax),
+            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, _transactor.Options.ResultsPerSessionMax),
             MessagesPerSecond = (uint)options.MessagesPerSecond,
             BytesPerSecond = (uint)options.BytesPerSecond,
-            ArgumentBytesMax = (uint)_truth.Options.ArgumentBytesMax,
+            ArgumentBytesMax = (uint)_transactor.Options.ArgumentBytesMax,
             IceServers = [.. options.IceServers],
             Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
             FiltersChat = world.Chat.IsFiltered,

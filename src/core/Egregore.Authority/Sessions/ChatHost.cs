@@ -13,7 +13,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class ChatHost(
     AuthorityOptions options,
     SessionTable sessions,
-    Truth truth,
+    Transactor transactor,
     bool isFiltered,
     TimeProvider time
 )
@@ -50,7 +50,7 @@ internal sealed class ChatHost(
 
     public void Say(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
     {
-        if (Sanctions.FindMute(truth, sender.Peer) is { } mute)
+        if (Sanctions.FindMute(transactor, sender.Peer) is { } mute)
         {
             Refuse(sender, mute);
             return;
@@ -91,7 +91,7 @@ internal sealed class ChatHost(
     private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
     {
         var said = new ChatText { Text = Encoding.UTF8.GetString(text) };
-        var outcome = truth.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
+        var outcome = transactor.Calls.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
         if (outcome.Code != RefusalCode.None)
             Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
         return outcome.Value.Span;

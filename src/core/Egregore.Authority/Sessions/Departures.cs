@@ -14,7 +14,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     // A player who crosses a border has not dropped, unless its client takes longer than this to follow.
     private const int HandoffMs = 5_000;
 
-    private readonly Truth _truth = world.Truth;
+    private readonly Transactor _transactor = world.Transactor;
     private readonly SessionTable _sessions = world.Sessions;
     private readonly bool _handlesDrops = world.Game.HandlesDrops;
 
@@ -62,7 +62,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         }
 
         Detach(session, nowMs, lingers);
-        if (!session.IsMoving && _truth.Sessions.PeerOf(session.Id) is not null)
+        if (!session.IsMoving && _transactor.Sessions.PeerOf(session.Id) is not null)
             ReportPresence(session.Peer, isDropped: true, nowMs);
     }
 
@@ -71,7 +71,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     {
         var connection = session.Connection;
         Detach(session, nowMs, lingers: false);
-        _truth.Sessions.End(session.Id, nowMs);
+        _transactor.Sessions.End(session.Id, nowMs);
         Remove(session);
         world.Seats?.Update(nowMs);
         connection?.Close(code, text, status);
@@ -82,8 +82,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     {
         if (_sessions.Find(peer) is { } session)
             End(session, code, text, CloseStatus.Policy, nowMs);
-        else if (_truth.Sessions.Find(peer) is { } state)
-            _truth.Sessions.End(state.Id, nowMs);
+        else if (_transactor.Sessions.Find(peer) is { } state)
+            _transactor.Sessions.End(state.Id, nowMs);
         else
             return false;
         return true;
@@ -119,8 +119,8 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         var nowMs = world.NowMs;
         foreach (var session in _sessions.All)
         {
-            if (session is { Connection: not null, IsMoving: false } && _truth.Sessions.PeerOf(session.Id) is null)
-                End(session, RefusalCode.StorageUnavailable, TruthHost.CannotStore, CloseStatus.TryAgainLater, nowMs);
+            if (session is { Connection: not null, IsMoving: false } && _transactor.Sessions.PeerOf(session.Id) is null)
+                End(session, RefusalCode.StorageUnavailable, WorldLoop.CannotStore, CloseStatus.TryAgainLater, nowMs);
         }
     }
 
@@ -180,14 +180,14 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
             return;
         }
 
-        _closedBy = _closedBy == 0 ? _truth.Transaction : Math.Min(_closedBy, _truth.Transaction);
-        if (_closedBy > _truth.DurableTransaction)
+        _closedBy = _closedBy == 0 ? _transactor.Transaction : Math.Min(_closedBy, _transactor.Transaction);
+        if (_closedBy > _transactor.DurableTransaction)
             return;
-        foreach (var state in _truth.Sessions.All.Where(state => !state.HasEnded).ToArray())
+        foreach (var state in _transactor.Sessions.All.Where(state => !state.HasEnded).ToArray())
             End(state.Peer, RefusalCode.RoomClosed, reason, nowMs);
         _closedBy = 0;
         if (world.Seats is null)
-            Rooms.Reopen(_truth, nowMs);
+            Rooms.Reopen(_transactor, nowMs);
         else
             world.Status.OnClosed();
     }
@@ -195,19 +195,19 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     /// <summary>Runs <c>OnDrop</c> or <c>OnReturn</c>, unless the game knows that already.</summary>
     public void ReportPresence(PeerId player, bool isDropped, long nowMs)
     {
-        if (!_handlesDrops || Presence.Drops(_truth.Db).Contains(player) == isDropped)
+        if (!_handlesDrops || Presence.Drops(_transactor.Db).Contains(player) == isDropped)
             return;
         if (world.Room.IsSpectator(player))
             return;
         // First, so that the game's transaction is undone with it if the journal fails.
-        Presence.MarkDropped(_truth, player, isDropped, nowMs);
+        Presence.MarkDropped(_transactor, player, isDropped, nowMs);
         var call = new ReducerCall(isDropped ? Presence.DropName : Presence.ReturnName, default);
-        var outcome = _truth.Run(call, player, nowMs);
+        var outcome = _transactor.Run(call, player, nowMs);
         if (outcome.Code == RefusalCode.Rejected)
             world.Log.ReducerRejected(isDropped ? "OnDrop" : "OnReturn", outcome.Text);
         // It has to change shared rows, and the next sweep tries again.
         if (outcome.Code == RefusalCode.StorageUnavailable)
-            Presence.MarkDropped(_truth, player, !isDropped, nowMs);
+            Presence.MarkDropped(_transactor, player, !isDropped, nowMs);
     }
 
     /// <summary>The same for all: after a restart, a handoff that a client did not follow, or a failed write.</summary>
@@ -215,10 +215,10 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     {
         if (!_handlesDrops)
             return;
-        foreach (var state in _truth.Sessions.All)
+        foreach (var state in _transactor.Sessions.All)
         {
             var session = _sessions.Find(state.Id);
-            var isInTransit = session is null ? _truth.WorldTimeMs - state.CameMs < HandoffMs : session.IsMoving;
+            var isInTransit = session is null ? _transactor.WorldTimeMs - state.CameMs < HandoffMs : session.IsMoving;
             if (!state.HasEnded && !isInTransit)
                 ReportPresence(state.Peer, isDropped: session?.Connection is null, nowMs);
         }
@@ -234,6 +234,6 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         if (!session.IsSpectator)
             world.Modules.PlayerLeft(session.Peer);
         world.Crowd?.Detach(session, lingers);
-        _truth.Sessions.Disconnected(session.Id, nowMs);
+        _transactor.Sessions.Disconnected(session.Id, nowMs);
     }
 }

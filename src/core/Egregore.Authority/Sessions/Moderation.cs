@@ -13,7 +13,7 @@ namespace Egregore.Authority.Sessions;
 /// the game's reducers feed.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class Moderation(Truth truth, SessionTable sessions, Conduct conduct, MotionHost movement)
+internal sealed class Moderation(Transactor transactor, SessionTable sessions, Conduct conduct, MotionHost movement)
 {
     private const int IntervalMs = 2_000;
     private const int SuspectedMs = 10_000;
@@ -74,7 +74,7 @@ internal sealed class Moderation(Truth truth, SessionTable sessions, Conduct con
     /// <summary>A neighbour shows what a player has signed for it. The signature has been verified.</summary>
     public void ReceiveEvidence(ReadOnlySpan<byte> payload, long arrivedMs)
     {
-        var (signed, motion) = (InputProof.Read(payload)!, truth.Definition.Motion!);
+        var (signed, motion) = (InputProof.Read(payload)!, transactor.Definition.Motion!);
         if (
             sessions.Find(PeerId.FromPublicKey(signed.PublicKey.Span)) is not { Inputs: { } inputs } accused
             // Another connection of the same player may have had other inputs for these ticks.
@@ -133,7 +133,7 @@ internal sealed class Moderation(Truth truth, SessionTable sessions, Conduct con
         if (session.SanctionedUntilMs != penalty.UntilMs)
         {
             session.SanctionedUntilMs = penalty.UntilMs;
-            Sanctions.Announce(truth, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
+            Sanctions.Announce(transactor, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
         }
 
         if (conduct.TextFor(session.Peer, nowMs) is { } text)

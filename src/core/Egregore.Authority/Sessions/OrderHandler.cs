@@ -17,7 +17,7 @@ internal static class OrderHandler
         else if (order.SaveBytesMax > 0)
             world.Requests.Run(nowMs => Save(world, order.SaveBytesMax, nowMs), Answer);
         else
-            world.Requests.Run(nowMs => Reserve(world.Truth, world.Seats!, order.Placement.Span, nowMs), Answer);
+            world.Requests.Run(nowMs => Reserve(world.Transactor, world.Seats!, order.Placement.Span, nowMs), Answer);
 
         void Answer(CallOutcome outcome) =>
             done(
@@ -35,37 +35,37 @@ internal static class OrderHandler
     {
         if (world.Status.IsBlank || !world.Room.IsCreated)
             return new CallOutcome(RefusalCode.Rejected, "nobody has created it yet", 0);
-        world.Truth.Tick(nowMs);
+        world.Transactor.Tick(nowMs);
         world.StorePositions();
         var file = new SaveFile { Id = (long)(world.Random.NextUInt64() >> 11) };
-        var save = Saves.Write(file, world.Truth.Db, world.Truth.Transaction, world.Truth.WorldTimeMs);
+        var save = Saves.Write(file, world.Transactor.Db, world.Transactor.Transaction, world.Transactor.WorldTimeMs);
         return save.Length <= bytesMax
             ? new CallOutcome(RefusalCode.None, "", 0) { Value = save }
             : new CallOutcome(RefusalCode.TooLarge, $"it takes {save.Length} bytes; raise SaveFileBytesMax", 0);
     }
 
-    private static CallOutcome Reserve(Truth truth, RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
+    private static CallOutcome Reserve(Transactor transactor, RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (MatchPlacement.TryRead(bytes, out var placement) != VerifyError.None)
             return new CallOutcome(RefusalCode.Malformed, "this node does not know that order", 0);
-        truth.Tick(nowMs);
+        transactor.Tick(nowMs);
         seats.Update(nowMs);
         var taken = seats.Taken();
         // A player who searches again may be given the match in which it still has a seat.
         MatchMember[] members = [.. placement!.Members.Where(member => !taken.Contains(Matches.IdOf(member)))];
         var fits = placement.Terms is not null
-            ? Matches.TermsOf(truth.Db) is null
+            ? Matches.TermsOf(transactor.Db) is null
             : seats.Occupancy.Vacancy is { } vacancy
                 && members.CountBy(member => member.Team).All(team => team.Value <= vacancy.Free[team.Key])
-                && members.All(member => Sanctions.FindBan(truth, Matches.IdOf(member)) is null);
+                && members.All(member => Sanctions.FindBan(transactor, Matches.IdOf(member)) is null);
         if (!fits)
             return new CallOutcome(RefusalCode.Overloaded, "the match has no seats for these players", 0);
         placement = placement with
         {
             Members = [.. members],
-            Departed = [.. Matches.Members(truth.Db).Rows.Where(member => !taken.Contains(Matches.IdOf(member)))],
+            Departed = [.. Matches.Members(transactor.Db).Rows.Where(member => !taken.Contains(Matches.IdOf(member)))],
         };
-        var outcome = truth.Run(Matches.ReserveName, placement, sender: default, nowMs);
+        var outcome = transactor.Run(Matches.ReserveName, placement, sender: default, nowMs);
         seats.Invalidate();
         seats.Update(nowMs);
         return outcome;

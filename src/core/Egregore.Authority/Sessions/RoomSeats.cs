@@ -17,7 +17,7 @@ namespace Egregore.Authority.Sessions;
 /// </remarks>
 /// <param name="options">The room's options.</param>
 /// <param name="sessions">Its sessions.</param>
-/// <param name="truth">Its rows.</param>
+/// <param name="transactor">Its rows.</param>
 /// <param name="room">Its kind, and the receiver of its snapshots.</param>
 /// <param name="state">What the game has decided about it.</param>
 /// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
@@ -26,7 +26,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class RoomSeats(
     AuthorityOptions options,
     SessionTable sessions,
-    Truth truth,
+    Transactor transactor,
     RoomSetup room,
     RoomState state,
     int? idleSeconds,
@@ -58,7 +58,7 @@ internal sealed class RoomSeats(
     /// <summary>The latest snapshot. Any thread.</summary>
     public Occupancy Occupancy => _occupancy;
 
-    private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(truth.Db)?.PlayersMax ?? int.MaxValue);
+    private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(transactor.Db)?.PlayersMax ?? int.MaxValue);
 
     /// <summary>The players who have a seat or a reservation.</summary>
     public HashSet<PeerId> Taken() => [.. _occupancy.Players, .. Reserved()];
@@ -100,7 +100,7 @@ internal sealed class RoomSeats(
         if (session.IsSpectator || !room.IsMatch || state.Lock != RoomLock.Open)
             return;
         if (_occupancy.Players.Length >= Capacity)
-            Rooms.SetLock(truth, RoomLock.Filled, nowMs);
+            Rooms.SetLock(transactor, RoomLock.Filled, nowMs);
         Update(nowMs);
     }
 
@@ -117,7 +117,7 @@ internal sealed class RoomSeats(
             CountIdle(nowMs);
         if (_published != sessions.All || _state != State)
             Publish(nowMs);
-        if (_isPublic && _listed.Transaction != truth.Transaction && nowMs - _listed.AtMs >= ListingIntervalMs)
+        if (_isPublic && _listed.Transaction != transactor.Transaction && nowMs - _listed.AtMs >= ListingIntervalMs)
             UpdateListing(nowMs);
     }
 
@@ -178,7 +178,7 @@ internal sealed class RoomSeats(
         _published = sessions.All;
         _recovered =
         [
-            .. truth.Sessions.All.Where(one =>
+            .. transactor.Sessions.All.Where(one =>
                 !one.HasEnded && sessions.Find(one.Peer) is null && !state.IsSpectator(one.Peer)
             ),
         ];
@@ -189,19 +189,19 @@ internal sealed class RoomSeats(
             .. _recovered.Select(session => (session.Peer, "")),
         ];
         if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && Capacity > 1)
-            Rooms.SetLock(truth, RoomLock.Open, nowMs);
+            Rooms.SetLock(transactor, RoomLock.Open, nowMs);
         _state = State;
         if (_isPublic && !_hasStopped)
             CountVisitors(players);
-        var names = truth.Db.Table<KeptName, string>();
+        var names = transactor.Db.Table<KeptName, string>();
         PeerId[] seated = [.. seats.Select(seat => seat.Player)];
         // A match that all its players have left is over, and its rows are not for strangers.
         var isOver = room.IsMatch && seats.Length == 0 && names.Rows.Count(StoredNames.IsOfPlayer) > 1;
-        var terms = Matches.TermsOf(truth.Db);
+        var terms = Matches.TermsOf(transactor.Db);
         PeerId[] taken = [.. seated, .. Reserved()];
         var members =
             _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? taken
-            : terms is { AllowInvites: false } ? [.. Matches.Members(truth.Db).Rows.Select(Matches.IdOf)]
+            : terms is { AllowInvites: false } ? [.. Matches.Members(transactor.Db).Rows.Select(Matches.IdOf)]
             : _state.Lock == RoomLock.Filled || isOver
                 ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default), .. Reserved()]
             : null;
@@ -224,7 +224,7 @@ internal sealed class RoomSeats(
         if (taken.Length >= Capacity)
             return null;
         // An invited player is no member, and there is only one team then.
-        MatchMember?[] members = [.. taken.Select(Matches.Members(truth.Db).Find)];
+        MatchMember?[] members = [.. taken.Select(Matches.Members(transactor.Db).Find)];
         var free = new int[terms.Teams];
         Array.Fill(free, Capacity / terms.Teams);
         foreach (var member in members)
@@ -252,7 +252,7 @@ internal sealed class RoomSeats(
         }
 
         // A room that is not listed yet appears with its first player's rows.
-        _listed = (truth.Transaction, _occupancy.Players.Length == 0 ? 0 : nowMs);
+        _listed = (transactor.Transaction, _occupancy.Players.Length == 0 ? 0 : nowMs);
         if (listing is null == _occupancy.Listing is null && listing.AsSpan().SequenceEqual(_occupancy.Listing))
             return;
         _occupancy = _occupancy with { Listing = listing };

@@ -13,18 +13,18 @@ internal sealed class RoomState
     private const int ListingBytesMax = 1_024;
 
     private readonly Game _game;
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly StepThrottle _listingThrottle = new();
     private readonly Table<KeptRoom, int> _rows;
 
     /// <param name="game">The world's game.</param>
-    /// <param name="truth">Its rows. Its loops pause while the room is not created, and once it is closed.</param>
+    /// <param name="transactor">Its rows. Its loops pause while the room is not created, and once it is closed.</param>
     /// <param name="isZone">Whether it is a part of the main world, which <c>OnCreate</c> has run for.</param>
-    public RoomState(Game game, Truth truth, bool isZone)
+    public RoomState(Game game, Transactor transactor, bool isZone)
     {
-        (_game, _truth, _rows) = (game, truth, truth.Db.Table<KeptRoom, int>());
+        (_game, _transactor, _rows) = (game, transactor, transactor.Db.Table<KeptRoom, int>());
         HandlesCreate = !isZone && game.HandlesCreate;
-        truth.Scheduler.RunsLoops = () => IsCreated && ClosedBecause is null;
+        transactor.Scheduler.RunsLoops = () => IsCreated && ClosedBecause is null;
     }
 
     public bool HandlesCreate { get; }
@@ -36,14 +36,14 @@ internal sealed class RoomState
 
     public bool IsKept => _rows.Find(0) is { IsKept: true };
 
-    public RoomLock Lock => Rooms.LockOf(_truth.Db);
+    public RoomLock Lock => Rooms.LockOf(_transactor.Db);
 
     /// <summary>The seats that are held for matched players.</summary>
-    public Table<MatchReservation, PeerId> Reservations => field ??= Matches.Reservations(_truth.Db);
+    public Table<MatchReservation, PeerId> Reservations => field ??= Matches.Reservations(_transactor.Db);
 
-    public int Spectators => Presence.Spectators(_truth.Db).Count;
+    public int Spectators => Presence.Spectators(_transactor.Db).Count;
 
-    public bool IsSpectator(PeerId peer) => Presence.Spectators(_truth.Db).Contains(peer);
+    public bool IsSpectator(PeerId peer) => Presence.Spectators(_transactor.Db).Contains(peer);
 
     /// <summary>Runs <c>OnCreate</c>, unless it has run.</summary>
     /// <param name="options">Untrusted bytes; empty for the defaults.</param>
@@ -53,16 +53,16 @@ internal sealed class RoomState
     {
         if (IsCreated)
             return new CallOutcome(RefusalCode.None, "", 0);
-        var reducer = _truth.Definition.FindReducer(Game.CreateName)!;
+        var reducer = _transactor.Definition.FindReducer(Game.CreateName)!;
         if (options.IsEmpty && reducer.Arguments is not null)
             options = ReducerDefinition.NoArguments.ToArray();
-        var bytesMax = _truth.Options.ArgumentBytesMax;
+        var bytesMax = _transactor.Options.ArgumentBytesMax;
         var problem =
             options.Length > bytesMax ? $"A room's options take at most {bytesMax} bytes."
             : reducer.ReadArguments(options.Span) is { } read ? reducer.Validate(read)
             : $"These are not the room options of {_game.Name}.";
         return problem is null
-            ? _truth.Run(new ReducerCall(Game.CreateName, options), creator, nowMs)
+            ? _transactor.Run(new ReducerCall(Game.CreateName, options), creator, nowMs)
             : new CallOutcome(RefusalCode.BadArguments, problem, 0);
     }
 
@@ -76,10 +76,10 @@ internal sealed class RoomState
             return null;
         if (_game.DescribeRoom is not { } describe)
             return [];
-        var outer = ReducerContext.Enter(_truth.Db.Reading);
+        var outer = ReducerContext.Enter(_transactor.Db.Reading);
         try
         {
-            using var scope = _truth.Db.Meter.BeginShort(_listingThrottle);
+            using var scope = _transactor.Db.Meter.BeginShort(_listingThrottle);
             var bytes = describe() is { } listing ? _game.ListingRecord!.Encode(listing) : null;
             return bytes?.Length > ListingBytesMax
                 ? throw new InvalidOperationException(

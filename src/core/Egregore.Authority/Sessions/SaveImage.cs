@@ -10,9 +10,9 @@ namespace Egregore.Authority.Sessions;
 internal sealed class SaveImage
 {
     private readonly SaveFile _file;
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
 
-    private SaveImage(SaveFile file, Truth truth) => (_file, _truth) = (file, truth);
+    private SaveImage(SaveFile file, Transactor transactor) => (_file, _transactor) = (file, transactor);
 
     /// <summary>A player's saves, in the order of their slots.</summary>
     /// <exception cref="JournalStoreException">The shared tables cannot be read.</exception>
@@ -39,7 +39,7 @@ internal sealed class SaveImage
             foreach (var part in SnapshotJob.Split(file.Image))
                 store.WriteSnapshotPart(1, index++, part.Span);
             store.CompleteSnapshot(1, 1, 1);
-            return new SaveImage(file, WorldRecovery.Open(definition, store).Truth);
+            return new SaveImage(file, WorldRecovery.Open(definition, store).Transactor);
         }
         catch (JournalStoreException e)
         {
@@ -51,9 +51,11 @@ internal sealed class SaveImage
     /// <exception cref="JournalStoreException">The journal cannot be written.</exception>
     public RoomOrder WriteTo(IJournalStore journal, PeerId device, long nowMs)
     {
-        var (db, scheduled) = (_truth.Db, _truth.Definition.Scheduled);
+        var (db, scheduled) = (_transactor.Db, _transactor.Definition.Scheduled);
         var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
-        SnapshotJob.OfRows(db.Definition, images, _truth.Journal.Kept, _truth.Transaction, nowMs).WriteAll(journal);
+        SnapshotJob
+            .OfRows(db.Definition, images, _transactor.Journal.Kept, _transactor.Transaction, nowMs)
+            .WriteAll(journal);
         var calls = db.Table(scheduled)
             .Rows.Select(call => new SavedCall
             {

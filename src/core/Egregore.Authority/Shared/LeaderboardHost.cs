@@ -4,9 +4,14 @@ using Egregore.World.Shared;
 namespace Egregore.Authority.Shared;
 
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
-internal sealed class LeaderboardHost(SharedData shared, Truth truth, SharedMirror mirror, SharedOptions options)
+internal sealed class LeaderboardHost(
+    SharedData shared,
+    Transactor transactor,
+    SharedMirror mirror,
+    SharedOptions options
+)
 {
-    private readonly Table<LeaderboardView, string> _views = truth.Db.Table<LeaderboardView, string>();
+    private readonly Table<LeaderboardView, string> _views = transactor.Db.Table<LeaderboardView, string>();
 
     // For each view: the row as it was last written here, and the version of the ranking that it shows.
     private readonly Dictionary<string, Shown> _shown = new(StringComparer.Ordinal);
@@ -89,7 +94,7 @@ internal sealed class LeaderboardHost(SharedData shared, Truth truth, SharedMirr
             return false;
         try
         {
-            truth.Write(() => _due.ForEach(view => Refresh(view, nowMs)));
+            transactor.Write(() => _due.ForEach(view => Refresh(view, nowMs)));
             return true;
         }
         finally
@@ -101,7 +106,7 @@ internal sealed class LeaderboardHost(SharedData shared, Truth truth, SharedMirr
     private void Refresh(LeaderboardView view, long nowMs)
     {
         var viewer = LeaderboardViews.ViewerOf(view);
-        if (!mirror.Has(viewer) && truth.Sessions.Find(viewer) is null)
+        if (!mirror.Has(viewer) && transactor.Sessions.Find(viewer) is null)
         {
             _views.ApplyRow(view.Id, null);
             return;

@@ -74,7 +74,7 @@ internal sealed partial class SharedData : IDisposable
     public SharedChanges Newest { get; private set; } = new([]);
 
     /// <summary>The bounds of one transaction, which are those of a world's.</summary>
-    public static TransactionLimits Limits => TruthOptions.DefaultLimits.Transaction;
+    public static TransactionLimits Limits => TransactorOptions.DefaultLimits.Transaction;
 
     public Table<RankedName, PeerId> Names => Db.Table<RankedName, PeerId>();
 
@@ -114,16 +114,16 @@ internal sealed partial class SharedData : IDisposable
                 LogDamage(_log, damage.ToString(), world.SetAside ?? "");
             foreach (var step in world.Schema.Preview())
                 LogSchema(_log, step);
-            var truth = world.Truth;
+            var transactor = world.Transactor;
             (_nextGroup, _transaction, _timeMs, _kept) = (
-                truth.Journal.NextGroup,
-                truth.Transaction,
-                truth.WorldTimeMs,
-                truth.Journal.Kept
+                transactor.Journal.NextGroup,
+                transactor.Transaction,
+                transactor.WorldTimeMs,
+                transactor.Journal.Kept
             );
-            truth.Journal.Head.CopyTo(_head);
+            transactor.Journal.Head.CopyTo(_head);
             _bytesSinceSnapshot = world.Transactions * GroupBytesEstimate;
-            _db = truth.Db;
+            _db = transactor.Db;
             _db.SharedRowsMax = _options.Shared.RowsMax;
             _saveBytes = _db.Find(Saves.TableName)?.Objects.Sum(SaveBytesOf) ?? 0;
             _loop.Join();

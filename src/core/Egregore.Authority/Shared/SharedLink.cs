@@ -14,7 +14,7 @@ internal sealed class SharedLink : ISharedTables
     private const int ProbeEveryMs = 500;
 
     private readonly SharedData _shared;
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly string _name;
     private readonly IJournalStore _store;
     private readonly SharedOptions _options;
@@ -34,14 +34,14 @@ internal sealed class SharedLink : ISharedTables
     private bool _isRetry;
     private int _attempts;
 
-    public SharedLink(SharedData shared, Truth truth, string name, IJournalStore store, SharedOptions options)
+    public SharedLink(SharedData shared, Transactor transactor, string name, IJournalStore store, SharedOptions options)
     {
-        (_shared, _truth, _name, _store, _options) = (shared, truth, name, store, options);
-        Mirror = new SharedMirror(shared, truth);
-        Leaderboards = truth.Db.Find(LeaderboardViews.TableName) is null
+        (_shared, _transactor, _name, _store, _options) = (shared, transactor, name, store, options);
+        Mirror = new SharedMirror(shared, transactor);
+        Leaderboards = transactor.Db.Find(LeaderboardViews.TableName) is null
             ? null
-            : new LeaderboardHost(shared, truth, Mirror, options);
-        truth.Db.Shared = this;
+            : new LeaderboardHost(shared, transactor, Mirror, options);
+        transactor.Db.Shared = this;
     }
 
     public LeaderboardHost? Leaderboards { get; }
@@ -65,7 +65,7 @@ internal sealed class SharedLink : ISharedTables
             _shared.TryCatchUp();
         StepCounter.Frame.RestartClock();
         _shared.Db.Begin(SharedData.Limits);
-        _shared.Db.Reads = _truth.Db.Reads;
+        _shared.Db.Reads = _transactor.Db.Reads;
         return _shared.Db;
     }
 
@@ -78,7 +78,7 @@ internal sealed class SharedLink : ISharedTables
         var db = _shared.Db;
         db.RecallSharedChanges(_scratch);
         db.Reads = null;
-        if (Rooms.IsCopy(_truth.Db))
+        if (Rooms.IsCopy(_transactor.Db))
             CheckCopy(db.Changes);
         _shared.CheckSaves();
         for (int i = 0, count = db.Changes.Count; i < count; i++)
@@ -98,7 +98,7 @@ internal sealed class SharedLink : ISharedTables
     {
         if (_fatal is not null)
             return;
-        var group = _truth.Journal.NextGroup;
+        var group = _transactor.Journal.NextGroup;
         if (_failedGroup == group)
             throw new SharedTablesException(SharedData.CannotStore, mayRetry: false);
         var records = writing is null
@@ -106,7 +106,7 @@ internal sealed class SharedLink : ISharedTables
             : _shared.Pack(_name, group + 1, [.. writing.UnsharedRecords, .. open.UnsharedRecords]);
         try
         {
-            if (!_shared.TryCommit(records, _store, _truth.WorldTimeMs))
+            if (!_shared.TryCommit(records, _store, _transactor.WorldTimeMs))
             {
                 _isRetry = _attempts < _options.AttemptsMax;
                 throw new SharedTablesException("the shared rows are changing too fast; try again", _isRetry);
@@ -125,7 +125,7 @@ internal sealed class SharedLink : ISharedTables
 
         writing?.MarkShared();
         open.MarkShared();
-        _pending.Enqueue((records, _truth.Transaction + 1));
+        _pending.Enqueue((records, _transactor.Transaction + 1));
     }
 
     public void End()
@@ -150,8 +150,8 @@ internal sealed class SharedLink : ISharedTables
             throw _fatal;
         Settle();
         Mirror.Update();
-        if (_failedGroup == _truth.Journal.NextGroup && _truth.WorldTimeMs >= _probeAtMs)
-            _truth.Journal.Probe();
+        if (_failedGroup == _transactor.Journal.NextGroup && _transactor.WorldTimeMs >= _probeAtMs)
+            _transactor.Journal.Probe();
     }
 
     public void Undo()
@@ -170,7 +170,7 @@ internal sealed class SharedLink : ISharedTables
             };
         }
 
-        (_failedGroup, _probeAtMs) = (_truth.Journal.NextGroup, _truth.WorldTimeMs + ProbeEveryMs);
+        (_failedGroup, _probeAtMs) = (_transactor.Journal.NextGroup, _transactor.WorldTimeMs + ProbeEveryMs);
         Mirror.Reload();
         Leaderboards?.Reload();
     }
@@ -201,7 +201,7 @@ internal sealed class SharedLink : ISharedTables
 
     private void Settle()
     {
-        while (_pending.TryPeek(out var records) && records.Transaction <= _truth.DurableTransaction)
+        while (_pending.TryPeek(out var records) && records.Transaction <= _transactor.DurableTransaction)
             _shared.Settle(_pending.Dequeue().Rows);
     }
 
@@ -257,7 +257,7 @@ internal sealed class SharedLink : ISharedTables
     /// <summary>Leaderboards show players who are in no room, so their names are shared too.</summary>
     private void KeepName(PeerId player)
     {
-        var name = _truth.Db.Table<KeptName, string>().Find(player.ToString())?.Name;
+        var name = _transactor.Db.Table<KeptName, string>().Find(player.ToString())?.Name;
         if (name is not null && name != _shared.Names.Find(player)?.Name)
         {
             _shared.Names.ApplyRow(

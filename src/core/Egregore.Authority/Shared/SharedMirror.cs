@@ -9,7 +9,7 @@ namespace Egregore.Authority.Shared;
 internal sealed class SharedMirror
 {
     private readonly SharedData _shared;
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly Table[] _tables;
     private readonly Action _apply;
     private HashSet<PeerId> _players = [];
@@ -18,10 +18,10 @@ internal sealed class SharedMirror
     // Null: everything has to be loaded.
     private SharedChanges? _applied;
 
-    public SharedMirror(SharedData shared, Truth truth)
+    public SharedMirror(SharedData shared, Transactor transactor)
     {
-        (_shared, _truth, _apply) = (shared, truth, Apply);
-        _tables = [.. truth.Db.Tables.ToArray().Where(table => table.Definition.Mirroring != Mirroring.None)];
+        (_shared, _transactor, _apply) = (shared, transactor, Apply);
+        _tables = [.. transactor.Db.Tables.ToArray().Where(table => table.Definition.Mirroring != Mirroring.None)];
     }
 
     /// <summary>Whether a player had a session at the last update.</summary>
@@ -30,10 +30,10 @@ internal sealed class SharedMirror
     public void Update()
     {
         _present.Clear();
-        foreach (var session in _truth.Sessions.All)
+        foreach (var session in _transactor.Sessions.All)
             _present.Add(session.Peer);
         if (_applied is not { Next: null } || !_present.SetEquals(_players))
-            _truth.Write(_apply);
+            _transactor.Write(_apply);
     }
 
     /// <summary>The world has undone transactions, which may have changed the mirror.</summary>
@@ -85,7 +85,7 @@ internal sealed class SharedMirror
         {
             foreach (var (source, before, after) in next.Changes)
             {
-                var table = _truth.Db.Tables[source.Definition.Ordinal];
+                var table = _transactor.Db.Tables[source.Definition.Ordinal];
                 if (after is not null && IsWanted(table, after))
                     table.Put(after);
                 else if (before is not null)

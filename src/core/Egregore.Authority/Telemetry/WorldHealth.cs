@@ -5,7 +5,7 @@ using Egregore.World;
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>Checks that a world's loop and journal make progress, and logs each stall once. Any thread.</summary>
-internal sealed class WorldHealth(string name, TruthHost loop, ReducerContext context, WorldLog log, TimeProvider time)
+internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext context, WorldLog log, TimeProvider time)
 {
     /// <summary>An iteration or a write that takes longer than this counts as stuck.</summary>
     public const int StuckMs = 5_000;

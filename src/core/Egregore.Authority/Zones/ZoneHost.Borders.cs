@@ -65,10 +65,10 @@ internal sealed partial class ZoneHost
     /// <summary>Asks to be told of the neighbours that players here can see.</summary>
     private void Look(long nowMs)
     {
-        if (_truth.Journal.Undone != _undone || _map.Version != _mapVersion)
+        if (_transactor.Journal.Undone != _undone || _map.Version != _mapVersion)
         {
             // What neighbours told may be gone with what the journal could not keep, or was left out by an old map.
-            (_undone, _mapVersion) = (_truth.Journal.Undone, _map.Version);
+            (_undone, _mapVersion) = (_transactor.Journal.Undone, _map.Version);
             foreach (var neighbour in _neighbours.Values)
                 neighbour.AskedMs = NeverMs;
             Resume();

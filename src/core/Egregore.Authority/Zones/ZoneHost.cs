@@ -38,7 +38,7 @@ internal sealed partial class ZoneHost
     private const int SideCellsLeast = 4;
     private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
 
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly ZonePartition _partition;
     private readonly ZoneMap _map;
     private readonly MotionHost _crowd;
@@ -75,10 +75,10 @@ internal sealed partial class ZoneHost
     )
     {
         var (sideCellsMin, nowMs) = (world.Game.ZoneCellsMin, world.NowMs);
-        _truth = world.Truth;
-        if (sideCellsMin != 0 && SplitProblem(_truth.Db, sideCellsMin) is { } problem)
+        _transactor = world.Transactor;
+        if (sideCellsMin != 0 && SplitProblem(_transactor.Db, sideCellsMin) is { } problem)
             throw new EgregoreEnvironmentException($"The zones of {world.Definition.Name} cannot split: {problem}.");
-        _partition = _truth.EnterZone(zone, sideCellsMin > 0, nowMs);
+        _partition = _transactor.EnterZone(zone, sideCellsMin > 0, nowMs);
         _map = _partition.Map;
         _crowd = world.Crowd!;
         _sessions = world.Sessions;
@@ -92,7 +92,7 @@ internal sealed partial class ZoneHost
         _log = log;
         Ghosts = new ZoneGhosts(world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
         _mail = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
-        _land = new ZoneRegions(_truth, _partition, _mail, _sessions, options, sideCellsMin, log);
+        _land = new ZoneRegions(_transactor, _partition, _mail, _sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
@@ -185,7 +185,7 @@ internal sealed partial class ZoneHost
         {
             var arrival = _arrivals[i];
             var isNoted = _partition.Players.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
-            if (isNoted && _truth.DurableTransaction < arrival.Transaction)
+            if (isNoted && _transactor.DurableTransaction < arrival.Transaction)
                 continue;
             _arrivals.RemoveAt(i);
             if (!isNoted)
@@ -198,7 +198,7 @@ internal sealed partial class ZoneHost
 
         foreach (var (peer, departure) in _departures.ToArray())
         {
-            var isDurable = departure.Transaction <= _truth.DurableTransaction;
+            var isDurable = departure.Transaction <= _transactor.DurableTransaction;
             if (departure.Sending || nowMs < departure.RetryAtMs || !isDurable)
                 continue;
             if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
@@ -221,7 +221,7 @@ internal sealed partial class ZoneHost
     public void Tick(long nowMs)
     {
         Load.Shedder.Pass(nowMs - _tickedMs);
-        (_truth.Simulation.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
+        (_transactor.Simulation.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
             if (!Leaves(session))
@@ -248,7 +248,7 @@ internal sealed partial class ZoneHost
         // A zone that has just started is not calm because its players have not found it yet.
         var players =
             nowMs - _startedMs < ReconnectMs
-                ? _truth.Sessions.Count
+                ? _transactor.Sessions.Count
                 : _sessions.All.Count(one => one.Connection is not null);
         Load.Measure(threadPercent, players, nowMs);
     }
@@ -302,7 +302,7 @@ internal sealed partial class ZoneHost
             return;
         }
 
-        var (next, position) = (_map.Of(cell), _truth.Definition.Motion!.Position(session.LastState));
+        var (next, position) = (_map.Of(cell), _transactor.Definition.Motion!.Position(session.LastState));
         if (position == session.Announced.Position)
             return;
         session.Announced = (nowMs, position);
@@ -467,7 +467,8 @@ internal sealed partial class ZoneHost
     private bool Merges(int roomPercent) =>
         roomPercent > 0
         && (
-            Load.Shedder.FitsInto(roomPercent) || (_truth.Sessions.Count == 0 && Load.Shedder.LoadPercent < roomPercent)
+            Load.Shedder.FitsInto(roomPercent)
+            || (_transactor.Sessions.Count == 0 && Load.Shedder.LoadPercent < roomPercent)
         )
         && _land.TryReturn();
 

@@ -11,7 +11,7 @@ namespace Egregore.Authority.Zones;
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed partial class ZoneRegions(
-    Truth truth,
+    Transactor transactor,
     ZonePartition zone,
     ZoneMessenger mail,
     SessionTable sessions,
@@ -57,7 +57,7 @@ internal sealed partial class ZoneRegions(
             return;
         }
 
-        _receipts.Add((truth.Transaction, done));
+        _receipts.Add((transactor.Transaction, done));
         if (version != _map.Version && ownership.Quadrant != _map.Here && _map.IsZone(ownership.Quadrant))
         {
             _staysUntilMs[ownership.Quadrant] = nowMs + StayMs;
@@ -71,7 +71,10 @@ internal sealed partial class ZoneRegions(
         _nowMs = nowMs;
         // Where the journal could not keep the land, the reply lacks its ownership record, and the giver sends it
         // again.
-        while (_receipts.Count > 0 && truth.DurableTransaction >= Math.Min(_receipts[0].Transaction, truth.Transaction))
+        while (
+            _receipts.Count > 0
+            && transactor.DurableTransaction >= Math.Min(_receipts[0].Transaction, transactor.Transaction)
+        )
         {
             _receipts[0].Done.Send(new ZoneReply { Ownerships = mail.Ownerships });
             _receipts.RemoveAt(0);

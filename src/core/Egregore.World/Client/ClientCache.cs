@@ -44,7 +44,7 @@ public sealed class ClientCache
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        Simulation = new Simulation(new Database(definition), TruthOptions.DefaultLimits) { IsPrediction = true };
+        Simulation = new Simulation(new Database(definition), TransactorOptions.DefaultLimits) { IsPrediction = true };
         _statesThen = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {

@@ -12,8 +12,8 @@ internal sealed class Publisher
 
     private const int MessageHeaderBytes = 128;
 
-    private readonly TruthOptions _options;
-    private readonly ITruthOutput _output;
+    private readonly TransactorOptions _options;
+    private readonly ITransactorOutput _output;
     private readonly TableFeed[] _feeds;
     private readonly Dictionary<string, TableFeed> _byName = new(StringComparer.Ordinal);
     private readonly Queue<(ulong Transaction, RowChange Change)> _recent = new();
@@ -21,7 +21,7 @@ internal sealed class Publisher
     private byte[] _message = new byte[4 * 1024];
     private ulong _recentFrom;
 
-    public Publisher(Database database, TruthOptions options, ITruthOutput output, ulong transaction)
+    public Publisher(Database database, TransactorOptions options, ITransactorOutput output, ulong transaction)
     {
         _options = options;
         _output = output;

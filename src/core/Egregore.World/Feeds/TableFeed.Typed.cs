@@ -21,7 +21,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
     private readonly List<Block> _blocks = [];
     private readonly List<Block> _patchedBlocks = [];
 
-    public TableFeed(Table<TRow, TKey> table, ITruthOutput output)
+    public TableFeed(Table<TRow, TKey> table, ITransactorOutput output)
     {
         _table = table;
         _output = output;

@@ -10,7 +10,7 @@ namespace Egregore.World.Feeds;
 /// </remarks>
 internal sealed partial class TableFeed<TRow, TKey>
 {
-    private readonly ITruthOutput _output;
+    private readonly ITransactorOutput _output;
     private readonly List<PrivateView> _views = [];
     private readonly List<PrivateView> _changedViews = [];
     private readonly List<int> _deletes = [];

@@ -15,9 +15,9 @@ public interface IMotionStore
     long Restore(PeerId peer, Database world, Span<byte> state);
 
     /// <summary>Stores a state: when the player leaves or is teleported, and periodically while it moves.</summary>
-    /// <param name="truth">Runs the reducer that stores it.</param>
+    /// <param name="transactor">Runs the reducer that stores it.</param>
     /// <param name="peer">The player.</param>
     /// <param name="state">Its newest state.</param>
     /// <param name="timeMs">The time of the state's tick.</param>
-    void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs);
+    void Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs);
 }

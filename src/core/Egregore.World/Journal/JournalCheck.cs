@@ -13,7 +13,7 @@ public static class JournalCheck
         var loading = new WorldRecovery.Loading(
             WorldDefinition.Create("none", 1, _ => { }),
             store,
-            new TruthOptions(),
+            new TransactorOptions(),
             new RecoveryOptions { DropRemovedTables = true }
         );
         loading.Run();

@@ -88,7 +88,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
     public static SchemaPlan Preview(WorldDefinition definition, IJournalStore store, bool dropRemovedTables = false)
     {
-        definition = definition.ForTruth();
+        definition = definition.ForServer();
         foreach (var number in store.Snapshots())
         {
             if (!SnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header))
@@ -103,7 +103,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
                 return plan;
             }
             var recovery = new RecoveryOptions { DropRemovedTables = dropRemovedTables };
-            var loading = new WorldRecovery.Loading(definition, store, new TruthOptions(), recovery);
+            var loading = new WorldRecovery.Loading(definition, store, new TransactorOptions(), recovery);
             loading.Run();
             return loading.Plan;
         }

@@ -270,7 +270,7 @@ public sealed class Simulation
         _crossings?.Fire(host, _clock.TimeOf(tick - 1) - LagMs, _clock.TimeOf(tick) - LagMs);
 }
 
-/// <summary>The bounds of a <see cref="Simulation"/>'s reducers; see <see cref="TruthOptions"/>.</summary>
+/// <summary>The bounds of a <see cref="Simulation"/>'s reducers; see <see cref="TransactorOptions"/>.</summary>
 internal readonly record struct SimulationLimits(
     TransactionLimits Transaction,
     int StatesAskedMax,

@@ -17,15 +17,16 @@ public sealed class CallScheduler : ISimulationHost
     // A broken loop fails at every run, which would flood the log.
     private const int LoopReportEveryMs = 5_000;
 
-    private readonly Truth _truth;
-    private readonly ITruthOutput _output;
+    private readonly Transactor _transactor;
+    private readonly ITransactorOutput _output;
     private readonly Dictionary<ReducerDefinition, Loop> _loops = [];
     private readonly Queue<(ReducerCall Call, PeerId Sender)> _postponed = new();
     private readonly Dictionary<PeerId, int> _postponedBySender = [];
     private readonly StepThrottle _throttle = new();
     private int _callsLeft;
 
-    internal CallScheduler(Truth truth, ITruthOutput output) => (_truth, _output) = (truth, output);
+    internal CallScheduler(Transactor transactor, ITransactorOutput output) =>
+        (_transactor, _output) = (transactor, output);
 
     /// <summary>The world time at which the next scheduled call or loop is due; null if there is none.</summary>
     public long? NextDueMs =>
@@ -41,9 +42,9 @@ public sealed class CallScheduler : ISimulationHost
     /// <summary>Whether loops and <c>OnTick</c> are left out, as in the ticks that a slow room makes up for.</summary>
     internal bool SkipsLoops { get; set; }
 
-    private Timers Timers => _truth.Simulation.Timers;
+    private Timers Timers => _transactor.Simulation.Timers;
 
-    bool ISimulationHost.RunsLoops => !SkipsLoops && !_truth.Journal.IsBehind && RunsLoops?.Invoke() != false;
+    bool ISimulationHost.RunsLoops => !SkipsLoops && !_transactor.Journal.IsBehind && RunsLoops?.Invoke() != false;
 
     internal void Tick(long nowMs)
     {
@@ -52,14 +53,14 @@ public sealed class CallScheduler : ISimulationHost
         RunDue(nowMs);
     }
 
-    internal void RunDue(long nowMs) => Timers.Run(this, nowMs - _truth.Simulation.LagMs);
+    internal void RunDue(long nowMs) => Timers.Run(this, nowMs - _transactor.Simulation.LagMs);
 
     internal bool HasPostponed(PeerId player) => _postponedBySender.ContainsKey(player);
 
     /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
     internal void RunHook(ReducerCall call, PeerId player, long nowMs)
     {
-        if (HasPostponed(player) || _truth.Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
+        if (HasPostponed(player) || _transactor.Run(call, player, nowMs).Code == RefusalCode.StorageUnavailable)
             TryPostpone(call, player);
     }
 
@@ -70,19 +71,19 @@ public sealed class CallScheduler : ISimulationHost
             _output.CallLost(lost.Call.Reducer, lost.Sender, "the world has stopped");
     }
 
-    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _truth.HostTimeMs);
+    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
     bool ISimulationHost.MayRunScheduled(long untilMs) =>
-        _callsLeft > 0 && !_truth.Journal.IsBehind && !_throttle.IsClosed(untilMs);
+        _callsLeft > 0 && !_transactor.Journal.IsBehind && !_throttle.IsClosed(untilMs);
 
     void ISimulationHost.RunScheduled(ScheduledCall call)
     {
         _callsLeft--;
         var id = new ScheduledId(call.At, call.Id);
-        var reducer = _truth.Definition.FindReducer(call.Reducer);
+        var reducer = _transactor.Definition.FindReducer(call.Reducer);
         if (reducer?.ReadArguments(call.Arguments.Span) is { } arguments)
         {
-            var outcome = _truth.Execute(
+            var outcome = _transactor.Execute(
                 new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
             );
             // It has to change shared rows. It stays first in line, and the next tick tries again.
@@ -90,12 +91,12 @@ public sealed class CallScheduler : ISimulationHost
                 _callsLeft = 0;
             if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
                 return;
-            _throttle.Charge(_truth.WorldTimeMs, _truth.PenaltyMs);
+            _throttle.Charge(_transactor.WorldTimeMs, _transactor.PenaltyMs);
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(call.Reducer, outcome.Text);
         }
         // A call that is refused, or whose reducer this version lacks, is removed all the same.
-        _truth.Execute(new(RecordKind.Scheduled) { Scheduled = id });
+        _transactor.Execute(new(RecordKind.Scheduled) { Scheduled = id });
     }
 
     void ISimulationHost.RunLoop(ReducerDefinition reducer, long dueMs)
@@ -105,7 +106,7 @@ public sealed class CallScheduler : ISimulationHost
         if (dueMs <= loop.PausedUntilMs)
             return;
         var isQuiet = dueMs < loop.QuietUntilMs;
-        var outcome = _truth.Execute(
+        var outcome = _transactor.Execute(
             new(RecordKind.Action, reducer, loop.Arguments)
             {
                 ArgumentBytes = loop.Call.Arguments.Span,
@@ -114,7 +115,7 @@ public sealed class CallScheduler : ISimulationHost
             }
         );
         // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
-        loop.PausedUntilMs = _truth.PenaltyMs == 0 ? 0 : dueMs + _truth.PenaltyMs;
+        loop.PausedUntilMs = _transactor.PenaltyMs == 0 ? 0 : dueMs + _transactor.PenaltyMs;
         if (outcome.Code == RefusalCode.StorageUnavailable)
         {
             // One run makes up for all that are missed.
@@ -142,9 +143,9 @@ public sealed class CallScheduler : ISimulationHost
 
     private void RunPostponed()
     {
-        for (var i = 0; i < CallsPerTickMax && !_truth.Journal.IsBehind && _postponed.TryPeek(out var first); i++)
+        for (var i = 0; i < CallsPerTickMax && !_transactor.Journal.IsBehind && _postponed.TryPeek(out var first); i++)
         {
-            var outcome = _truth.Run(first.Call, first.Sender, _truth.HostTimeMs);
+            var outcome = _transactor.Run(first.Call, first.Sender, _transactor.HostTimeMs);
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 return;
             _postponed.Dequeue();

@@ -14,11 +14,12 @@ public sealed class ClientCalls
 {
     private const string TooManySteps = "your calls take too many steps; wait a moment";
 
-    private readonly Truth _truth;
-    private readonly ITruthOutput _output;
-    private readonly byte[] _answer = new byte[1024 + Truth.ReturnValueBytesMax];
+    private readonly Transactor _transactor;
+    private readonly ITransactorOutput _output;
+    private readonly byte[] _answer = new byte[1024 + Transactor.ReturnValueBytesMax];
 
-    internal ClientCalls(Truth truth, ITruthOutput output) => (_truth, _output) = (truth, output);
+    internal ClientCalls(Transactor transactor, ITransactorOutput output) =>
+        (_transactor, _output) = (transactor, output);
 
     /// <summary>How many requests have come again after they were answered.</summary>
     public long Repeated { get; private set; }
@@ -26,8 +27,8 @@ public sealed class ClientCalls
     /// <summary>Runs an <c>ActionRequest</c>. A request that was answered before gets the same answer again.</summary>
     public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
-        _truth.Scheduler.RunDue(nowMs);
-        if (_truth.Sessions.FindOpen(session) is not { } state)
+        _transactor.Scheduler.RunDue(nowMs);
+        if (_transactor.Sessions.FindOpen(session) is not { } state)
         {
             Refuse(session, 0, RefusalCode.Unauthenticated, "no such session");
             return;
@@ -45,7 +46,7 @@ public sealed class ClientCalls
         // These refusals depend only on the request, so they leave at once and are not remembered.
         if (Check(reducer, view.Arguments, out var arguments) is var (code, text))
             Refuse(session, view.Request, code, text);
-        else if (state.Throttle.IsClosed(_truth.WorldTimeMs))
+        else if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
             Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
         else
             Run(state, view, reducer!, arguments!);
@@ -54,7 +55,7 @@ public sealed class ClientCalls
     /// <summary>Refuses a request that the host does not let run. One that ran before keeps its first answer.</summary>
     public void Decline(ulong session, uint request, RefusalCode code, string text)
     {
-        if (_truth.Sessions.FindOpen(session) is not { } state || TryRepeat(state, request))
+        if (_transactor.Sessions.FindOpen(session) is not { } state || TryRepeat(state, request))
             return;
         // A second copy must not run after its sender was told no. The answer is not remembered: a flood would push
         // out those of calls that ran.
@@ -65,12 +66,12 @@ public sealed class ClientCalls
     /// <summary>Runs a hook that a player can repeat at will. It shares the allowance of the session's calls.</summary>
     internal CallOutcome RunFor(ulong session, ReducerCall call, long nowMs)
     {
-        _truth.Advance(nowMs);
-        if (_truth.Sessions.Find(session) is not { } state)
+        _transactor.Advance(nowMs);
+        if (_transactor.Sessions.Find(session) is not { } state)
             return new(RefusalCode.Unauthenticated, "no such session", 0);
-        if (state.Throttle.IsClosed(_truth.WorldTimeMs))
+        if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
             return new(RefusalCode.RateLimited, TooManySteps, 0);
-        var outcome = _truth.Run(call, state.Peer, nowMs);
+        var outcome = _transactor.Run(call, state.Peer, nowMs);
         Charge(state);
         return outcome;
     }
@@ -78,10 +79,10 @@ public sealed class ClientCalls
     /// <summary>Runs a call of a player who has no session, with the checks of <see cref="Submit"/>.</summary>
     internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
     {
-        var reducer = _truth.Definition.FindReducer(call.Reducer);
+        var reducer = _transactor.Definition.FindReducer(call.Reducer);
         return Check(reducer, call.Arguments.Span, out var arguments) is var (code, text)
             ? new(code, text, 0)
-            : _truth.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
+            : _transactor.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
     }
 
     internal void OnDurable(in PendingAnswer pending)
@@ -97,7 +98,7 @@ public sealed class ClientCalls
     private void Run(SessionState state, in ActionRequestView view, ReducerDefinition reducer, object arguments)
     {
         var previous = state.Request;
-        var outcome = _truth.Execute(
+        var outcome = _transactor.Execute(
             new(RecordKind.Action, reducer, arguments)
             {
                 Sender = state.Peer,
@@ -107,18 +108,18 @@ public sealed class ClientCalls
             }
         );
         Charge(state);
-        if (outcome.Code != RefusalCode.None && _truth.Zone?.TryRedirect(state, view.Request) == true)
+        if (outcome.Code != RefusalCode.None && _transactor.Zone?.TryRedirect(state, view.Request) == true)
             return;
-        var context = _truth.Context;
+        var context = _transactor.Context;
         if (context.HitAfterMs is not null || context.CouldKnow is not null)
             _output.Noted(state.Id, context.HitAfterMs, context.CouldKnow);
         state.Request = view.Request;
-        var group = _truth.Journal.NewestGroup;
+        var group = _transactor.Journal.NewestGroup;
         var answer = new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, IsGiven: group is null)
         {
             Value = outcome.Value,
         };
-        state.Remember(answer, _truth.Options.ResultsPerSessionMax);
+        state.Remember(answer, _transactor.Options.ResultsPerSessionMax);
         if (group is not null)
         {
             group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
@@ -130,8 +131,8 @@ public sealed class ClientCalls
 
     private void Charge(SessionState state)
     {
-        var stepsMs = _truth.Db.Meter.LastSteps * 1_000 / _truth.Db.Meter.Budget.StepsMax;
-        state.Throttle.Charge(_truth.WorldTimeMs, Math.Max(_truth.PenaltyMs, stepsMs));
+        var stepsMs = _transactor.Db.Meter.LastSteps * 1_000 / _transactor.Db.Meter.Budget.StepsMax;
+        state.Throttle.Charge(_transactor.WorldTimeMs, Math.Max(_transactor.PenaltyMs, stepsMs));
     }
 
     /// <summary>Answers a request again, unless it is new.</summary>
@@ -156,7 +157,7 @@ public sealed class ClientCalls
     {
         Span<char> name = stackalloc char[64];
         return utf8.Length <= name.Length && Encoding.UTF8.TryGetChars(utf8, name, out var length)
-            ? _truth.Definition.FindReducer(name[..length])
+            ? _transactor.Definition.FindReducer(name[..length])
             : null;
     }
 
@@ -166,9 +167,9 @@ public sealed class ClientCalls
         arguments = null;
         if (reducer is null || reducer.IsInternal)
             return (RefusalCode.UnknownReducer, "no such reducer");
-        if (bytes.Length > _truth.Options.ArgumentBytesMax)
-            return (RefusalCode.TooLarge, $"arguments take at most {_truth.Options.ArgumentBytesMax} bytes");
-        if (_truth.Journal.IsBehind)
+        if (bytes.Length > _transactor.Options.ArgumentBytesMax)
+            return (RefusalCode.TooLarge, $"arguments take at most {_transactor.Options.ArgumentBytesMax} bytes");
+        if (_transactor.Journal.IsBehind)
             return (RefusalCode.Overloaded, "the journal does not keep up");
         arguments = reducer.ReadArguments(bytes);
         var problem = arguments is null ? $"the arguments are none of {reducer.Name}" : reducer.Validate(arguments);

@@ -18,7 +18,7 @@ public sealed class JournalQueue
     /// <summary>While more than this waits for the journal, calls are refused as overloaded.</summary>
     private const int WaitingBytesMax = 16 * 1024 * 1024;
 
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly Database _db;
     private readonly byte[] _head;
     private readonly PartWriter _scratch = new();
@@ -29,9 +29,9 @@ public sealed class JournalQueue
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
-    internal JournalQueue(Truth truth, JournalPosition at, KeptTables kept)
+    internal JournalQueue(Transactor transactor, JournalPosition at, KeptTables kept)
     {
-        (_truth, _db, _head) = (truth, truth.Db, [.. at.Head]);
+        (_transactor, _db, _head) = (transactor, transactor.Db, [.. at.Head]);
         (DurableTransaction, NextGroup, Kept) = (at.Transaction, at.NextGroup, kept);
     }
 
@@ -83,9 +83,9 @@ public sealed class JournalQueue
         foreach (var pending in group.Answers)
         {
             if (pending.Kind == RecordKind.Action)
-                _truth.Calls.OnDurable(pending);
+                _transactor.Calls.OnDurable(pending);
             else
-                _truth.Sessions.OnDurable(pending);
+                _transactor.Sessions.OnDurable(pending);
         }
         group.Clear();
     }
@@ -101,10 +101,10 @@ public sealed class JournalQueue
         TakeBack(group);
         Database.Undo(_open.Changes);
         Database.Undo(group.Changes);
-        Undone += (long)(_truth.Transaction - DurableTransaction);
-        _truth.Simulation.Transaction = DurableTransaction;
-        _truth.Zone?.OnUndone();
-        _truth.Replicator.OnUndone();
+        Undone += (long)(_transactor.Transaction - DurableTransaction);
+        _transactor.Simulation.Transaction = DurableTransaction;
+        _transactor.Zone?.OnUndone();
+        _transactor.Replicator.OnUndone();
         _snapshot?.AbandonAfter(DurableTransaction);
         PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
         for (var i = pendings.Length - 1; i >= 0; i--)
@@ -117,9 +117,9 @@ public sealed class JournalQueue
         foreach (var pending in pendings)
         {
             if (pending.Kind == RecordKind.Action)
-                _truth.Calls.OnUndone(pending, reason);
+                _transactor.Calls.OnUndone(pending, reason);
             else
-                _truth.Sessions.OnUndone(pending, reason);
+                _transactor.Sessions.OnUndone(pending, reason);
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class JournalQueue
     internal void Probe()
     {
         if (NewestGroup is null)
-            _truth.Execute(new(RecordKind.Action));
+            _transactor.Execute(new(RecordKind.Action));
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ public sealed class JournalQueue
     /// <returns>The encoded size of its events and non-durable rows.</returns>
     internal int Prepare(in TransactionCall call, ReadLog reads, SecretRandom random)
     {
-        var context = _truth.Context;
+        var context = _transactor.Context;
         var heldBytes = context.EventBytes;
         var needsRecord = call is not ({ Kind: RecordKind.Action, Reducer: not null } or { Kind: RecordKind.Border });
         foreach (var change in _db.Changes)
@@ -172,8 +172,8 @@ public sealed class JournalQueue
         var record = new TransactionRecord
         {
             Kind = call.Kind,
-            Transaction = _truth.Transaction + 1,
-            WorldTimeMs = _truth.WorldTimeMs,
+            Transaction = _transactor.Transaction + 1,
+            WorldTimeMs = _transactor.WorldTimeMs,
             Reads = reads.Write(),
             MayFollowGap = _hasSkippedTransactions,
             RandomKey = random.Key,
@@ -204,15 +204,15 @@ public sealed class JournalQueue
     internal void Commit(long worldTimeMs, int heldBytes)
     {
         var isSmoothChanged = _db.Changes.Exists(static change => change.Table.Definition.ChangesSmoothField(change));
-        var smoothTimeMs = isSmoothChanged ? worldTimeMs + _truth.Simulation.LagMs : 0;
+        var smoothTimeMs = isSmoothChanged ? worldTimeMs + _transactor.Simulation.LagMs : 0;
         if (NewestGroup is not { } group)
         {
-            Publish(_truth.Transaction, _db.Changes, _truth.Context.Events!, smoothTimeMs);
+            Publish(_transactor.Transaction, _db.Changes, _transactor.Context.Events!, smoothTimeMs);
             return;
         }
-        group.LastTransaction = _truth.Transaction;
+        group.LastTransaction = _transactor.Transaction;
         group.Changes.AddRange(_db.Changes);
-        group.Events.AddRange(_truth.Context.Events!);
+        group.Events.AddRange(_transactor.Context.Events!);
         group.SmoothTimeMs = Math.Max(group.SmoothTimeMs, smoothTimeMs);
         group.HeldBytes += heldBytes;
     }
@@ -231,8 +231,8 @@ public sealed class JournalQueue
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
         DurableTransaction = transaction;
-        _truth.Replicator.Publish(transaction, changes, events, smoothTimeMs);
-        _truth.Zone?.Borders.Record(changes);
+        _transactor.Replicator.Publish(transaction, changes, events, smoothTimeMs);
+        _transactor.Zone?.Borders.Record(changes);
     }
 
     private void TakeBack(JournalGroup group)
@@ -250,10 +250,10 @@ public sealed class JournalQueue
             _db.DurableImages(),
             Kept,
             number,
-            _truth.Transaction,
-            _truth.WorldTimeMs,
+            _transactor.Transaction,
+            _transactor.WorldTimeMs,
             head,
-            _truth.Sessions.All
+            _transactor.Sessions.All
         );
     }
 }

@@ -14,14 +14,14 @@ public sealed class Replicator
     // A client's area is two cells larger than its view, and follows when the player has moved as far.
     private const int ViewSlackCells = 4;
 
-    private readonly Truth _truth;
-    private readonly ITruthOutput _output;
+    private readonly Transactor _transactor;
+    private readonly ITransactorOutput _output;
     private readonly List<RowChange> _inFlight = [];
     private readonly List<EmittedEvent> _events = [];
     private readonly Publisher _publisher;
 
-    internal Replicator(Truth truth, ITruthOutput output, Publisher publisher) =>
-        (_truth, _output, _publisher) = (truth, output, publisher);
+    internal Replicator(Transactor transactor, ITransactorOutput output, Publisher publisher) =>
+        (_transactor, _output, _publisher) = (transactor, output, publisher);
 
     /// <summary>Where a spectator looks; null for other peers.</summary>
     internal Func<PeerId, Position?>? CameraOf { get; set; }
@@ -38,7 +38,7 @@ public sealed class Replicator
     /// </summary>
     public RefusalCode Subscribe(ulong session, ReadOnlySpan<byte> subscribe)
     {
-        if (_truth.Sessions.FindOpen(session) is not { } state)
+        if (_transactor.Sessions.FindOpen(session) is not { } state)
             return RefusalCode.Unauthenticated;
         var error = SubscribeView.TryRead(subscribe, out var view);
         var (code, text) =
@@ -60,9 +60,9 @@ public sealed class Replicator
     /// <summary>Sends what has become durable since the last flush, as one batch for each session.</summary>
     public void Flush()
     {
-        _truth.Db.Shared?.Update();
-        _truth.Journal.CopyChanges(_inFlight);
-        _publisher.Flush(_truth.DurableTransaction, _inFlight, _truth.WorldTimeMs);
+        _transactor.Db.Shared?.Update();
+        _transactor.Journal.CopyChanges(_inFlight);
+        _publisher.Flush(_transactor.DurableTransaction, _inFlight, _transactor.WorldTimeMs);
         _inFlight.Clear();
         if (_events.Count > 0)
             SendEvents();
@@ -73,16 +73,16 @@ public sealed class Replicator
     /// durable yet. Read them before the next transaction. None for an unknown session or table.
     /// </summary>
     internal IEnumerable<object> RowsSeenBy(ulong session, string table) =>
-        _truth.Sessions.Find(session) is { } state ? _publisher.Find(table)?.RowsSeenBy(state.Feed) ?? [] : [];
+        _transactor.Sessions.Find(session) is { } state ? _publisher.Find(table)?.RowsSeenBy(state.Feed) ?? [] : [];
 
     /// <summary>Sends each session only the rows within so many cells of its player or camera.</summary>
     internal void BoundViews(int cells)
     {
-        if (_truth.Definition.Tables.Any(table => table.HasCells))
+        if (_transactor.Definition.Tables.Any(table => table.HasCells))
         {
             _publisher.ViewOf = peer =>
                 ViewpointOf(peer) is { } position
-                    ? CellRange.Around(Cell.Of(position, _truth.Definition.Motion!.IsFlat), cells + ViewSlackCells)
+                    ? CellRange.Around(Cell.Of(position, _transactor.Definition.Motion!.IsFlat), cells + ViewSlackCells)
                     : null;
         }
     }
@@ -90,13 +90,13 @@ public sealed class Replicator
     /// <summary>Takes changes and events that can no longer be undone, for the next flush.</summary>
     internal void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
-        var rewinds = _truth.Definition.Motion?.RewindMs > 0;
+        var rewinds = _transactor.Definition.Motion?.RewindMs > 0;
         foreach (var change in changes)
         {
             if (rewinds && change.Table.Definition.SmoothFields.Count > 0)
                 change.Table.TrackSmooth(change, smoothTimeMs);
             _publisher.Record(transaction, change);
-            if (CallChanged is not null && change.Table.Definition == _truth.Definition.Scheduled)
+            if (CallChanged is not null && change.Table.Definition == _transactor.Definition.Scheduled)
                 CallChanged((ScheduledCall?)change.Before, (ScheduledCall?)change.After);
         }
         _events.AddRange(events);
@@ -108,7 +108,7 @@ public sealed class Replicator
 
     private (RefusalCode, string) Subscribe(SessionFeed session, in SubscribeView view)
     {
-        var (id, options) = (view.Id, _truth.Options);
+        var (id, options) = (view.Id, _transactor.Options);
         if (id is 0 or > ushort.MaxValue)
             return (RefusalCode.Malformed, "subscription ids are 1 to 65535");
         if (_publisher.Find(view.TableName) is not { } feed)
@@ -139,8 +139,8 @@ public sealed class Replicator
 
     /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>
     private Position? ViewpointOf(PeerId peer) =>
-        _truth.Simulation.Avatars.Find(peer) is { IsEmpty: false } state
-            ? _truth.Simulation.Avatars.PositionOf(state)
+        _transactor.Simulation.Avatars.Find(peer) is { IsEmpty: false } state
+            ? _transactor.Simulation.Avatars.PositionOf(state)
             : CameraOf?.Invoke(peer);
 
     private void SendEvents()

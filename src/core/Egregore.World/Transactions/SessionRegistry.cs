@@ -12,28 +12,28 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionRegistry
 {
-    private readonly Truth _truth;
-    private readonly ITruthOutput _output;
+    private readonly Transactor _transactor;
+    private readonly ITransactorOutput _output;
     private readonly Publisher _publisher;
     private readonly SecretRandom _random;
     private readonly Dictionary<ulong, SessionState> _sessions;
     private readonly List<SessionState> _disconnected;
 
     internal SessionRegistry(
-        Truth truth,
-        ITruthOutput output,
+        Transactor transactor,
+        ITransactorOutput output,
         Publisher publisher,
         SecretRandom random,
         List<SessionState> recovered
     )
     {
-        (_truth, _output, _publisher, _random) = (truth, output, publisher, random);
+        (_transactor, _output, _publisher, _random) = (transactor, output, publisher, random);
         (_sessions, _disconnected) = (recovered.ToDictionary(session => session.Id), recovered);
     }
 
     public int Count => _sessions.Count;
 
-    internal bool IsFull => Count >= _truth.Options.SessionsMax;
+    internal bool IsFull => Count >= _transactor.Options.SessionsMax;
 
     /// <summary>Includes the sessions whose end is being written.</summary>
     internal Dictionary<ulong, SessionState>.ValueCollection All => _sessions.Values;
@@ -52,7 +52,7 @@ public sealed class SessionRegistry
     /// <param name="join">Runs instead of <c>OnJoin</c>.</param>
     public SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, long nowMs, ReducerCall? join = null)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         if (FindOpen(session) is { } known && known.Peer == peer)
             return Resume(known, lastTransaction);
         if (IsFull)
@@ -68,10 +68,10 @@ public sealed class SessionRegistry
         var id = NewId();
         var reducer =
             earlier is not null ? null
-            : join is { } call ? _truth.Definition.FindReducer(call.Reducer)
-            : _truth.Definition.OnConnect;
+            : join is { } call ? _transactor.Definition.FindReducer(call.Reducer)
+            : _transactor.Definition.OnConnect;
         var bytes = reducer is null ? default : join.GetValueOrDefault().Arguments.Span;
-        var outcome = _truth.Execute(
+        var outcome = _transactor.Execute(
             new(RecordKind.Connect, reducer, reducer?.ReadArguments(bytes))
             {
                 Sender = peer,
@@ -80,19 +80,19 @@ public sealed class SessionRegistry
             }
         );
         if (outcome.Code != RefusalCode.None)
-            return new(outcome.Code, outcome.Text) { Beyond = _truth.Zone?.Beyond };
+            return new(outcome.Code, outcome.Text) { Beyond = _transactor.Zone?.Beyond };
         var state = new SessionState(id, peer) { HasFeed = true };
-        (state.Feed.OpenedAt, state.Feed.SentTransaction) = (outcome.Transaction, _truth.DurableTransaction);
+        (state.Feed.OpenedAt, state.Feed.SentTransaction) = (outcome.Transaction, _transactor.DurableTransaction);
         _sessions.Add(id, state);
         _publisher.Sessions.Add(state.Feed);
-        _truth.Journal.Await(state, RecordKind.Connect);
+        _transactor.Journal.Await(state, RecordKind.Connect);
         return new(RefusalCode.None, "", id) { Replaces = earlier?.Id ?? 0 };
     }
 
-    /// <summary>Starts the time to resume, which is <see cref="TruthOptions.ResumeWithinMs"/>.</summary>
+    /// <summary>Starts the time to resume, which is <see cref="TransactorOptions.ResumeWithinMs"/>.</summary>
     public void Disconnected(ulong session, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         if (Find(session) is { } state)
             MarkDisconnected(state);
     }
@@ -100,7 +100,7 @@ public sealed class SessionRegistry
     /// <summary>Ends a session for good, unless it has ended.</summary>
     public void End(ulong session, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         if (Find(session) is { } state)
             End(state);
     }
@@ -109,9 +109,9 @@ public sealed class SessionRegistry
     /// <param name="sinceMs">Since when their players could have reconnected.</param>
     internal void AwaitResume(long sinceMs)
     {
-        _truth.Advance(sinceMs);
+        _transactor.Advance(sinceMs);
         foreach (var state in _disconnected)
-            state.DisconnectedMs ??= _truth.WorldTimeMs;
+            state.DisconnectedMs ??= _transactor.WorldTimeMs;
     }
 
     internal SessionState? Find(ulong session) => _sessions.GetValueOrDefault(session);
@@ -126,7 +126,7 @@ public sealed class SessionRegistry
     {
         _sessions.Add(state.Id, state);
         _disconnected.Add(state);
-        _truth.Journal.Await(state, RecordKind.Arrived);
+        _transactor.Journal.Await(state, RecordKind.Arrived);
     }
 
     /// <summary>Ends the sessions that were not resumed in time, and retries ends that could not be stored.</summary>
@@ -135,8 +135,8 @@ public sealed class SessionRegistry
         for (var i = 0; i < _disconnected.Count; i++)
         {
             var state = _disconnected[i];
-            var awayMs = _truth.WorldTimeMs - (state.DisconnectedMs ??= _truth.WorldTimeMs);
-            if (!state.Ending && (state.HasEnded || awayMs >= _truth.Options.ResumeWithinMs))
+            var awayMs = _transactor.WorldTimeMs - (state.DisconnectedMs ??= _transactor.WorldTimeMs);
+            if (!state.Ending && (state.HasEnded || awayMs >= _transactor.Options.ResumeWithinMs))
                 RecordEnd(state);
         }
     }
@@ -199,7 +199,7 @@ public sealed class SessionRegistry
         state.HasFeed = true;
         return new(RefusalCode.None, "", state.Id, SameSession: true, Resumed: hadFeed)
         {
-            CameMs = state.CameMs + _truth.Simulation.LagMs,
+            CameMs = state.CameMs + _transactor.Simulation.LagMs,
         };
     }
 
@@ -207,7 +207,7 @@ public sealed class SessionRegistry
     {
         if (state.DisconnectedMs is not null)
             return;
-        state.DisconnectedMs = _truth.WorldTimeMs;
+        state.DisconnectedMs = _transactor.WorldTimeMs;
         (state.Feed.Connected, state.Feed.ResumeFrom) = (false, null);
         _disconnected.Add(state);
     }
@@ -225,8 +225,8 @@ public sealed class SessionRegistry
         // The player's waiting hooks come before OnLeave.
         var outcome =
             isReplaced ? Disconnect(null)
-            : _truth.Scheduler.HasPostponed(state.Peer) ? new(RefusalCode.StorageUnavailable, "", 0)
-            : Disconnect(_truth.Definition.OnDisconnect);
+            : _transactor.Scheduler.HasPostponed(state.Peer) ? new(RefusalCode.StorageUnavailable, "", 0)
+            : Disconnect(_transactor.Definition.OnDisconnect);
         state.HasEnded = true;
         // It has to change shared rows, and the next tick tries again.
         if (outcome.Code == RefusalCode.StorageUnavailable)
@@ -235,15 +235,15 @@ public sealed class SessionRegistry
             _output.ReducerRejected("OnLeave", outcome.Text);
         // If the game's reducer has failed, the session ends without it.
         if (outcome.Code != RefusalCode.None)
-            outcome = Disconnect(_truth.Definition.FindReducer(WorldBuilder.ForgetName));
+            outcome = Disconnect(_transactor.Definition.FindReducer(WorldBuilder.ForgetName));
         if (outcome.Code != RefusalCode.None)
             Disconnect(null);
         state.Ending = true;
         // If its successor cannot be stored, a replaced session goes on, like one that could not depart.
-        _truth.Journal.Await(state, isReplaced ? RecordKind.Departed : RecordKind.Disconnect);
+        _transactor.Journal.Await(state, isReplaced ? RecordKind.Departed : RecordKind.Disconnect);
 
         CallOutcome Disconnect(ReducerDefinition? reducer) =>
-            _truth.Execute(new(RecordKind.Disconnect, reducer) { Sender = state.Peer, Session = state.Id });
+            _transactor.Execute(new(RecordKind.Disconnect, reducer) { Sender = state.Peer, Session = state.Id });
     }
 
     private void Remove(SessionState state)

@@ -10,28 +10,28 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BorderMirror
 {
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly ZoneMap _map;
     private readonly PlayerHandoffs _players;
     private readonly List<BorderWatch> _watches = [];
 
-    internal BorderMirror(Truth truth, ZoneMap map, PlayerHandoffs players) =>
-        (_truth, _map, _players) = (truth, map, players);
+    internal BorderMirror(Transactor transactor, ZoneMap map, PlayerHandoffs players) =>
+        (_transactor, _map, _players) = (transactor, map, players);
 
     /// <summary>Begins to collect what a neighbour has to know of this zone.</summary>
     /// <param name="neighbour">Which zone.</param>
     /// <param name="cells">How far its players see over the border.</param>
     public BorderWatch Watch(ZoneId neighbour, int cells)
     {
-        _watches.Add(new BorderWatch(_truth.Db, _map, _players, neighbour, cells));
+        _watches.Add(new BorderWatch(_transactor.Db, _map, _players, neighbour, cells));
         return _watches[^1];
     }
 
     /// <summary>Writes a neighbour's news, except that of cells which the neighbour no longer owns.</summary>
     public void Apply(BorderNews news, ZoneId from, long nowMs)
     {
-        _truth.Advance(nowMs);
-        _truth.Write(() =>
+        _transactor.Advance(nowMs);
+        _transactor.Write(() =>
         {
             Replace(news.Rows, from, table => news.Cells.SelectMany(table.RowsIn));
             foreach (var player in news.Players.Where(IsNews))
@@ -97,7 +97,7 @@ public sealed class BorderMirror
         while (changes.MoveNext())
         {
             // Another version of the game may have other tables.
-            if (_truth.Db.Find(changes.Table) is not { } table)
+            if (_transactor.Db.Find(changes.Table) is not { } table)
                 continue;
             var before = table.FindBytes(changes.Key);
             if (changes.IsDelete)
@@ -115,7 +115,7 @@ public sealed class BorderMirror
                 named.Add(row);
             }
         }
-        foreach (var table in _truth.Db.Tables)
+        foreach (var table in _transactor.Db.Tables)
         {
             foreach (var row in scope(table).Where(row => !named.Contains(row) && ZoneOf(table, row) == from).ToArray())
                 table.Drop(row);

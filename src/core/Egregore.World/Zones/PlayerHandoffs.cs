@@ -14,11 +14,11 @@ public sealed class PlayerHandoffs
     /// <summary>What a player can take along.</summary>
     private const int HandoffBytesMax = 48 * 1024;
 
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly ZoneMap _map;
 
-    internal PlayerHandoffs(Truth truth, ZoneMap map) =>
-        (_truth, _map, Moved) = (truth, map, truth.Db.Table(truth.Definition.Moved!));
+    internal PlayerHandoffs(Transactor transactor, ZoneMap map) =>
+        (_transactor, _map, Moved) = (transactor, map, transactor.Db.Table(transactor.Definition.Moved!));
 
     /// <summary>Players who have left, but whose handoff the next zone may not have received yet.</summary>
     public IEnumerable<PeerId> InTransit => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
@@ -32,7 +32,7 @@ public sealed class PlayerHandoffs
 
     /// <summary>Whether a session came here for a call that its client has not sent again yet.</summary>
     internal bool AwaitsCall(ulong session) =>
-        _truth.Sessions.Find(session) is { } state && state.BroughtBy > state.Request;
+        _transactor.Sessions.Find(session) is { } state && state.BroughtBy > state.Request;
 
     /// <summary>
     /// Packs a player's rows, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
@@ -44,11 +44,11 @@ public sealed class PlayerHandoffs
     /// </returns>
     public ulong Depart(PeerId player, ZoneId zone, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         var moved = Moved.Find(player);
         if (moved is not null ? moved.Zone.Length > 0 : _map.Here != default)
             return 0;
-        var state = _truth.Sessions.Find(player) ?? new SessionState(0, player);
+        var state = _transactor.Sessions.Find(player) ?? new SessionState(0, player);
         (Table Table, object Row)[] rows = [.. RowsOf(player)];
         var handoff = new PartWriter();
         handoff.UInt32(state.BroughtBy);
@@ -56,7 +56,7 @@ public sealed class PlayerHandoffs
         BorderWatch.Write(handoff, rows);
         if (handoff.Length > HandoffBytesMax)
             return 0;
-        var outcome = _truth.Execute(
+        var outcome = _transactor.Execute(
             new(RecordKind.Departed)
             {
                 Sender = player,
@@ -70,7 +70,7 @@ public sealed class PlayerHandoffs
         );
         state.Ending = state.HasEnded = true;
         if (state.Id != 0)
-            _truth.Journal.Await(state, RecordKind.Departed);
+            _transactor.Journal.Await(state, RecordKind.Departed);
         return outcome.Transaction;
     }
 
@@ -81,27 +81,27 @@ public sealed class PlayerHandoffs
     /// <returns>The transaction, which has to be durable before the sender hears of it, or a refusal.</returns>
     public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         var reader = new PartReader(handoff.Span);
         var broughtBy = reader.UInt32();
-        var state = SessionState.Read(ref reader, _truth.Options.ResultsPerSessionMax);
+        var state = SessionState.Read(ref reader, _transactor.Options.ResultsPerSessionMax);
         if (reader.Failed)
             return new(RefusalCode.Malformed, "no parcel", 0);
         if (Moved.Find(state.Peer) is { } known && known.Number >= number)
         {
             return known.Refused == number
                 ? new(RefusalCode.Rejected, "it was turned away before", 0)
-                : new(RefusalCode.None, "", _truth.Transaction);
+                : new(RefusalCode.None, "", _transactor.Transaction);
         }
-        if (_truth.Sessions.IsFull || _truth.Sessions.Find(state.Id) is not null)
+        if (_transactor.Sessions.IsFull || _transactor.Sessions.Find(state.Id) is not null)
             return new(RefusalCode.Overloaded, "that part of the world is full", 0);
         var rows = handoff[^reader.Left..];
-        _truth.Sessions.TryEndAll(state.Peer);
-        state.Came(_truth.Transaction + 1, _truth.WorldTimeMs);
+        _transactor.Sessions.TryEndAll(state.Peer);
+        state.Came(_transactor.Transaction + 1, _transactor.WorldTimeMs);
         state.BroughtBy = broughtBy;
         var session = new PartWriter();
         state.Write(session);
-        var outcome = _truth.Execute(
+        var outcome = _transactor.Execute(
             new(state.Id == 0 ? RecordKind.Border : RecordKind.Arrived)
             {
                 Sender = state.Peer,
@@ -111,7 +111,7 @@ public sealed class PlayerHandoffs
             }
         );
         if (outcome.Code == RefusalCode.None && state.Id != 0)
-            _truth.Sessions.AddArrived(state);
+            _transactor.Sessions.AddArrived(state);
         return outcome;
     }
 
@@ -121,24 +121,24 @@ public sealed class PlayerHandoffs
     /// <returns>The transaction, which has to be durable before the sender hears of it.</returns>
     public ulong Reject(PeerId player, uint number, ZoneId from, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         if ((Moved.Find(player)?.Number ?? 0) < number)
-            _truth.Write(() => Put(player, number, from.ToString(), isRefused: true));
-        return _truth.Transaction;
+            _transactor.Write(() => Put(player, number, from.ToString(), isRefused: true));
+        return _transactor.Transaction;
     }
 
     /// <summary>The other zone has stored the handoff of that number, and owns the player from now on.</summary>
     public void Delivered(PeerId player, uint number, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         if (Moved.Find(player) is { Parcel.Length: > 0 } moved && moved.Number == number)
-            _truth.Write(() => Put(player, number, moved.Zone));
+            _transactor.Write(() => Put(player, number, moved.Zone));
     }
 
     internal static PeerId PeerOf(MovedPlayer moved) => new(moved.High, moved.Low);
 
     internal IEnumerable<(Table Table, object Row)> RowsOf(PeerId player) =>
-        _truth.Db.Tables.ToArray().SelectMany(table => table.RowsOf(player).Select(row => (table, row)));
+        _transactor.Db.Tables.ToArray().SelectMany(table => table.RowsOf(player).Select(row => (table, row)));
 
     /// <summary>Records where a player is. The zone is empty for this one.</summary>
     internal void Put(PeerId player, uint number, string zone, Memory<byte> handoff = default, bool isRefused = false)
@@ -162,7 +162,7 @@ public sealed class PlayerHandoffs
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())
         {
-            var (table, row) = ZonePartition.ReadWhole(_truth.Db, changes.Table, changes.Row);
+            var (table, row) = ZonePartition.ReadWhole(_transactor.Db, changes.Table, changes.Row);
             if (table.FindBytes(changes.Key) is not null)
             {
                 throw new ReducerRejectedException(

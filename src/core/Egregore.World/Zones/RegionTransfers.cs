@@ -14,7 +14,7 @@ public sealed class RegionTransfers
     // A row is read with the bounds of a message, 64 KiB.
     private const int PieceBytes = 48 * 1024;
 
-    private readonly Truth _truth;
+    private readonly Transactor _transactor;
     private readonly Database _db;
     private readonly ZoneMap _map;
     private readonly bool _splits;
@@ -22,14 +22,14 @@ public sealed class RegionTransfers
     // The last transaction that wrote an ownership record.
     private ulong _ownershipTransaction;
 
-    internal RegionTransfers(Truth truth, ZoneMap map, bool splits)
+    internal RegionTransfers(Transactor transactor, ZoneMap map, bool splits)
     {
-        (_truth, _db, _map, _splits) = (truth, truth.Db, map, splits);
+        (_transactor, _db, _map, _splits) = (transactor, transactor.Db, map, splits);
         ReadOwnerships();
     }
 
     /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
-    public IReadOnlyList<Ownership> Ownerships => _truth.DurableTransaction < _ownershipTransaction ? [] : Own;
+    public IReadOnlyList<Ownership> Ownerships => _transactor.DurableTransaction < _ownershipTransaction ? [] : Own;
 
     /// <summary>Whether a region has left that the other zone may not have yet.</summary>
     public bool IsInTransit => Pieces.Count > 0;
@@ -60,7 +60,7 @@ public sealed class RegionTransfers
     /// <returns>False if the zone does not own the whole region, or the handoff would be too large.</returns>
     public bool Give(ZoneId quadrant, int sightCells, int bytesMax, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         var isMerge = quadrant == _map.Here;
         if (!_map.IsOwn(quadrant) || !_map.IsZone(_map.Here) || (isMerge ? _map.SplitOff.Any() : _map.IsZone(quadrant)))
             return false;
@@ -86,7 +86,7 @@ public sealed class RegionTransfers
     /// <returns>False, and nothing changes, if it is not for this zone, or of another version of the game.</returns>
     public bool Accept(RegionHandoff handoff, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         var (quadrant, number) = handoff.Ownership;
         if (handoff.Ownership.Holder != _map.Here || !_map.IsOwn(quadrant))
             return false;
@@ -102,27 +102,27 @@ public sealed class RegionTransfers
     /// <summary>Another zone's <see cref="Ownerships"/> correct the map, and acknowledge handoffs.</summary>
     public void ApplyOwnerships(IEnumerable<Ownership> ownerships, long nowMs)
     {
-        _truth.Advance(nowMs);
+        _transactor.Advance(nowMs);
         foreach (var ownership in ownerships)
         {
             if (!_map.IsOwn(ownership.Quadrant))
                 _map.Hear(ownership);
             else if (IsInTransit && ownership.Number >= _map.NumberOf(ownership.Quadrant))
-                _truth.Write(() => DropPieces(ownership.Quadrant));
+                _transactor.Write(() => DropPieces(ownership.Quadrant));
         }
     }
 
     /// <summary>Deletes the copies of rows that lie more than so many cells outside of this zone.</summary>
     public void ForgetFarRows(int sightCells, long nowMs)
     {
-        _truth.Advance(nowMs);
-        _truth.Write(() => ZonePartition.Drop(RowsWhere(cell => _map.Outside(_map.Here, cell) > sightCells)));
+        _transactor.Advance(nowMs);
+        _transactor.Write(() => ZonePartition.Drop(RowsWhere(cell => _map.Outside(_map.Here, cell) > sightCells)));
     }
 
     /// <summary>Call it after ownership records were loaded, written or undone.</summary>
     internal void ReadOwnerships()
     {
-        _ownershipTransaction = _truth.Transaction;
+        _ownershipTransaction = _transactor.Transaction;
         _map.Own(Own);
     }
 
@@ -161,7 +161,7 @@ public sealed class RegionTransfers
 
     private bool WriteOwnership(Ownership ownership, Action write)
     {
-        var outcome = _truth.Write(() =>
+        var outcome = _transactor.Write(() =>
         {
             // A region that comes back has arrived before, even if the acknowledgement was lost.
             DropPieces(ownership.Quadrant);
@@ -235,7 +235,7 @@ public sealed class RegionTransfers
 
     private void PlaceCalls(List<RowChange> calls, Cell? cell)
     {
-        _truth.Write(() => calls.ForEach(Place));
+        _transactor.Write(() => calls.ForEach(Place));
 
         void Place(RowChange change)
         {
@@ -264,6 +264,6 @@ public sealed class RegionTransfers
         }
         return CallPlaces.Find(running) is { } place
             ? new Cell(place.X, place.Z)
-            : _truth.Zone!.CellOf(_truth.Simulation.Avatars.Find(sender));
+            : _transactor.Zone!.CellOf(_transactor.Simulation.Avatars.Find(sender));
     }
 }

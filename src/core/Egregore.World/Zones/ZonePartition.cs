@@ -20,9 +20,9 @@ public sealed class ZonePartition
     // call here for it, so the call may be redirected once more.
     private bool _isBeyondGivenAway;
 
-    internal ZonePartition(Truth truth, ZoneId zone, bool splits, long nowMs)
+    internal ZonePartition(Transactor transactor, ZoneId zone, bool splits, long nowMs)
     {
-        var game = truth.Definition;
+        var game = transactor.Definition;
         if (game.Moved is null)
             throw new InvalidOperationException($"{game.Name} has no zones.");
         if (game.ZoneCells < SideCellsMin)
@@ -31,11 +31,11 @@ public sealed class ZonePartition
                 $"{game.Name} has zones of {game.ZoneCells} cells along one side; it takes {SideCellsMin}."
             );
         }
-        _db = truth.Db;
+        _db = transactor.Db;
         Map = new ZoneMap(game.ZoneCells, zone);
-        Players = new PlayerHandoffs(truth, Map);
-        Borders = new BorderMirror(truth, Map, Players);
-        Regions = new RegionTransfers(truth, Map, splits);
+        Players = new PlayerHandoffs(transactor, Map);
+        Borders = new BorderMirror(transactor, Map, Players);
+        Regions = new RegionTransfers(transactor, Map, splits);
         (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
         Borders.RemoveGhosts(nowMs);
     }

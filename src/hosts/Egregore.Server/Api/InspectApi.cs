@@ -102,13 +102,13 @@ internal static class InspectApi
         if (world is null)
             return Missing("Nobody is in that room.");
         return TypedResults.Ok(
-            await world.ReadAsync(truth => new InspectedWorld(
-                truth.Transaction,
+            await world.ReadAsync(transactor => new InspectedWorld(
+                transactor.Transaction,
                 [
                     .. tables.Values.Select(table =>
                         table.Info with
                         {
-                            Rows = truth.Db.Find(table.Info.Name)!.Count,
+                            Rows = transactor.Db.Find(table.Info.Name)!.Count,
                             Visible = viewer is null ? null : RowsOf(world, table, viewer).Count(),
                         }
                     ),
@@ -128,9 +128,9 @@ internal static class InspectApi
 
     /// <summary>A viewer without a session sees nothing. For the world's loop only.</summary>
     private static IEnumerable<object> RowsOf(WorldAuthority world, Columns table, string? viewer) =>
-        viewer is null ? world.Truth.Db.Find(table.Info.Name)!.Objects
+        viewer is null ? world.Transactor.Db.Find(table.Info.Name)!.Objects
         : PeerId.TryParse(viewer, out var player) && world.Sessions.Find(player) is { } session
-            ? world.Truth.Replicator.RowsSeenBy(session.Id, table.Info.Name)
+            ? world.Transactor.Replicator.RowsSeenBy(session.Id, table.Info.Name)
         : [];
 
     private static ProblemHttpResult Missing(string text) =>

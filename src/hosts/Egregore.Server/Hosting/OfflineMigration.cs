@@ -59,7 +59,7 @@ internal sealed class OfflineMigration : IDisposable
             var recovery = new RecoveryOptions { Pending = [.. pending.Where(one => one.World == world.Name)] };
             var opened = WorldRecovery.Open(world.Definition, own ?? _main!, recovery: recovery);
             if (world.Name is null)
-                pending = [.. opened.Truth.Db.Table<PendingRecords, ulong>().Rows];
+                pending = [.. opened.Transactor.Db.Table<PendingRecords, ulong>().Rows];
             if (opened.Damage is { } damage)
                 warn($"{TitleOf(world.Name)} had a damaged journal ({damage}), which is now {opened.SetAside}");
         }

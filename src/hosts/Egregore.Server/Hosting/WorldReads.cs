@@ -9,7 +9,7 @@ internal static class WorldReads
 {
     /// <summary>Runs a function in the world's loop, between two transactions. It must be short.</summary>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
-    public static Task<T> ReadAsync<T>(this WorldAuthority world, Func<Truth, T> read)
+    public static Task<T> ReadAsync<T>(this WorldAuthority world, Func<Transactor, T> read)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         world.Requests.Post(Read, why => done.SetException(new TimeoutException(why)));
@@ -19,7 +19,7 @@ internal static class WorldReads
         {
             try
             {
-                done.SetResult(read(world.Truth));
+                done.SetResult(read(world.Transactor));
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {

@@ -11,20 +11,20 @@ internal sealed class RoomThreads : IDisposable
     private const int JournalsMax = 16;
 
     private readonly Lock _gate = new();
-    private readonly LoopThread?[] _truths = new LoopThread?[Environment.ProcessorCount];
+    private readonly LoopThread?[] _worlds = new LoopThread?[Environment.ProcessorCount];
     private readonly LoopThread?[] _journals = new LoopThread?[JournalsMax];
 
     /// <summary>Those with the fewest rooms.</summary>
     public HostThreads Next()
     {
         lock (_gate)
-            return new HostThreads(Next(_truths, "room truths"), Next(_journals, "room journals"));
+            return new HostThreads(Next(_worlds, "room truths"), Next(_journals, "room journals"));
     }
 
     /// <summary>After all rooms have stopped.</summary>
     public void Dispose()
     {
-        foreach (var thread in _truths.Concat(_journals))
+        foreach (var thread in _worlds.Concat(_journals))
             thread?.Dispose();
     }
 

@@ -82,7 +82,7 @@ internal sealed partial class RoomWaker(
         try
         {
             var threads = _threads.Next();
-            var schedulers = new Schedulers(threads.Truth, threads.Journal);
+            var schedulers = new Schedulers(threads.World, threads.Journal);
             var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
             {
                 Shared = shared.For(room),

@@ -107,7 +107,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
     private static Table<ContentAsset, ulong> Assets(Database db) => db.Table<ContentAsset, ulong>();
 
     private T Read<T>(Func<Database, T> read) =>
-        world.Truth.Db.Shared is { } shared ? shared.Read(read) : read(world.Truth.Db);
+        world.Transactor.Db.Shared is { } shared ? shared.Read(read) : read(world.Transactor.Db);
 }
 
 /// <summary>

@@ -64,7 +64,7 @@ internal sealed class Leases
 
     public int HostCount => _players.Count + (_pool?.Hosts.Length ?? 0);
 
-    private MindHost Auditor => field ??= new MindHost(_host.Truth.Db);
+    private MindHost Auditor => field ??= new MindHost(_host.Transactor.Db);
 
     /// <summary>A player has changed its offer. 0 withdraws it.</summary>
     public void SetOffer(PeerId player, int capacity)
@@ -319,7 +319,7 @@ internal sealed class Leases
             new Percepts
             {
                 World = _number,
-                Seed = _host.Truth.Definition.Options.Seed,
+                Seed = _host.Transactor.Definition.Options.Seed,
                 Signature = Auditor.Signature,
                 Items = [.. percepts],
             },

@@ -89,7 +89,7 @@ internal sealed partial class NpcWorld
     /// <summary>Null if it cannot live in this version of the game. Its rows stay.</summary>
     private Agent? Create(NpcRecord record, long nowMs)
     {
-        var npc = _host.Truth.Db.Table<Npc, PeerId>().Find(record.Id)!;
+        var npc = _host.Transactor.Db.Table<Npc, PeerId>().Find(record.Id)!;
         try
         {
             var kind = _module.FindKind(npc.Kind)
@@ -107,7 +107,7 @@ internal sealed partial class NpcWorld
             agent.Body.Driver = new Driver(this, agent);
             LoadMemories(agent);
             if (record.HasJoined)
-                _host.Truth.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), npc.Id, nowMs);
+                _host.Transactor.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), npc.Id, nowMs);
             return _agents[npc.Id] = agent;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -119,7 +119,7 @@ internal sealed partial class NpcWorld
 
     private void Join(Agent agent, long nowMs)
     {
-        var outcome = _host.Truth.Run(Calls.JoinAsNpc(), agent.Id, nowMs);
+        var outcome = _host.Transactor.Run(Calls.JoinAsNpc(), agent.Id, nowMs);
         if (outcome.Code == RefusalCode.None || Retries(agent.Id, outcome))
             return;
         Fail("OnJoin", new InvalidOperationException($"The NPC {agent.Name} is removed: {outcome.Text}"));
@@ -128,11 +128,11 @@ internal sealed partial class NpcWorld
 
     private void Leave(PeerId id, long nowMs)
     {
-        var outcome = _host.Truth.Run(Calls.LeaveAsNpc(runsOnLeave: true), id, nowMs);
+        var outcome = _host.Transactor.Run(Calls.LeaveAsNpc(runsOnLeave: true), id, nowMs);
         if (outcome.Code == RefusalCode.None || Retries(id, outcome))
             return;
         Fail("OnLeave", new InvalidOperationException($"An NPC is removed without it: {outcome.Text}"));
-        _host.Truth.Run(Calls.LeaveAsNpc(runsOnLeave: false), id, nowMs);
+        _host.Transactor.Run(Calls.LeaveAsNpc(runsOnLeave: false), id, nowMs);
     }
 
     /// <summary>Whether the call has to change shared rows, which are out of reach for now.</summary>
@@ -168,7 +168,7 @@ internal sealed partial class NpcWorld
             var states = new byte[some.Length * size];
             for (var i = 0; i < some.Length; i++)
                 some[i].State.CopyTo(states.AsSpan(i * size));
-            _host.Truth.Run(Calls.StoreNpcStates([.. some.Select(one => one.Id)], states), default, nowMs);
+            _host.Transactor.Run(Calls.StoreNpcStates([.. some.Select(one => one.Id)], states), default, nowMs);
         }
 
         _unstored.Clear();

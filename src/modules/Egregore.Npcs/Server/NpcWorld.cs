@@ -54,7 +54,7 @@ internal sealed partial class NpcWorld : WorldModule
     /// <exception cref="InvalidOperationException">The game has zones, or a kind names what the game lacks.</exception>
     public NpcWorld(NpcsModule module, IWorldHost host)
     {
-        var (db, game) = (host.Truth.Db, host.Truth.Definition);
+        var (db, game) = (host.Transactor.Db, host.Transactor.Definition);
         if (game.ZoneCells > 0)
             throw new InvalidOperationException("NpcsModule does not work in a game with zones: set ZoneCells to 0.");
         (_module, _host, _bodies, Motion) = (module, host, (INpcWorld)host, (IMotion)game.Motion!);
@@ -77,7 +77,7 @@ internal sealed partial class NpcWorld : WorldModule
         _leases = new Leases(this, module, host);
         WatchRows();
         if (_heard.Count > 0)
-            host.Truth.Replicator.EventsSent += Hear;
+            host.Transactor.Replicator.EventsSent += Hear;
     }
 
     public IMotion Motion { get; }
@@ -122,7 +122,7 @@ internal sealed partial class NpcWorld : WorldModule
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
         _leases.Receive(player, message);
 
-    public override void PlayerLeft(PeerId player) => _leases.Disconnect(player, _host.Truth.WorldTimeMs);
+    public override void PlayerLeft(PeerId player) => _leases.Disconnect(player, _host.Transactor.WorldTimeMs);
 
     public override object Report(long nowMs) =>
         new
@@ -177,7 +177,7 @@ internal sealed partial class NpcWorld : WorldModule
             if (note.After > calls)
                 continue;
             var call = Calls.NoteAsNpc(note.Topic, note.About.ToPeer(), note.Value, note.Text, note.UntilMs);
-            _host.Truth.Run(call, agent.Id, nowMs);
+            _host.Transactor.Run(call, agent.Id, nowMs);
         }
 
         if (refusal is not null)
@@ -337,7 +337,7 @@ internal sealed partial class NpcWorld : WorldModule
             names.Add(kind.Actions[(byte)actions - 1].Name);
         var goal = plan.Goal == 0 ? "" : kind.Goals[(int)plan.Goal - 1].Name;
         var call = Calls.ReportNpc(agent.Id, goal, names.DrainToImmutable(), status.Host?.Name ?? "server", problem);
-        _host.Truth.Run(call, default, nowMs);
+        _host.Transactor.Run(call, default, nowMs);
     }
 
     /// <summary>Keeps an exception of the game's motion from stopping the world.</summary>

@@ -18,15 +18,15 @@ internal sealed class DialogWorld(IWorldHost world) : WorldModule
 
     public override bool IsIdle => Conversations.Count == 0 && !IsUnannounced;
 
-    private Table<Conversation, PeerId> Conversations => world.Truth.Db.Table<Conversation, PeerId>();
+    private Table<Conversation, PeerId> Conversations => world.Transactor.Db.Table<Conversation, PeerId>();
 
-    private bool IsUnannounced => _model.IsPresent && world.Truth.Db.Table<DialogModel, int>().Count == 0;
+    private bool IsUnannounced => _model.IsPresent && world.Transactor.Db.Table<DialogModel, int>().Count == 0;
 
     public override void Tick(long nowMs)
     {
         if (IsUnannounced)
             world.Call(Calls.AnnounceModel());
-        if (world.Truth.Db.Table<ModelAnswer, PeerId>() is { Count: > 0 } answers)
+        if (world.Transactor.Db.Table<ModelAnswer, PeerId>() is { Count: > 0 } answers)
         {
             foreach (var answer in answers.Rows.ToArray())
             {
@@ -47,5 +47,5 @@ internal sealed class DialogWorld(IWorldHost world) : WorldModule
         new { Conversations = Conversations.Count, Model = _model.IsPresent ? _model.Report() : null };
 
     private bool Run(ReducerCall call, PeerId player, long nowMs) =>
-        world.Truth.Run(call, player, nowMs).Code == Wire.RefusalCode.None;
+        world.Transactor.Run(call, player, nowMs).Code == Wire.RefusalCode.None;
 }

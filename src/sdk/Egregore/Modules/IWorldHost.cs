@@ -11,7 +11,7 @@ public interface IWorldHost
     string Name { get; }
 
     /// <summary>The world's tables and transactions.</summary>
-    Truth Truth { get; }
+    Transactor Transactor { get; }
 
     /// <summary>The host's services, including those that the module's server part has registered.</summary>
     IServiceProvider Services { get; }

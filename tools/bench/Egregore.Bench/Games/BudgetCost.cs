@@ -53,29 +53,29 @@ internal static class BudgetCost
         );
     }
 
-    private static Truth Open(Game game)
+    private static Transactor Open(Game game)
     {
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
-        truth.Db.Meter.Clock = TimeProvider.System;
-        truth.Run(Dungeon.Calls.Fill(), default, 1);
-        return truth;
+        var transactor = new Transactor(WorldDefinition.Of(game), new TransactorOptions(), new Output());
+        transactor.Db.Meter.Clock = TimeProvider.System;
+        transactor.Run(Dungeon.Calls.Fill(), default, 1);
+        return transactor;
     }
 
     /// <returns>Microseconds for each call.</returns>
-    private static double Play(Truth truth, ReducerCall call)
+    private static double Play(Transactor transactor, ReducerCall call)
     {
         var (calls, started) = (0, Stopwatch.GetTimestamp());
         do
         {
             for (var i = 0; i < 16; i++, calls++)
-                truth.Run(call, default, 1);
-            truth.Journal.Persisted(truth.Journal.TakeGroup()!);
-            truth.Replicator.Flush();
+                transactor.Run(call, default, 1);
+            transactor.Journal.Persisted(transactor.Journal.TakeGroup()!);
+            transactor.Replicator.Flush();
         } while (Stopwatch.GetElapsedTime(started).TotalMilliseconds < TurnMs);
         return Stopwatch.GetElapsedTime(started).TotalMicroseconds / calls;
     }
 
-    private sealed class Output : ITruthOutput
+    private sealed class Output : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -67,8 +67,8 @@ internal static partial class HiddenCost
     private static double Play(int players, string table, ReducerCall call)
     {
         var output = new Output();
-        var truth = new Truth(WorldDefinition.Of(new Cards()), new TruthOptions(), output);
-        var schema = truth.Db.Find(table)!.Definition.Schema.Hash;
+        var transactor = new Transactor(WorldDefinition.Of(new Cards()), new TransactorOptions(), output);
+        var schema = transactor.Db.Find(table)!.Definition.Schema.Hash;
         var subscribe = new Subscribe
         {
             Id = 1,
@@ -79,8 +79,8 @@ internal static partial class HiddenCost
         var sessions = new ulong[players];
         for (var i = 0; i < players; i++)
         {
-            sessions[i] = truth.Sessions.Open(new PeerId(1, (ulong)i + 1), 0, 0, nowMs).Session;
-            truth.Replicator.Subscribe(sessions[i], subscribe);
+            sessions[i] = transactor.Sessions.Open(new PeerId(1, (ulong)i + 1), 0, 0, nowMs).Session;
+            transactor.Replicator.Subscribe(sessions[i], subscribe);
         }
 
         var requests = Enumerable
@@ -101,7 +101,7 @@ internal static partial class HiddenCost
         foreach (var request in requests)
         {
             foreach (var session in sessions)
-                truth.Calls.Submit(session, request, nowMs);
+                transactor.Calls.Submit(session, request, nowMs);
             Tick();
         }
 
@@ -113,13 +113,13 @@ internal static partial class HiddenCost
 
         void Tick()
         {
-            truth.Tick(nowMs += TickMs);
-            truth.Journal.Persisted(truth.Journal.TakeGroup()!);
-            truth.Replicator.Flush();
+            transactor.Tick(nowMs += TickMs);
+            transactor.Journal.Persisted(transactor.Journal.TakeGroup()!);
+            transactor.Replicator.Flush();
         }
     }
 
-    private sealed class Output : ITruthOutput
+    private sealed class Output : ITransactorOutput
     {
         private readonly byte[] _outbox = new byte[1 << 20];
 

@@ -48,8 +48,8 @@ internal static partial class RankCost
         context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes an entry");
 
         using var store = new SqliteJournalStore(Path.Combine(folder, "room.db"));
-        var truth = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store).Truth;
-        _ = new SharedLink(shared, truth, "room", store, new SharedOptions());
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store).Transactor;
+        _ = new SharedLink(shared, transactor, "room", store, new SharedOptions());
         List<double> ranks = [],
             commits = [];
         for (var run = -1; run < context.Repeats; run++)
@@ -81,9 +81,9 @@ internal static partial class RankCost
         {
             var player = players[random.Next(Entries)];
             var (began, ask) = (Stopwatch.GetTimestamp(), Ladder.Calls.Rank());
-            var write = truth.Run(Ladder.Calls.Set(random.Next(ScoreMax)), player, 0);
+            var write = transactor.Run(Ladder.Calls.Set(random.Next(ScoreMax)), player, 0);
             var committed = Stopwatch.GetTimestamp();
-            var rank = ask.Read(truth.Run(ask, player, 0).Value);
+            var rank = ask.Read(transactor.Run(ask, player, 0).Value);
             var view = new LeaderboardView
             {
                 Id = $"{player}:0",
@@ -94,9 +94,9 @@ internal static partial class RankCost
             lock (shared.Gate)
                 view = LeaderboardHost.Read(shared, view);
             var rankMs = Stopwatch.GetElapsedTime(committed).TotalMilliseconds;
-            var group = truth.Journal.TakeGroup()!;
+            var group = transactor.Journal.TakeGroup()!;
             store.Append(group.Number, group.Bytes.Span);
-            truth.Journal.Persisted(group);
+            transactor.Journal.Persisted(group);
             return write.Code == RefusalCode.None && view.Count == Entries && view.Ranks[view.Own] == rank
                 ? (Stopwatch.GetElapsedTime(began, committed).TotalMilliseconds, rankMs)
                 : throw new InvalidOperationException($"The write ended with {write.Code}, or the ranks differ.");

@@ -23,13 +23,20 @@ internal static class VillageTrips
     /// <summary>NPCs step up one block, and drop three.</summary>
     public static PathGrid Ground()
     {
-        var truth = new Truth(WorldDefinition.Of(new VoxelArenaGame()), new TruthOptions(), new TruthArea.Silence());
-        if (truth.Run(VoxelArenaGame.Calls.FoundVillage(), sender: default, nowMs: 1).Text is { Length: > 0 } refusal)
+        var transactor = new Transactor(
+            WorldDefinition.Of(new VoxelArenaGame()),
+            new TransactorOptions(),
+            new TransactorArea.Silence()
+        );
+        if (
+            transactor.Run(VoxelArenaGame.Calls.FoundVillage(), sender: default, nowMs: 1).Text is
+            { Length: > 0 } refusal
+        )
         {
             throw new BenchException($"the village was not founded: {refusal}");
         }
-        var motion = (IMotion)truth.Definition.Motion!;
-        var step = new StepContext(truth.Db, default, timeMs: 1);
+        var motion = (IMotion)transactor.Definition.Motion!;
+        var step = new StepContext(transactor.Db, default, timeMs: 1);
         var (weights, heights) = (new byte[Side * Side], new byte[Side * Side]);
         for (var i = 0; i < heights.Length; i++)
         {

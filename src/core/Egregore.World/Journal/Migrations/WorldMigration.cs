@@ -59,7 +59,7 @@ internal sealed class WorldMigration
     public TableMigration? Of(uint storedId) => Tables.Find(table => table.Stored.Id == storedId);
 
     /// <summary>Moves the rows that were held back into their tables, or adds to the target's misfits.</summary>
-    public void Apply(SnapshotTarget target, TruthOptions options)
+    public void Apply(SnapshotTarget target, TransactorOptions options)
     {
         var db = target.Db;
         foreach (var table in Tables.Where(table => table.IsNeeded))
@@ -94,7 +94,7 @@ internal sealed class WorldMigration
         }
     }
 
-    private static void Fill(TableMigration migration, KeptTable held, Table table, TruthOptions options)
+    private static void Fill(TableMigration migration, KeptTable held, Table table, TransactorOptions options)
     {
         foreach (var (key, bytes) in held.Rows)
         {
@@ -148,7 +148,7 @@ internal sealed class WorldMigration
     }
 
     /// <summary>Converts the rows of players and regions that have left this zone, and may not have arrived.</summary>
-    private void ConvertHandoffs(Database db, TruthOptions options)
+    private void ConvertHandoffs(Database db, TransactorOptions options)
     {
         var players = db.Table(_definition.Moved!);
         foreach (var player in players.Rows.Where(player => player.Parcel.Length > 0).ToArray())
@@ -182,7 +182,7 @@ internal sealed class WorldMigration
         }
     }
 
-    private void ConvertRows(ReadOnlySpan<byte> rows, PartWriter into, Database db, TruthOptions options)
+    private void ConvertRows(ReadOnlySpan<byte> rows, PartWriter into, Database db, TransactorOptions options)
     {
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())

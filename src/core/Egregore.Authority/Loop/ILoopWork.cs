@@ -2,10 +2,10 @@ using Egregore.World.Journal;
 
 namespace Egregore.Authority.Loop;
 
-/// <summary>What a <see cref="TruthHost"/> runs on the world's thread: a server, a benchmark or a test.</summary>
-internal interface ITruthWork
+/// <summary>What a <see cref="WorldLoop"/> runs on the world's thread: a server, a benchmark or a test.</summary>
+internal interface ILoopWork
 {
-    /// <summary>Runs the work that waits. Called after <see cref="TruthHost.Wake"/>, and before each tick.</summary>
+    /// <summary>Runs the work that waits. Called after <see cref="WorldLoop.Wake"/>, and before each tick.</summary>
     /// <param name="nowMs">Milliseconds since the Unix epoch.</param>
     void Take(long nowMs);
 

@@ -4,7 +4,7 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-public sealed class TruthTests
+public sealed class TransactorTests
 {
     [Fact]
     public void An_action_is_answered_when_its_group_is_durable_and_not_before()
@@ -13,15 +13,15 @@ public sealed class TruthTests
         var session = world.Open(1);
         world.Persist();
         world.Act(session, 1, "put-item", World.Item(7, 3));
-        Assert.Equal(3, world.Truth.Db.Table(world.Game.Items).Find(7)!.Count);
-        var group = world.Truth.Journal.TakeGroup()!;
+        Assert.Equal(3, world.Transactor.Db.Table(world.Game.Items).Find(7)!.Count);
+        var group = world.Transactor.Journal.TakeGroup()!;
         world.Act(session, 2, "put-item", World.Item(8, 3));
-        Assert.Null(world.Truth.Journal.TakeGroup());
+        Assert.Null(world.Transactor.Journal.TakeGroup());
         Assert.Empty(world.Output.Results);
-        world.Truth.Journal.Persisted(group);
+        world.Transactor.Journal.Persisted(group);
         var result = Assert.Single(world.Output.Results);
         Assert.Equal(
-            (1u, RefusalCode.None, world.Truth.DurableTransaction),
+            (1u, RefusalCode.None, world.Transactor.DurableTransaction),
             (result.Request, result.Code, result.Transaction)
         );
         world.Persist();
@@ -35,21 +35,21 @@ public sealed class TruthTests
         var session = world.Open(1);
         world.Act(session, 1, "put-item", World.Item(7, 3));
         world.Persist();
-        var before = world.Truth.Db.StateHash();
+        var before = world.Transactor.Db.StateHash();
         world.Act(session, 2, "put-item", World.Item(7, 4, fail: 1));
         world.Act(session, 3, "put-item", World.Item(9, 4, fail: 2));
-        Assert.Equal(before, world.Truth.Db.StateHash());
+        Assert.Equal(before, world.Transactor.Db.StateHash());
         Assert.Equal((RefusalCode.Rejected, "as asked"), (world.Result(2).Code, world.Result(2).Text));
         Assert.Equal(RefusalCode.Internal, world.Result(3).Code);
         Assert.IsType<InvalidOperationException>(Assert.Single(world.Output.Failures));
-        Assert.Null(world.Truth.Journal.TakeGroup());
+        Assert.Null(world.Transactor.Journal.TakeGroup());
     }
 
     [Fact]
     public void Bad_actions_get_a_clear_answer()
     {
         var world = new World(
-            new TruthOptions
+            new TransactorOptions
             {
                 ArgumentBytesMax = 100,
                 RowChangesMax = 1,
@@ -62,7 +62,7 @@ public sealed class TruthTests
         world.Act(session, 2, "ring", new Later { Id = 1 });
         world.Act(session, 3, "$connect", new Later { Id = 1 });
         world.Act(session, 4, "put-item", World.Item(1, 1) with { Name = new string('x', 200) });
-        world.Truth.Calls.Submit(
+        world.Transactor.Calls.Submit(
             session,
             new ActionRequest
             {
@@ -72,7 +72,7 @@ public sealed class TruthTests
             }.ToArray(),
             world.Now
         );
-        world.Truth.Calls.Submit(session, new byte[] { 1, 2, 3 }, world.Now);
+        world.Transactor.Calls.Submit(session, new byte[] { 1, 2, 3 }, world.Now);
         world.Act(12345, 1, "put-item", World.Item(1, 1));
         world.Act(session, 0, "put-item", World.Item(1, 1));
         Assert.Equal(
@@ -89,7 +89,7 @@ public sealed class TruthTests
             world.Output.Results.Select(result => result.Code)
         );
         Assert.All(world.Output.Results, result => Assert.NotEqual("", result.Text));
-        Assert.Equal(1, world.Truth.Db.Table(world.Game.Items).Count);
+        Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Count);
         world.Act(session, 6, "put-block", new PutBlock { Key = 1, Kind = 1 });
         world.Persist();
         Assert.Equal(RefusalCode.None, world.Result(6).Code);
@@ -101,7 +101,7 @@ public sealed class TruthTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        var before = world.Truth.Db.StateHash();
+        var before = world.Transactor.Db.StateHash();
         var random = new DeterministicRandom(99);
         var good = new ActionRequest
         {
@@ -125,8 +125,8 @@ public sealed class TruthTests
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             }
             var cut = bytes[..random.Next(bytes.Length + 1)];
-            world.Truth.Calls.Submit(session, cut, world.Now);
-            world.Truth.Replicator.Subscribe(session, cut);
+            world.Transactor.Calls.Submit(session, cut, world.Now);
+            world.Transactor.Replicator.Subscribe(session, cut);
             if (i % 500 == 0)
             {
                 world.Output.Sent.Clear();
@@ -134,14 +134,14 @@ public sealed class TruthTests
             }
         }
         world.Settle();
-        Assert.NotNull(world.Truth.Db.StateHash());
+        Assert.NotNull(world.Transactor.Db.StateHash());
         Assert.NotEmpty(before);
     }
 
     [Fact]
     public void A_repeat_is_answered_as_before_and_not_run_again()
     {
-        var world = new World(new TruthOptions { ResultsPerSessionMax = 4 });
+        var world = new World(new TransactorOptions { ResultsPerSessionMax = 4 });
         var session = world.Open(1);
         world.Act(session, 1, "put-item", World.Item(1, 1));
         world.Act(session, 1, "put-item", World.Item(1, 2));
@@ -149,7 +149,7 @@ public sealed class TruthTests
         world.Act(session, 1, "put-item", World.Item(1, 3));
         world.Act(session, 2, "put-item", World.Item(1, 9, fail: 1));
         world.Act(session, 2, "put-item", World.Item(1, 9));
-        Assert.Equal(1, world.Truth.Db.Table(world.Game.Items).Find(1)!.Count);
+        Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Find(1)!.Count);
         ActionResult[] results = [.. world.Output.Results];
         Assert.Equal([1u, 1u, 2u, 2u], results.Select(result => result.Request));
         Assert.Equal(results[0], results[1]);
@@ -171,12 +171,12 @@ public sealed class TruthTests
         world.Act(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
         var again = world.Restart();
-        var opening = again.Truth.Sessions.Open(new PeerId(1, 1), session, 0, again.Now);
+        var opening = again.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, again.Now);
         Assert.Equal((session, true, false), (opening.Session, opening.SameSession, opening.Resumed));
         again.Act(session, 1, "put-item", World.Item(1, 5));
-        Assert.Equal(1, again.Truth.Db.Table(again.Game.Items).Find(1)!.Count);
+        Assert.Equal(1, again.Transactor.Db.Table(again.Game.Items).Find(1)!.Count);
         Assert.Equal(world.Result(1).Transaction, again.Result(1).Transaction);
-        Assert.NotEqual(session, again.Truth.Sessions.Open(new PeerId(1, 2), session, 0, again.Now).Session);
+        Assert.NotEqual(session, again.Transactor.Sessions.Open(new PeerId(1, 2), session, 0, again.Now).Session);
     }
 
     [Fact]
@@ -186,16 +186,16 @@ public sealed class TruthTests
         var session = world.Open(1);
         world.Act(session, 1, "put-item", World.Item(1, 1));
         world.Persist();
-        var before = world.Truth.Db.StateHash();
-        var transaction = world.Truth.Transaction;
+        var before = world.Transactor.Db.StateHash();
+        var transaction = world.Transactor.Transaction;
         world.Act(session, 2, "put-item", World.Item(1, 2));
         world.Act(session, 3, "put-block", new PutBlock { Key = 5, Kind = 1 });
-        var group = world.Truth.Journal.TakeGroup()!;
+        var group = world.Transactor.Journal.TakeGroup()!;
         world.Act(session, 4, "take-item", new TakeItem { Id = 1 });
         world.Act(session, 5, "put-block", new PutBlock { Key = 5, Kind = 1 });
-        world.Truth.Journal.Failed(group, "no space left");
-        Assert.Equal(before, world.Truth.Db.StateHash());
-        Assert.Equal(transaction, world.Truth.Transaction);
+        world.Transactor.Journal.Failed(group, "no space left");
+        Assert.Equal(before, world.Transactor.Db.StateHash());
+        Assert.Equal(transaction, world.Transactor.Transaction);
         foreach (var request in new uint[] { 2, 3, 4, 5 })
         {
             Assert.Equal(
@@ -224,8 +224,8 @@ public sealed class TruthTests
                 Times = 1_000,
             }
         );
-        world.Truth.Tick(world.Now + 60_000);
-        Assert.Equal(1, world.Truth.Db.Table(world.Game.Items).Find(50)!.Count);
+        world.Transactor.Tick(world.Now + 60_000);
+        Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Find(50)!.Count);
     }
 
     [Theory]
@@ -255,10 +255,10 @@ public sealed class TruthTests
             {
                 world.Act(session, tick + 1, "roll", new Roll { Id = 1, Sides = 6 });
             }
-            world.Truth.Tick(world.Now);
+            world.Transactor.Tick(world.Now);
             world.Persist();
         }
-        Assert.Equal(300, world.Truth.Db.Table(world.Game.Items).Find(50)!.Count);
+        Assert.Equal(300, world.Transactor.Db.Table(world.Game.Items).Find(50)!.Count);
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
 
@@ -267,11 +267,11 @@ public sealed class TruthTests
     {
         const long StartMs = 1_000_000;
         var game = new LoopGame();
-        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
-        truth.Run("step", new Later(), default, StartMs);
+        var transactor = new Transactor(game.Build(), new TransactorOptions(), new Output());
+        transactor.Run("step", new Later(), default, StartMs);
         for (var tick = 1; tick <= 200; tick++)
         {
-            truth.Tick(StartMs + (tick * 50) + (tick * 7 % 11));
+            transactor.Tick(StartMs + (tick * 50) + (tick * 7 % 11));
         }
         Assert.Equal(Enumerable.Range(0, 201).Select(step => StartMs + (step * 50)), game.Times);
     }
@@ -295,14 +295,14 @@ public sealed class TruthTests
         world.Persist();
         world = world.Restart();
         world.Now += 999;
-        world.Truth.Tick(world.Now);
-        Assert.Null(world.Truth.Db.Table(world.Game.Items).Find(50));
+        world.Transactor.Tick(world.Now);
+        Assert.Null(world.Transactor.Db.Table(world.Game.Items).Find(50));
         for (var i = 0; i < 5; i++)
         {
             world.Now += 100;
-            world.Truth.Tick(world.Now);
+            world.Transactor.Tick(world.Now);
         }
-        Assert.Equal(3, world.Truth.Db.Table(world.Game.Items).Find(50)!.Count);
+        Assert.Equal(3, world.Transactor.Db.Table(world.Game.Items).Find(50)!.Count);
         world.Persist();
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
@@ -310,35 +310,35 @@ public sealed class TruthTests
     [Fact]
     public void Sessions_connect_disconnect_and_end()
     {
-        var world = new World(new TruthOptions { ResumeWithinMs = 1000, SessionsMax = 2 });
+        var world = new World(new TransactorOptions { ResumeWithinMs = 1000, SessionsMax = 2 });
         var session = world.Open(1);
         Assert.Equal(
             (RefusalCode.Rejected, "banned"),
             (
-                world.Truth.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Code,
-                world.Truth.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Text
+                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Code,
+                world.Transactor.Sessions.Open(new PeerId(1, 666), 0, 0, world.Now).Text
             )
         );
         var other = world.Open(2);
-        Assert.Equal(RefusalCode.Overloaded, world.Truth.Sessions.Open(new PeerId(1, 3), 0, 0, world.Now).Code);
-        Assert.Equal(2, world.Truth.Db.Table(world.Game.Items).Count);
-        world.Truth.Sessions.Disconnected(session, world.Now);
+        Assert.Equal(RefusalCode.Overloaded, world.Transactor.Sessions.Open(new PeerId(1, 3), 0, 0, world.Now).Code);
+        Assert.Equal(2, world.Transactor.Db.Table(world.Game.Items).Count);
+        world.Transactor.Sessions.Disconnected(session, world.Now);
         world.Now += 500;
-        world.Truth.Tick(world.Now);
-        Assert.True(world.Truth.Sessions.Open(new PeerId(1, 1), session, 0, world.Now).Resumed);
-        world.Truth.Sessions.Disconnected(session, world.Now);
+        world.Transactor.Tick(world.Now);
+        Assert.True(world.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, world.Now).Resumed);
+        world.Transactor.Sessions.Disconnected(session, world.Now);
         world.Now += 1000;
-        world.Truth.Tick(world.Now);
+        world.Transactor.Tick(world.Now);
         world.Persist();
-        Assert.Equal(1, world.Truth.Sessions.Count);
-        Assert.Null(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
+        Assert.Equal(1, world.Transactor.Sessions.Count);
+        Assert.Null(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
         // After a restart the other one's connection is gone too, and its time runs.
         var again = world.Restart();
-        again.Truth.Tick(again.Now);
+        again.Transactor.Tick(again.Now);
         again.Now += 1000;
-        again.Truth.Tick(again.Now);
+        again.Transactor.Tick(again.Now);
         again.Persist();
-        Assert.Equal(0, again.Truth.Db.Table(again.Game.Items).Count);
+        Assert.Equal(0, again.Transactor.Db.Table(again.Game.Items).Count);
         Assert.NotEqual(0ul, other);
     }
 
@@ -348,19 +348,19 @@ public sealed class TruthTests
         var world = new World();
         var first = world.Open(1);
         world.Persist();
-        world.Truth.Sessions.Disconnected(first, world.Now);
+        world.Transactor.Sessions.Disconnected(first, world.Now);
         var second = world.Open(1);
         Assert.NotEqual(first, second);
-        Assert.Null(world.Truth.Sessions.PeerOf(first));
+        Assert.Null(world.Transactor.Sessions.PeerOf(first));
         world.Act(first, 1, "put-item", World.Item(1, 1));
         Assert.Equal(RefusalCode.Unauthenticated, world.Output.Results.Last().Code);
-        Assert.False(world.Truth.Sessions.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
+        Assert.False(world.Transactor.Sessions.Open(new PeerId(1, 2), first, 0, world.Now).SameSession);
         world.Persist();
-        Assert.Equal(2, world.Truth.Sessions.Count);
+        Assert.Equal(2, world.Transactor.Sessions.Count);
         world.Now += world.Options.ResumeWithinMs + 1;
-        world.Truth.Tick(world.Now);
+        world.Transactor.Tick(world.Now);
         world.Persist();
-        Assert.NotNull(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
+        Assert.NotNull(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
 
         // After a restart as well: the session that was not resumed ends before the new one begins.
@@ -368,10 +368,10 @@ public sealed class TruthTests
         var third = again.Open(1);
         again.Persist();
         again.Now += again.Options.ResumeWithinMs + 1;
-        again.Truth.Tick(again.Now);
+        again.Transactor.Tick(again.Now);
         again.Persist();
         Assert.NotEqual(second, third);
-        Assert.NotNull(again.Truth.Db.Table(again.Game.Items).Find(1_000_001));
+        Assert.NotNull(again.Transactor.Db.Table(again.Game.Items).Find(1_000_001));
         Assert.True(JournalReplay.Run(again.Definition, again.Store).IsEqual);
     }
 
@@ -381,17 +381,17 @@ public sealed class TruthTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Truth.Sessions.End(session, world.Now);
-        world.Truth.Sessions.End(session, world.Now);
-        world.Truth.Sessions.End(12345, world.Now);
-        Assert.Null(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
-        var transaction = world.Truth.Transaction;
+        world.Transactor.Sessions.End(session, world.Now);
+        world.Transactor.Sessions.End(session, world.Now);
+        world.Transactor.Sessions.End(12345, world.Now);
+        Assert.Null(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
+        var transaction = world.Transactor.Transaction;
         world.Persist();
         world.Now += world.Options.ResumeWithinMs + 1;
-        world.Truth.Tick(world.Now);
-        Assert.Equal((transaction, 0), (world.Truth.Transaction, world.Truth.Sessions.Count));
+        world.Transactor.Tick(world.Now);
+        Assert.Equal((transaction, 0), (world.Transactor.Transaction, world.Transactor.Sessions.Count));
         var again = world.Restart();
-        Assert.Equal(0, again.Truth.Sessions.Count);
+        Assert.Equal(0, again.Transactor.Sessions.Count);
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
 
@@ -401,18 +401,18 @@ public sealed class TruthTests
         var world = new World();
         var session = world.Open(1);
         world.Persist();
-        world.Truth.Sessions.End(session, world.Now);
+        world.Transactor.Sessions.End(session, world.Now);
         var refused = world.Open(1);
-        world.Truth.Journal.Failed(world.Truth.Journal.TakeGroup()!, "full");
-        Assert.NotNull(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
-        Assert.Null(world.Truth.Sessions.PeerOf(refused));
-        var opening = world.Truth.Sessions.Open(new PeerId(1, 1), session, 0, world.Now);
+        world.Transactor.Journal.Failed(world.Transactor.Journal.TakeGroup()!, "full");
+        Assert.NotNull(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
+        Assert.Null(world.Transactor.Sessions.PeerOf(refused));
+        var opening = world.Transactor.Sessions.Open(new PeerId(1, 1), session, 0, world.Now);
         Assert.False(opening.SameSession);
-        world.Truth.Tick(world.Now);
+        world.Transactor.Tick(world.Now);
         world.Persist();
-        Assert.Equal(1, world.Truth.Sessions.Count);
-        Assert.Equal(new PeerId(1, 1), world.Truth.Sessions.PeerOf(opening.Session));
-        Assert.NotNull(world.Truth.Db.Table(world.Game.Items).Find(1_000_001));
+        Assert.Equal(1, world.Transactor.Sessions.Count);
+        Assert.Equal(new PeerId(1, 1), world.Transactor.Sessions.PeerOf(opening.Session));
+        Assert.NotNull(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
     }
 
@@ -445,8 +445,8 @@ public sealed class TruthTests
                     world.Act(session, ++request, "take-item", new TakeItem { Id = id });
                     model.Remove(id);
                     break;
-                case 4 when random.Chance(1, 4) && world.Truth.Journal.TakeGroup() is { } group:
-                    world.Truth.Journal.Failed(group, "full");
+                case 4 when random.Chance(1, 4) && world.Transactor.Journal.TakeGroup() is { } group:
+                    world.Transactor.Journal.Failed(group, "full");
                     model = new SortedDictionary<ulong, int>(durable);
                     request = 1_000_000u + (uint)i * 10;
                     break;
@@ -462,7 +462,7 @@ public sealed class TruthTests
             Assert.Equal(
                 model,
                 world
-                    .Truth.Db.Table(world.Game.Items)
+                    .Transactor.Db.Table(world.Game.Items)
                     .Rows.Where(item => item.Id < 1000)
                     .ToDictionary(item => item.Id, item => item.Count)
             );
@@ -470,7 +470,7 @@ public sealed class TruthTests
             Assert.Equal(
                 model.Keys.Where(key => key % 5 == owner),
                 world
-                    .Truth.Db.Table(world.Game.Items)
+                    .Transactor.Db.Table(world.Game.Items)
                     .Where("owner", owner)
                     .Where(item => item.Id < 1000)
                     .Select(item => item.Id)
@@ -478,10 +478,10 @@ public sealed class TruthTests
         }
         world.Persist();
         var again = world.Restart();
-        Assert.Equal(world.Truth.Db.StateHash(), again.Truth.Db.StateHash());
+        Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
         var replay = JournalReplay.Run(world.Definition, world.Store);
         Assert.True(replay.IsEqual);
-        Assert.Equal(Convert.ToHexStringLower(world.Truth.Db.StateHash()), replay.StateHash);
+        Assert.Equal(Convert.ToHexStringLower(world.Transactor.Db.StateHash()), replay.StateHash);
     }
 
     private sealed class LoopGame

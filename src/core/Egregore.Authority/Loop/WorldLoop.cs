@@ -4,21 +4,21 @@ using Egregore.World.Journal;
 namespace Egregore.Authority.Loop;
 
 /// <summary>
-/// Runs a <see cref="Truth"/> on two schedulers: one runs the <see cref="ITruthWork"/>, and one stores groups.
+/// Runs a <see cref="Transactor"/> on two schedulers: one runs the <see cref="ILoopWork"/>, and one stores groups.
 /// While a group is being written the next one fills, so all calls that arrive meanwhile share a commit.
 /// </summary>
 /// <remarks>
 /// Each iteration takes work, settles the group that was written, hands over the next, and ticks if that is due. A loop
 /// that has fallen behind skips ticks rather than run them in a burst.
 /// </remarks>
-internal sealed class TruthHost : IDisposable
+internal sealed class WorldLoop : IDisposable
 {
     /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
     internal const string CannotStore = "the server cannot store changes at the moment";
 
-    private readonly Truth _truth;
-    private readonly ITruthWork _work;
-    private readonly TruthHostOptions _options;
+    private readonly Transactor _transactor;
+    private readonly ILoopWork _work;
+    private readonly WorldLoopOptions _options;
     private readonly TimeProvider _time;
     private readonly GroupWriter _writer;
     private readonly IDisposable? _own;
@@ -28,18 +28,18 @@ internal sealed class TruthHost : IDisposable
     private bool _isStarted;
     private volatile bool _stop;
 
-    /// <param name="truth">Used on the world's scheduler only, from now on.</param>
+    /// <param name="transactor">Used on the world's scheduler only, from now on.</param>
     /// <param name="store">Used by this host only, until it is disposed of; not disposed of itself.</param>
     /// <param name="work">What runs in the loop.</param>
     /// <param name="options">Settings.</param>
     /// <param name="time">The clock.</param>
     /// <param name="schedulers">Run the loop and the journal writer.</param>
     /// <exception cref="ArgumentOutOfRangeException">The tick rate is out of its bounds.</exception>
-    public TruthHost(
-        Truth truth,
+    public WorldLoop(
+        Transactor transactor,
         IJournalStore store,
-        ITruthWork work,
-        TruthHostOptions options,
+        ILoopWork work,
+        WorldLoopOptions options,
         TimeProvider time,
         Schedulers schedulers
     )
@@ -47,7 +47,7 @@ internal sealed class TruthHost : IDisposable
         _options = options;
         ArgumentOutOfRangeException.ThrowIfLessThan(_options.TickRateHz, 1, nameof(options));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(_options.TickRateHz, 1_000, nameof(options));
-        _truth = truth;
+        _transactor = transactor;
         _work = work;
         _time = time;
         _snapshotDueBytes = _options.SnapshotEveryBytes;
@@ -58,7 +58,7 @@ internal sealed class TruthHost : IDisposable
     }
 
     /// <summary>What was measured so far. From any thread.</summary>
-    public TruthHostStatistics Statistics => _writer.Statistics;
+    public JournalStatistics Statistics => _writer.Statistics;
 
     public TickClock Clock { get; }
 
@@ -166,7 +166,7 @@ internal sealed class TruthHost : IDisposable
         {
             return;
         }
-        _truth.Replicator.Flush();
+        _transactor.Replicator.Flush();
         _work.Stopped();
         _seat.Leave();
     }
@@ -185,16 +185,16 @@ internal sealed class TruthHost : IDisposable
             }
             Settle(outcome.Group, outcome.Commit);
         }
-        if (_writer.IsIdle && _truth.Journal.TakeGroup() is { } group)
+        if (_writer.IsIdle && _transactor.Journal.TakeGroup() is { } group)
         {
             _writer.Write(group);
         }
         if (_snapshotDueBytes <= 0)
         {
             _snapshotDueBytes = _options.SnapshotEveryBytes;
-            _truth.Journal.RequestSnapshot();
+            _transactor.Journal.RequestSnapshot();
         }
-        if (!_writer.IsSnapshotting && _truth.Journal.TakeSnapshot() is { } snapshot)
+        if (!_writer.IsSnapshotting && _transactor.Journal.TakeSnapshot() is { } snapshot)
         {
             _writer.Write(snapshot);
         }
@@ -205,11 +205,11 @@ internal sealed class TruthHost : IDisposable
         if (commit.Failure is null)
         {
             _snapshotDueBytes -= group.Bytes.Length;
-            _truth.Journal.Persisted(group);
+            _transactor.Journal.Persisted(group);
         }
         else
         {
-            _truth.Journal.Failed(group, CannotStore);
+            _transactor.Journal.Failed(group, CannotStore);
         }
         _work.Committed(commit);
     }

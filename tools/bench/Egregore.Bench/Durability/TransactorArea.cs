@@ -12,11 +12,11 @@ namespace Egregore.Bench.Durability;
 
 /// <summary>
 /// <c>truth.*</c>: actions that change one row, acknowledged after their transaction is on disk (WAL, synchronous=FULL
-/// in all of them). 64 callers each send their next action when the last is acknowledged: to <see cref="TruthHost"/>,
+/// in all of them). 64 callers each send their next action when the last is acknowledged: to <see cref="WorldLoop"/>,
 /// which the server runs on too, and to plain SQLite (<see cref="SqliteWriter"/>), which commits groups as well, or one
 /// action at a time.
 /// </summary>
-public sealed class TruthArea : IBenchArea
+public sealed class TransactorArea : IBenchArea
 {
     private const int Callers = 64;
     private const int RunMs = 2_000;
@@ -111,18 +111,18 @@ public sealed class TruthArea : IBenchArea
     private static double InMemory()
     {
         var game = new Bank();
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Silence());
-        var session = truth.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
+        var transactor = new Transactor(WorldDefinition.Of(game), new TransactorOptions(), new Silence());
+        var session = transactor.Sessions.Open(new PeerId(1, 1), 0, 0, 1).Session;
         var buffer = new byte[256];
         var started = Stopwatch.GetTimestamp();
         const uint count = 400_000;
         for (uint i = 1; i <= count; i++)
         {
             var length = Action(i, i % 1000).Write(buffer);
-            truth.Calls.Submit(session, buffer.AsSpan(0, length), i);
+            transactor.Calls.Submit(session, buffer.AsSpan(0, length), i);
             if (i % 64 == 0)
             {
-                truth.Journal.Persisted(truth.Journal.TakeGroup()!);
+                transactor.Journal.Persisted(transactor.Journal.TakeGroup()!);
             }
         }
         return count / Stopwatch.GetElapsedTime(started).TotalSeconds;
@@ -176,13 +176,13 @@ public sealed class TruthArea : IBenchArea
         using var folder = new Folder(context);
         using var store = new SqliteJournalStore(folder.Journal);
         var answers = new Answers();
-        var truth = WorldRecovery.Open(WorldDefinition.Of(new Bank()), store, answers).Truth;
-        var inbox = new Inbox(truth);
-        using var host = new TruthHost(
-            truth,
+        var transactor = WorldRecovery.Open(WorldDefinition.Of(new Bank()), store, answers).Transactor;
+        var inbox = new Inbox(transactor);
+        using var host = new WorldLoop(
+            transactor,
             store,
             inbox,
-            new TruthHostOptions { SnapshotEveryBytes = 8 * 1024 * 1024 },
+            new WorldLoopOptions { SnapshotEveryBytes = 8 * 1024 * 1024 },
             TimeProvider.System,
             HostThreads.Dedicated()
         );
@@ -192,7 +192,7 @@ public sealed class TruthArea : IBenchArea
         for (var i = 0; i < count; i++)
         {
             callers[i] = new Caller((ulong)i + 1);
-            sessions[callers[i]] = truth.Sessions.Open(new PeerId(1, callers[i].Account), 0, 0, 1).Session;
+            sessions[callers[i]] = transactor.Sessions.Open(new PeerId(1, callers[i].Account), 0, 0, 1).Session;
             answers.Add(sessions[callers[i]], callers[i]);
         }
         host.Start();
@@ -237,11 +237,11 @@ public sealed class TruthArea : IBenchArea
     /// <summary>
     /// What the callers sent, on truth's thread. The server's is <c>WorldAuthority</c>, with sockets around it.
     /// </summary>
-    private sealed class Inbox(Truth truth) : ITruthWork
+    private sealed class Inbox(Transactor transactor) : ILoopWork
     {
         private readonly ConcurrentQueue<(ulong Session, byte[] Action)> _posted = new();
 
-        public TruthHost? Host { get; set; }
+        public WorldLoop? Host { get; set; }
 
         public void Post(ulong session, byte[] action)
         {
@@ -253,14 +253,14 @@ public sealed class TruthArea : IBenchArea
         {
             while (_posted.TryDequeue(out var posted))
             {
-                truth.Calls.Submit(posted.Session, posted.Action, nowMs);
+                transactor.Calls.Submit(posted.Session, posted.Action, nowMs);
             }
         }
 
         public void Tick(long tick, long nowMs)
         {
-            truth.Tick(nowMs);
-            truth.Replicator.Flush();
+            transactor.Tick(nowMs);
+            transactor.Replicator.Flush();
         }
 
         public void EndTurn() { }
@@ -272,7 +272,7 @@ public sealed class TruthArea : IBenchArea
         public void Faulted(Exception exception) => Environment.FailFast("truth's thread ended", exception);
     }
 
-    private sealed class Answers : ITruthOutput
+    private sealed class Answers : ITransactorOutput
     {
         private readonly ConcurrentDictionary<ulong, Caller> _callers = new();
 
@@ -294,7 +294,7 @@ public sealed class TruthArea : IBenchArea
             throw new InvalidOperationException(reducer, exception);
     }
 
-    internal sealed class Silence : ITruthOutput
+    internal sealed class Silence : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -1,7 +1,7 @@
 namespace Egregore.Authority.Loop;
 
 /// <summary>Settings of a world's loop.</summary>
-internal sealed record TruthHostOptions
+internal sealed record WorldLoopOptions
 {
     /// <summary>Ticks a second (scheduled reducers, deltas), 1 to 1,000. Default 20.</summary>
     public int TickRateHz { get; init; } = 20;
@@ -21,7 +21,7 @@ internal sealed record TruthHostOptions
 /// <param name="CommitMs">How long the last commit took, in milliseconds.</param>
 /// <param name="LastError">Why the last group could not be kept; null once one was kept again.</param>
 /// <param name="Snapshots">Snapshots made.</param>
-internal readonly record struct TruthHostStatistics(
+internal readonly record struct JournalStatistics(
     long Groups,
     long Transactions,
     long Bytes,

@@ -17,7 +17,7 @@ namespace Egregore.World;
 /// earlier than the last counts as the last.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Truth
+public sealed class Transactor
 {
     /// <summary>The longest encoded return value of a reducer. Each remembered answer may hold one.</summary>
     internal const int ReturnValueBytesMax = 4096;
@@ -25,16 +25,16 @@ public sealed class Truth
     /// <summary>The encoded size of all events of one transaction.</summary>
     private const int EventBytesMax = 32 * 1024;
 
-    private readonly ITruthOutput _output;
+    private readonly ITransactorOutput _output;
     private readonly SecretRandom _random;
     private readonly ReadLog _reads = new();
 
     /// <summary>A new, empty world. <see cref="WorldRecovery.Open"/> makes one from a journal.</summary>
     /// <exception cref="ArgumentException">Names an option that cannot work.</exception>
-    public Truth(WorldDefinition definition, TruthOptions options, ITruthOutput? output = null)
+    public Transactor(WorldDefinition definition, TransactorOptions options, ITransactorOutput? output = null)
         : this(new SnapshotTarget(definition, [], false, options.ResultsPerSessionMax), new(), options, output) { }
 
-    internal Truth(SnapshotTarget loaded, JournalPosition at, TruthOptions options, ITruthOutput? output)
+    internal Transactor(SnapshotTarget loaded, JournalPosition at, TransactorOptions options, ITransactorOutput? output)
     {
         options.Validate();
         Options = options;
@@ -86,7 +86,7 @@ public sealed class Truth
     /// <summary>The largest time that the host has passed so far, less the lag of time dilation.</summary>
     public long WorldTimeMs => Simulation.WorldTimeMs;
 
-    internal TruthOptions Options { get; }
+    internal TransactorOptions Options { get; }
 
     /// <summary>The world's time on the host's clock.</summary>
     internal long HostTimeMs => WorldTimeMs + Simulation.LagMs;
@@ -276,7 +276,7 @@ public sealed class Truth
             ? HostTimeMs - Math.Min(Simulation.Avatars.Rules.RewindMs, delayMs + Definition.SmoothDelayMs)
             : null;
 
-    private sealed class NoOutput : ITruthOutput
+    private sealed class NoOutput : ITransactorOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -3,9 +3,9 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>Takes the messages and errors of a <see cref="Truth"/>, on its thread.</summary>
+/// <summary>Takes the messages and errors of a <see cref="Transactor"/>, on its thread.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public interface ITruthOutput
+public interface ITransactorOutput
 {
     /// <summary>
     /// A message for a session: the payload of an envelope of that kind (ActionResult, Delta, Event, Refusal).

@@ -2,9 +2,9 @@ using System.ComponentModel;
 
 namespace Egregore.World;
 
-/// <summary>The bounds of a <see cref="Truth"/>. A caller who exceeds one is refused with a reason.</summary>
+/// <summary>The bounds of a <see cref="Transactor"/>. A caller who exceeds one is refused with a reason.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TruthOptions
+public sealed record TransactorOptions
 {
     private const int RowChangesDefault = 4096;
     private const int RowSizeBytesDefault = 16 * 1024;

@@ -7,7 +7,7 @@ using Egregore.World;
 
 namespace Egregore.Storage.Tests;
 
-public sealed class TruthHostTests
+public sealed class WorldLoopTests
 {
     [Fact]
     public async Task Many_callers_share_commits_and_all_is_kept()
@@ -19,8 +19,12 @@ public sealed class TruthHostTests
         var output = new Waiters();
         using (var store = journal.Store())
         {
-            var truth = WorldRecovery.Open(journal.Definition, store, output).Truth;
-            (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { SnapshotEveryBytes = 50_000 });
+            var transactor = WorldRecovery.Open(journal.Definition, store, output).Transactor;
+            (var host, var inbox) = Inbox.Start(
+                transactor,
+                store,
+                new WorldLoopOptions { SnapshotEveryBytes = 50_000 }
+            );
             using var running = host;
             await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Call(inbox, output, (ulong)caller, each)));
             groups = host.Statistics.Groups;
@@ -30,8 +34,8 @@ public sealed class TruthHostTests
         Assert.InRange(groups, 1, callers * each / 2);
         using var again = journal.Store();
         var world = WorldRecovery.Open(journal.Definition, again, new Nobody());
-        Assert.Equal(callers, world.Truth.Db.Table(journal.Game.Counters).Count);
-        Assert.All(world.Truth.Db.Table(journal.Game.Counters).Rows, counter =>
+        Assert.Equal(callers, world.Transactor.Db.Table(journal.Game.Counters).Count);
+        Assert.All(world.Transactor.Db.Table(journal.Game.Counters).Rows, counter =>
             Assert.Equal((ulong)each, counter.Value)
         );
         Assert.True(JournalReplay.Run(journal.Definition, again).IsEqual);
@@ -43,8 +47,12 @@ public sealed class TruthHostTests
         using var journal = new Journal();
         var output = new Waiters();
         using var store = journal.Store(new SqliteJournalOptions { JournalSizeBytesMax = 200_000 });
-        var truth = WorldRecovery.Open(journal.Definition, store, output).Truth;
-        (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { SnapshotEveryBytes = long.MaxValue });
+        var transactor = WorldRecovery.Open(journal.Definition, store, output).Transactor;
+        (var host, var inbox) = Inbox.Start(
+            transactor,
+            store,
+            new WorldLoopOptions { SnapshotEveryBytes = long.MaxValue }
+        );
         using var running = host;
         var session = await inbox.InvokeAsync((t, now) => t.Sessions.Open(new PeerId(1, 1), 0, 0, now).Session);
         uint request = 0;
@@ -80,13 +88,13 @@ public sealed class TruthHostTests
         Inbox inbox;
         using (var store = journal.Store())
         {
-            var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
-            inbox = new Inbox(truth);
-            using var host = new TruthHost(
-                truth,
+            var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+            inbox = new Inbox(transactor);
+            using var host = new WorldLoop(
+                transactor,
                 store,
                 inbox,
-                new TruthHostOptions { TickRateHz = 1 },
+                new WorldLoopOptions { TickRateHz = 1 },
                 TimeProvider.System,
                 HostThreads.Dedicated()
             );
@@ -112,7 +120,7 @@ public sealed class TruthHostTests
             host.Start();
             host.Stop();
             Assert.True(inbox.IsStopped);
-            Assert.Equal(truth.Transaction, truth.DurableTransaction);
+            Assert.Equal(transactor.Transaction, transactor.DurableTransaction);
             // A wake after the end is no error: connections may still end then.
             host.Wake();
         }
@@ -121,7 +129,7 @@ public sealed class TruthHostTests
             100ul,
             WorldRecovery
                 .Open(journal.Definition, again, new Nobody())
-                .Truth.Db.Table(journal.Game.Counters)
+                .Transactor.Db.Table(journal.Game.Counters)
                 .Find(1)!
                 .Value
         );
@@ -132,8 +140,8 @@ public sealed class TruthHostTests
     {
         using var journal = new Journal();
         using var store = journal.Store();
-        var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
-        (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { TickRateHz = 100 });
+        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        (var host, var inbox) = Inbox.Start(transactor, store, new WorldLoopOptions { TickRateHz = 100 });
         using var running = host;
         // A call that comes early in the first, slow turn would leave the host woken.
         await inbox.NextTickAsync();
@@ -152,13 +160,13 @@ public sealed class TruthHostTests
     {
         using var journal = new Journal();
         using var store = journal.Store();
-        var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
-        using var work = new WritesInTick(truth);
-        using var host = new TruthHost(
-            truth,
+        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        using var work = new WritesInTick(transactor);
+        using var host = new WorldLoop(
+            transactor,
             store,
             work,
-            new TruthHostOptions(),
+            new WorldLoopOptions(),
             TimeProvider.System,
             HostThreads.Dedicated()
         );
@@ -172,7 +180,7 @@ public sealed class TruthHostTests
     private static async Task Call(Inbox inbox, Waiters output, ulong caller, int count)
     {
         var session = await inbox.InvokeAsync(
-            (truth, now) => truth.Sessions.Open(new PeerId(2, caller), 0, 0, now).Session
+            (transactor, now) => transactor.Sessions.Open(new PeerId(2, caller), 0, 0, now).Session
         );
         for (uint i = 1; i <= count; i++)
         {
@@ -192,7 +200,7 @@ public sealed class TruthHostTests
     }
 
     /// <summary>Runs a reducer in each tick, and holds up the end of the first such turn.</summary>
-    private sealed class WritesInTick(Truth truth) : ITruthWork, IDisposable
+    private sealed class WritesInTick(Transactor transactor) : ILoopWork, IDisposable
     {
         private bool _hasWritten;
 
@@ -204,7 +212,7 @@ public sealed class TruthHostTests
 
         public void Tick(long tick, long nowMs)
         {
-            truth.Run("add", new Add { Amount = 1, Note = "" }, new PeerId(1, 1), nowMs);
+            transactor.Run("add", new Add { Amount = 1, Note = "" }, new PeerId(1, 1), nowMs);
             _hasWritten = true;
         }
 
@@ -226,7 +234,7 @@ public sealed class TruthHostTests
     }
 
     /// <summary>Gives each answer to the caller that waits for it.</summary>
-    private sealed class Waiters : ITruthOutput
+    private sealed class Waiters : ITransactorOutput
     {
         private readonly System.Collections.Concurrent.ConcurrentDictionary<
             (ulong, uint),
@@ -243,7 +251,7 @@ public sealed class TruthHostTests
                 Reducer = "add",
                 Arguments = arguments.ToArray(),
             }.ToArray();
-            inbox.Post((truth, now) => truth.Calls.Submit(session, action, now));
+            inbox.Post((transactor, now) => transactor.Calls.Submit(session, action, now));
             return done.Task;
         }
 
