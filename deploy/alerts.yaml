@@ -20,7 +20,7 @@ groups:
       - alert: TrafficIsRelayed
         expr: egregore_relayed_percent > 50
         for: 15m
-        annotations: { summary: Most players have no direct links. Check that the STUN port is open for UDP }
+        annotations: { summary: Most players have no direct links. Check that the UDP port is open }
       - alert: PaymentsNeedAttention
         expr: egregore_payments_alerts > 0
         for: 15m

@@ -34,9 +34,9 @@ services:
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN:?}
       --cluster "Host=db;Database=egregore;Username=egregore"
       --host-name ${DOMAIN} --host-name a.${DOMAIN}
-      --node-url https://a.${DOMAIN} --node-endpoint 10.77.0.11:15170 --stun-port 5170
+      --node-url https://a.${DOMAIN} --node-endpoint 10.77.0.11:15170 --udp-port 5170
       --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
-    ports: ['5170:5170/udp'] # STUN bypasses the proxy, so each node needs a port of its own.
+    ports: ['5170:5170/udp'] # UDP bypasses the proxy, so each node needs a port of its own.
     volumes: ['node-a:/data', *keys]
     networks: { inside: { ipv4_address: 10.77.0.11 } }
 
@@ -46,7 +46,7 @@ services:
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN}
       --cluster "Host=db;Database=egregore;Username=egregore"
       --host-name ${DOMAIN} --host-name b.${DOMAIN}
-      --node-url https://b.${DOMAIN} --node-endpoint 10.77.0.12:15170 --stun-port 5171
+      --node-url https://b.${DOMAIN} --node-endpoint 10.77.0.12:15170 --udp-port 5171
       --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
     ports: ['5171:5171/udp']
     volumes: ['node-b:/data', *keys]

@@ -3,7 +3,7 @@
 # - PostgreSQL at the host `db`, with a user `egregore` who owns a database `egregore`,
 # - a secret `egregore` with `db-password` and `api-keys`,
 # - a certificate for play.example and *.play.example in the secret `tls`,
-# - a load balancer for UDP, and the name stun.play.example for the address of the Service `stun`,
+# - load balancers for UDP, and the name udp-world-N.play.example for the address of each Service `udp-world-N`,
 # - pods with IPv4 addresses, and an ingress controller. Unless that is ingress-nginx, change the Ingress's class
 #   and annotations, and the namespace in the NetworkPolicy. The controller must see players' own addresses
 #   (externalTrafficPolicy: Local on its Service), or all players share one address's quotas.
@@ -44,8 +44,9 @@ spec:
             - --host-name=$(POD_NAME).play.example
             - --node-url=https://$(POD_NAME).play.example
             - --node-endpoint=$(POD_IP):15170
-            - --stun-port=3478
-            - --ice=stun:stun.play.example:3478
+            - --udp-port=3478
+            - --udp-host=udp-$(POD_NAME).play.example
+            - --ice=stun:udp-$(POD_NAME).play.example:3478
             - --api-keys=/run/egregore/api-keys
           env:
             - name: POD_NAME
@@ -57,7 +58,7 @@ spec:
           ports:
             - { name: http, containerPort: 5170 }
             - { name: nodes, containerPort: 15170 }
-            - { name: stun, containerPort: 3478, protocol: UDP }
+            - { name: udp, containerPort: 3478, protocol: UDP }
           readinessProbe:
             httpGet: { path: /health/ready, port: http }
             periodSeconds: 2
@@ -111,16 +112,26 @@ spec:
   publishNotReadyAddresses: true
   ports: [{ name: http, port: 5170 }]
 ---
-# Any node answers STUN. The policy Local keeps the player's address, which is the answer.
+# Datagrams must reach the node that runs the player's world. The policy Local keeps the player's address for STUN.
 apiVersion: v1
 kind: Service
 metadata:
-  name: stun
+  name: udp-world-0
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
-  selector: { app: world }
-  ports: [{ name: stun, port: 3478, protocol: UDP }]
+  selector: { statefulset.kubernetes.io/pod-name: world-0 }
+  ports: [{ name: udp, port: 3478, protocol: UDP }]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: udp-world-1
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  selector: { statefulset.kubernetes.io/pod-name: world-1 }
+  ports: [{ name: udp, port: 3478, protocol: UDP }]
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -170,4 +181,4 @@ spec:
       from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ingress-nginx } } }]
     - ports: [{ port: nodes }]
       from: [{ podSelector: { matchLabels: { app: world } } }]
-    - ports: [{ port: stun, protocol: UDP }]
+    - ports: [{ port: udp, protocol: UDP }]

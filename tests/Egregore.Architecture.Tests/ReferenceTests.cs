@@ -94,6 +94,7 @@ public sealed class ReferenceTests
             "Egregore.World",
             "Egregore.Authority",
             "Egregore.Storage.Sqlite",
+            "Egregore.WebRtc",
         ],
         ["Egregore.Cluster"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Authority", "Egregore.Server"],
         ["Egregore.Helpers"] =

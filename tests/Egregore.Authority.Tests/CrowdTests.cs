@@ -62,9 +62,13 @@ public sealed class CrowdTests
         Assert.True(correction.Sender.IsNone);
 
         world.Advance(seconds: 1);
-        var reader = new MotionSnapshotReader(lookBytes: 7);
+        var reader = new SnapshotReader(lookBytes: 7);
+        reader.Add(cheat.Handle);
         var snapshots = watcher.Drain().Where(message => message.Kind == Kind.Snapshot);
-        Assert.Equal([0, 10, 10 + Block], snapshots.Select(snapshot => snapshot.OnlyRecord(reader).X).Distinct());
+        Assert.Equal(
+            [0, 10, 10 + Block],
+            snapshots.SelectMany(snapshot => snapshot.Records(reader)).Select(body => body.X).Distinct()
+        );
     }
 
     [Fact]

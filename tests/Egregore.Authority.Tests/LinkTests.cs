@@ -174,7 +174,7 @@ public sealed class LinkTests
         var signals = new List<SignalType>();
         eve.Client.Arriving = (_, message) =>
         {
-            if (Received.Of(message) is { Kind: Kind.Signal } signal)
+            if (Received.Of(message) is { Kind: Kind.Signal, Sender.IsNone: false } signal)
                 signals.Add(signal.As<Signal>().Type);
         };
         world.Advance(seconds: 10);

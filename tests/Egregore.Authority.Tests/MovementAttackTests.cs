@@ -93,7 +93,7 @@ public sealed class MovementAttackTests
         var old = new RawClient(world);
         old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 2 });
         var refusal = old.ReceiveUntilClosed();
-        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 3"), (refusal.Code, refusal.Text));
+        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 4"), (refusal.Code, refusal.Text));
         Assert.Equal(0, world.Sessions().Count);
     }
 
@@ -212,8 +212,14 @@ public sealed class MovementAttackTests
         Assert.InRange(ada.Position.RawX, 399, 400);
         var received = ada.Drain();
         Assert.Contains(received, message => message.Kind == Kind.Motion);
-        var timing = received.Last(message => message.Kind == Kind.InputTiming);
-        Assert.Equal(-3_000, BitConverter.ToInt16(timing.Payload));
+        var timings = received
+            .Where(message => message.Kind == Kind.Snapshot)
+            .Select(snapshot =>
+                System
+                    .Runtime.InteropServices.MemoryMarshal.Read<World.Interest.SnapshotHeader>(snapshot.Payload)
+                    .EarlyMs
+            );
+        Assert.Equal(-3_000, timings.Last());
         Assert.Empty(world.Conduct().Incidents);
     }
 

@@ -212,7 +212,7 @@ internal sealed partial class Deployment : IDisposable
                     (_, ['/', ..]) => $"{_folder}/{node}{word}",
                     ("--url", _) => $"http://{Nodes[node]}",
                     ("--node-endpoint", _) => NewAddress(),
-                    ("--stun-port", _) => $"{Postgres.FreePort()}",
+                    ("--udp-port", _) => $"{Postgres.FreePort()}",
                     // The later keys replace the earlier ones.
                     ("--cluster", _) => $"{word};{_postgres.Database}",
                     _ => word,

@@ -9,7 +9,7 @@ public sealed class NatTests(BrowserFixture browser) : IClassFixture<BrowserFixt
     private const string Address = $"http://{NatNetwork.PublicAddress}";
 
     [Fact]
-    public async Task Pages_and_a_native_client_behind_two_nats_link_directly_after_a_plain_serve()
+    public async Task Pages_and_a_native_client_behind_two_nats_link_directly_and_use_datagrams_after_a_plain_serve()
     {
         var game = ServerProcess.Game("CoinRush");
         using var network = new NatNetwork();
@@ -21,6 +21,7 @@ public sealed class NatTests(BrowserFixture browser) : IClassFixture<BrowserFixt
         await using var bob = await Player.PlayAsync(await second.NewContextAsync(), $"{Address}/?name=Bob");
         await ada.UntilAsync(HasLinksThroughNats(1));
         await bob.UntilAsync(HasLinksThroughNats(1));
+        await ada.UntilAsync($"(async () => (await {CoinRushPlayer.World}).figures().datagrams)()");
 
         network.Run([.. network.AtHome(2), "dotnet", ServerProcess.Cli, "bots", Address, "--count=1", "--game", game]);
         await ada.UntilAsync(HasLinksThroughNats(2));

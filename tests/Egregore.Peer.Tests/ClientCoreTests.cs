@@ -257,15 +257,16 @@ public sealed class ClientCoreTests
         Assert.Empty(ada.ClientCore.Neighbours);
     }
 
-    /// <summary>Truth's motion snapshot with one body in it, whole (docs/reference/server-protocol.md).</summary>
+    /// <summary>A snapshot with all bytes of one body (docs/reference/server-protocol.md).</summary>
     private static void TellRoom(Puppet to, ushort handle, MoveState state)
     {
-        var record = new byte[14];
-        record[0] = (byte)((handle << 1) | 1);
-        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(1), (ushort)(state.X >> 4));
-        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(3), (ushort)(state.Y >> 4));
-        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(5), (ushort)(state.Z >> 4));
-        to.Tell(Kind.Snapshot, new MotionSnapshot { Tick = (uint)(to.NowMs / 50), States = record }.ToArray());
+        byte[] header = [0, 0, 0, 0, 0x00, 0x80, 0, 0, 0xFF, 0x7F];
+        var position = System.Runtime.InteropServices.MemoryMarshal.AsBytes([state.X >> 4, state.Y >> 4, state.Z >> 4]);
+        to.Tell(
+            Kind.Snapshot,
+            [.. header, (byte)handle, 0xFF, 0xFF, 0xFF, .. position, .. new byte[7]],
+            (uint)(to.NowMs / 50)
+        );
     }
 
     [Theory]

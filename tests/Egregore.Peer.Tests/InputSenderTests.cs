@@ -23,7 +23,8 @@ public sealed class InputSenderTests
     public void Each_tick_leaves_at_once()
     {
         _arena.Run(2_000, _walker.Step);
-        Assert.Equal(Enumerable.Repeat(1, 40), _ada.InputsSent.Select(sent => sent.Count));
+        var ticks = _ada.InputsSent.Select(sent => (int)sent.Tick).Distinct().ToArray();
+        Assert.Equal(Enumerable.Range((int)_ada.ClientCore.Player.Tick - 39, 40), ticks[^40..]);
     }
 
     [Fact]

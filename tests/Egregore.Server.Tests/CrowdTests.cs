@@ -25,14 +25,15 @@ public sealed class CrowdTests
             Assert.Single((await second.ReceiveAsync(Kind.Neighbours)).As<Neighbours>().Peers).Peer
         );
 
-        var seen = new MotionSnapshotReader(lookBytes: 7);
-        var last = default((ushort Handle, int X, int Z, byte Look));
-        var moved = first.ReceiveAsync(Kind.Snapshot, received => (last = received.OnlyRecord(seen)).X != 0);
+        var seen = new SnapshotReader(lookBytes: 7);
+        seen.Add(met.Handle);
+        var last = default((ushort Handle, int X, int Z, byte[] Look));
+        var moved = first.ReceiveAsync(Kind.Snapshot, received => (last = received.Records(seen).Single()).X != 0);
         await second.HoldAsync(server, new LineInput(100, -50, Look: 43), until: moved);
         var frame = await moved;
         Assert.True(frame.Sender.IsNone);
-        Assert.NotEqual(0u, frame.As<MotionSnapshot>().Tick);
-        Assert.Equal((met.Handle, 0, -last.X / 2, (byte)43), (last.Handle, last.X % 100, last.Z, last.Look));
+        Assert.NotEqual(0u, frame.Sequence);
+        Assert.Equal((met.Handle, 0, -last.X / 2, (byte)43), (last.Handle, last.X % 100, last.Z, last.Look![0]));
     }
 
     [Fact]
@@ -49,7 +50,7 @@ public sealed class CrowdTests
         await using var walker = await TestClient.JoinAsync(server);
         await using var flood = await TestClient.JoinAsync(server);
         await viewer.ReceiveAsync(Kind.Neighbours);
-        var (seen, x) = (new MotionSnapshotReader(lookBytes: 7), 0);
+        var (seen, x) = (new SnapshotReader(lookBytes: 7), 0);
         var patience = System.Diagnostics.Stopwatch.StartNew();
         for (var i = 0; x != 100; i++)
         {
@@ -62,10 +63,7 @@ public sealed class CrowdTests
                 if (received.Kind != Kind.Snapshot)
                     continue;
                 // The flooding player, who stays at 0, may be in the same snapshot.
-                var snapshot = received.As<MotionSnapshot>();
-                seen.Begin(snapshot.CellX, snapshot.CellZ);
-                while (seen.TryNext(snapshot.States.Span, out var record))
-                    x = Math.Max(x, record.X);
+                x = received.Records(seen).Select(body => body.X).Append(x).Max();
             }
         }
     }

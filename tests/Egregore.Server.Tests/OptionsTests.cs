@@ -31,7 +31,7 @@ public sealed class OptionsTests
             ["ApiKeys"] = $"ops={Secret}",
             ["JournalBytesMax"] = "1048576",
             ["LanPort"] = "",
-            ["StunPort"] = "3478",
+            ["UdpPort"] = "3478",
             ["Helpers:Coordinator:CriticalQuorum"] = "2",
             ["Helpers:Sandbox:RunTimeMax"] = "00:00:05",
         };

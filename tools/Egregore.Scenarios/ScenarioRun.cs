@@ -237,13 +237,11 @@ internal sealed class ScenarioRun
         if (_isTiming && envelope.Header.Kind == Kind.Inputs)
             Time(link, envelope.Header.Sequence, _directMs);
         if (_isTiming && envelope.Header.Kind == Kind.Snapshot)
-            TimeSnapshot(player, envelope.Payload);
+            TimeSnapshot(player, envelope.Header.Sequence);
     }
 
-    private void TimeSnapshot(TestPlayer viewer, ReadOnlySpan<byte> payload)
+    private void TimeSnapshot(TestPlayer viewer, uint tick)
     {
-        MotionSnapshotView.TryRead(payload, out var snapshot);
-        var tick = snapshot.Tick;
         // By then, the client has read it.
         _swarm.World.Clock.After(0, () =>
         {

@@ -472,6 +472,8 @@ export interface Figures {
   /** The number of players with a direct link; `relayed` counts the players that the server relays. */
   readonly direct: number;
   readonly relayed: number;
+  /** Whether inputs and snapshots travel as datagrams. Otherwise they take the WebSocket. */
+  readonly datagrams: boolean;
   /** The median round-trip time to peers over direct links (`viaServerMs`: through the server); null if unknown. */
   readonly directMs: number | null;
   readonly viaServerMs: number | null;

@@ -67,6 +67,7 @@ public sealed class ClientCore
         Events = new GameEvents(world);
         var crowd = UncompressedStates.Of(Rules);
         Server = new ServerSession(this);
+        Datagrams = new DatagramLink(this);
         Certificates = new KeyCertificates(this);
         Pacer = new RequestPacer(this);
         Signalling = new Signalling(this, (uint)(seed >> 32) | 1);
@@ -142,6 +143,9 @@ public sealed class ClientCore
     /// <summary>Whether the session is live.</summary>
     public bool TruthLive => Server.IsLive;
 
+    /// <summary>Whether inputs and snapshots travel as datagrams. Otherwise they take the WebSocket.</summary>
+    public bool UsesDatagrams => Datagrams.IsOpen;
+
     /// <summary>The server's reason why there is no session. Null if there is one, or if it did not answer.</summary>
     public Refusal? TruthRefusal => Server.Refusal;
 
@@ -193,6 +197,8 @@ public sealed class ClientCore
 
     internal ServerSession Server { get; }
 
+    internal DatagramLink Datagrams { get; }
+
     internal KeyCertificates Certificates { get; }
 
     internal RequestPacer Pacer { get; }
@@ -232,6 +238,7 @@ public sealed class ClientCore
         Cache.RejectTooLarge();
         Pacer.SendPaced(nowMs);
         Server.PingIfDue(nowMs);
+        Datagrams.Update();
         Modules.Tick();
         Probes.Probe(nowMs);
         Exchanges.Update();
@@ -279,6 +286,7 @@ public sealed class ClientCore
     {
         NowMs = nowMs;
         Server.OnClosed();
+        Datagrams.Restart(null);
         Interest.LoseSight(nowMs);
         Relay.CloseAll(nowMs);
     }
@@ -305,6 +313,7 @@ public sealed class ClientCore
     {
         NowMs = nowMs;
         Mesh.Leave(nowMs);
+        Datagrams.Restart(null);
         Server.Leave(mayReturn);
     }
 
@@ -379,20 +388,39 @@ public sealed class ClientCore
     /// <param name="data">SDP or a candidate line, at most 16 KiB.</param>
     /// <param name="mid">The media id of a candidate.</param>
     /// <param name="nowMs">The host's clock.</param>
-    public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs) =>
-        Signalling.LocalSignal(peer, connection, type, data, mid, nowMs);
+    public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs)
+    {
+        if (peer.IsNone)
+            Datagrams.OnLocalSignal(connection, type, data);
+        else
+            Signalling.LocalSignal(peer, connection, type, data, mid, nowMs);
+    }
 
     /// <summary>Both channels of a direct link are open.</summary>
-    public void LinkOpened(PeerId peer, uint connection, long nowMs) => Signalling.LinkOpened(peer, connection, nowMs);
+    public void LinkOpened(PeerId peer, uint connection, long nowMs)
+    {
+        if (peer.IsNone)
+            Datagrams.OnOpened(connection);
+        else
+            Signalling.LinkOpened(peer, connection, nowMs);
+    }
 
     /// <summary>A direct link has closed, or an attempt to open it has failed.</summary>
-    public void LinkClosed(PeerId peer, uint connection, long nowMs) => Signalling.LinkClosed(peer, connection, nowMs);
+    public void LinkClosed(PeerId peer, uint connection, long nowMs)
+    {
+        if (peer.IsNone)
+            Datagrams.OnClosed(connection);
+        else
+            Signalling.LinkClosed(peer, connection, nowMs);
+    }
 
     /// <summary>Handles one message from a direct link.</summary>
     public void ReceiveLink(PeerId from, ReadOnlySpan<byte> message, long nowMs)
     {
         NowMs = nowMs;
-        if (IsDirect(from))
+        if (from.IsNone && Datagrams.IsOpen)
+            _serverMessages.ReceiveDatagram(message, nowMs);
+        else if (IsDirect(from))
             Mesh.Receive(from, message, nowMs);
     }
 
@@ -483,6 +511,7 @@ public sealed class ClientCore
     internal void OnWelcome(Welcome welcome)
     {
         var isSameSession = Server.OnWelcome(welcome, NowMs);
+        Datagrams.Restart(welcome);
         Exchanges.OnWelcome(welcome);
         if (welcome.State.Length == Rules.StateSizeBytes)
             Stats.Corrections += Player.OnWelcome(welcome) ? 1 : 0;

@@ -8,6 +8,7 @@ namespace Egregore.Peer;
 /// from inside a call to the client core, on the host's own thread. Spans are valid until the method returns. A host
 /// must not call back into the client core from here.
 /// </summary>
+/// <remarks>The link to the peer without an id leads to the server. It needs no STUN or TURN server.</remarks>
 public interface IClientCoreHost
 {
     /// <summary>Send one message to truth over the open socket.</summary>

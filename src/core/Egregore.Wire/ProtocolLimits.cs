@@ -9,6 +9,15 @@ public static class ProtocolLimits
     /// <summary>Longest message between a player and the server, in either direction, in bytes.</summary>
     public const int MessageBytesMax = 64 * 1024;
 
+    /// <summary>Longest message that travels as a datagram, in bytes. A longer one takes the WebSocket.</summary>
+    public const int DatagramBytesMax = 1_100;
+
+    /// <summary>The server acknowledges inputs that came as datagrams at least this often, in milliseconds.</summary>
+    public const int InputAckMs = 200;
+
+    /// <summary>A client acknowledges a snapshot within this many milliseconds.</summary>
+    public const int SnapshotAckMs = 100;
+
     /// <summary>Longest payload that the server relays, in bytes. The envelope takes the rest.</summary>
     public const int RelayedBytesMax = MessageBytesMax - 256;
 
@@ -48,6 +57,6 @@ public static class ProtocolLimits
     /// <summary>Players for which a reducer call says when they were drawn.</summary>
     public const int SeenPlayersMax = 16;
 
-    /// <summary>The version in <see cref="Hello.Protocol"/>. Clients of version 2 did not lead the server.</summary>
-    public const ushort Version = 3;
+    /// <summary>The version in <see cref="Hello.Protocol"/>. Version 3 had another format of snapshots.</summary>
+    public const ushort Version = 4;
 }

@@ -1,5 +1,3 @@
-using Egregore.World.Interest;
-
 namespace Egregore;
 
 /// <summary>The coordinates of a cell in the interest management grid, counted in cells.</summary>
@@ -9,7 +7,10 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
     /// Returns the cell, 16 units wide, that contains a position. A 2D game uses the position's X and Y.
     /// </summary>
     public static Cell Of(Position position, bool isFlat) =>
-        new(MotionRecord.CellOf(position.RawX), MotionRecord.CellOf(isFlat ? position.RawY : position.RawZ));
+        new(OnAxis(position.RawX), OnAxis(isFlat ? position.RawY : position.RawZ));
+
+    /// <summary>The cell, on one axis, that contains a coordinate in 1/256 unit.</summary>
+    internal static int OnAxis(int raw) => raw >> 12;
 
     /// <summary>
     /// The Chebyshev distance in cells: the larger of the distances along the two axes. Does not overflow.

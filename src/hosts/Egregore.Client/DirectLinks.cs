@@ -49,8 +49,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     private long _messagesIn;
     private long _bytesIn;
 
-    /// <summary>The number of links whose channels are open.</summary>
-    public int OpenCount => _links.Values.Count(link => link.Open);
+    /// <summary>The number of open links to other players.</summary>
+    public int OpenCount => _links.Values.Count(link => link.Open && !link.Peer.IsNone);
 
     /// <summary>Starts a connection to a peer, replacing any existing link to it.</summary>
     public void Offer(PeerId peer, uint connection)
@@ -193,8 +193,10 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
                 new RtcConfiguration
                 {
                     Certificate = certificate,
-                    IceServers = IceServers,
-                    IceTransportPolicy = HidesAddress ? RtcIceTransportPolicy.Relay : RtcIceTransportPolicy.All,
+                    // The server has a public address, and knows this client's already.
+                    IceServers = peer.IsNone ? [] : IceServers,
+                    IceTransportPolicy =
+                        HidesAddress && !peer.IsNone ? RtcIceTransportPolicy.Relay : RtcIceTransportPolicy.All,
                 },
                 host
             );

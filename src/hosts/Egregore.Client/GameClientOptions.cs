@@ -62,8 +62,8 @@ public sealed record GameClientOptions
     public string? ModulesFolder { get; init; }
 
     /// <summary>
-    /// Whether to open direct WebRTC links to nearby players. This needs OpenSSL 3; without it, the server relays.
-    /// Default true.
+    /// Whether to use WebRTC: direct links to nearby players, and datagrams to the server. This needs OpenSSL 3;
+    /// without it, everything takes the WebSocket. Default true.
     /// </summary>
     public bool Direct { get; init; } = true;
 

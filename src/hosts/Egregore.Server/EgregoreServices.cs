@@ -83,7 +83,7 @@ public static class EgregoreServices
         services.TryAddSingleton<Conduct>();
         services.TryAddSingleton(s => new TrustSigner(TruthKey.Load(options), s.GetRequiredService<Conduct>()));
         services.TryAddSingleton<SchemaDigest>();
-        services.TryAddSingleton<StunServer>();
+        services.TryAddSingleton<UdpServer>();
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();
         services.TryAddSingleton<PageFiles>();

@@ -36,25 +36,26 @@ public sealed record ServerOptions : AuthorityOptions
     public int? LanPort { get; init; }
 
     /// <summary>
-    /// Whether the server answers STUN requests, so that players behind NATs can link directly. It listens on all
-    /// interfaces, unless <see cref="Url"/> names one that is not loopback.
+    /// Whether the server opens its UDP port. Inputs and snapshots then travel as datagrams, and the port answers STUN,
+    /// so that players behind NATs can link directly. It listens on all interfaces, unless <see cref="Url"/> names one
+    /// that is not loopback.
     /// </summary>
-    public bool Stun { get; init; } = true;
+    public bool Udp { get; init; } = true;
 
     /// <summary>
-    /// The UDP port for STUN; 0 picks a free port. If it is set and taken, the server does not start. The default port
-    /// opens when the first player joins from another machine, and is replaced by a free one if it is taken.
+    /// The UDP port; 0 picks a free one. If it is set and taken, the server does not start. The default port opens when
+    /// the first player joins from another machine, and is replaced by a free one if it is taken.
     /// </summary>
     /// <value>the number of the HTTP port</value>
     [Range(0, ushort.MaxValue)]
-    public int? StunPort { get; init; }
+    public int? UdpPort { get; init; }
 
     /// <summary>
-    /// The rate limit for STUN requests from one IP address. Each attempt at a link needs about one. It allows bursts
-    /// of four seconds' worth.
+    /// The public IP address or DNS name of the UDP port. Set it if the WebSocket's host is another machine, such as a
+    /// load balancer or a CDN.
     /// </summary>
-    [Range(1, 100_000)]
-    public int StunRequestsPerSecond { get; init; } = 50;
+    /// <value>the host of the player's WebSocket</value>
+    public string UdpHost { get; init; } = "";
 
     /// <summary>The folder for journals and keys. It is created if it is missing.</summary>
     [MinLength(1)]

@@ -61,6 +61,7 @@ internal sealed class LinkMetrics(ClientCore core)
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{{\"tick\":{core.Player.Tick},\"direct\":{direct},"
+                + $"\"datagrams\":{(core.UsesDatagrams ? "true" : "false")},"
                 + $"\"relayed\":{_count - direct},\"directMs\":{Median(directMs)},\"viaServerMs\":{Median(serverMs)}}}"
         );
     }

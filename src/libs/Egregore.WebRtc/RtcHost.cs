@@ -20,6 +20,10 @@ namespace Egregore.WebRtc;
 /// </remarks>
 public sealed class RtcHost : IDisposable
 {
+    // For one IPv4 address or one IPv6 /48. An attempt at a link needs about one.
+    private const int BindingsPerWindowMax = 200;
+    private const long BindingWindowUs = 4_000_000;
+
     private static readonly Lock SharedLock = new();
     private static readonly Dictionary<int, RtcHost> SharedHosts = [];
 
@@ -37,6 +41,7 @@ public sealed class RtcHost : IDisposable
     private int _shares;
     private long _stunSecond;
     private int _stunFailures;
+    private (long Window, int Count)[]? _bindings;
     private volatile bool _disposed;
 
     private readonly record struct Tuple(int Socket, TransportAddress Remote);
@@ -234,7 +239,10 @@ public sealed class RtcHost : IDisposable
         var client = Find(socket, remote, datagram, out var isRequest);
         if (client is null)
         {
+            if (isRequest && _options.AnswersStun && TryAnswerStranger(socket, remote, datagram))
+                return null;
             Interlocked.Increment(ref _unknown);
+            _options.OnUnknownDatagram?.Invoke();
             return null;
         }
 
@@ -265,6 +273,49 @@ public sealed class RtcHost : IDisposable
         if (!client.OnDatagram(socket, remote, datagram))
             _stunFailures++;
         return client;
+    }
+
+    /// <summary>Tells the sender of a Binding request its address. A key signs the response.</summary>
+    internal static void AnswerBinding(HostSocket socket, in TransportAddress to, in StunMessage request, byte[]? key)
+    {
+        var batch = SendBatch.Current;
+        var writer = new StunWriter(batch.Reserve(), StunClass.Success, StunMethod.Binding, request.TransactionId);
+        writer.AddXorAddress(StunAttribute.XorMappedAddress, to);
+        if (key is not null)
+        {
+            writer.AddIntegrity(key);
+            writer.AddFingerprint();
+        }
+
+        batch.Commit(socket, to, writer.Length, isOrdered: false);
+    }
+
+    /// <remarks>
+    /// Source addresses can be forged, so the rate limit keeps no state for each. They share a fixed number of
+    /// counters, by a hash whose seed is random.
+    /// </remarks>
+    private bool TryAnswerStranger(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
+    {
+        if (
+            StunMessage.TryParse(datagram, out var request) != StunParseResult.Ok
+            || request.Method != StunMethod.Binding
+            || request.Has(StunAttribute.Username)
+        )
+        {
+            return false;
+        }
+
+        Span<byte> address = stackalloc byte[16];
+        var hash = new HashCode();
+        hash.AddBytes(address[..Math.Min(remote.WriteAddress(address), 6)]);
+        _bindings ??= new (long, int)[4_096];
+        ref var counter = ref _bindings[(uint)hash.ToHashCode() % _bindings.Length];
+        var window = NowUs / BindingWindowUs;
+        counter = (window, window == counter.Window ? counter.Count + 1 : 1);
+        if (counter.Count > BindingsPerWindowMax)
+            return false;
+        AnswerBinding(socket, remote, request, key: null);
+        return true;
     }
 
     private IHostClient? Find(
@@ -345,6 +396,12 @@ public sealed class RtcHost : IDisposable
             catch (SocketException e)
             {
                 error = e;
+                // Half a port would work for some peers only.
+                if (e.SocketErrorCode != SocketError.AddressAlreadyInUse)
+                    continue;
+                sockets.ForEach(static socket => socket.Dispose());
+                sockets.Clear();
+                break;
             }
         }
 

@@ -31,6 +31,14 @@ public sealed record RtcHostOptions
     /// </summary>
     public int UnauthenticatedStunPerSecond { get; init; } = 2_000;
 
+    /// <summary>
+    /// Whether the port is a STUN server as well: it tells any sender its address, 50 times a second at most.
+    /// </summary>
+    public bool AnswersStun { get; init; }
+
+    /// <summary>Called on the receiving thread for each datagram that belongs to no connection.</summary>
+    public Action? OnUnknownDatagram { get; init; }
+
     /// <summary>Bytes that the system is asked to buffer for each of the first sockets.</summary>
     public int SocketBufferBytes { get; init; } = 4 << 20;
 

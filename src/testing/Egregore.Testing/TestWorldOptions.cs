@@ -50,6 +50,12 @@ public sealed record TestNetwork
     /// </summary>
     public bool DirectLinks { get; init; } = true;
 
+    /// <summary>
+    /// Whether datagrams pass between the player and the server. False: they are lost, as behind a firewall that blocks
+    /// UDP, and inputs and snapshots fall back to the WebSocket. Default true.
+    /// </summary>
+    public bool Datagrams { get; init; } = true;
+
     internal TestNetwork With(TestNetwork other) =>
         this == other
             ? this

@@ -128,6 +128,15 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         Flush();
     }
 
+    public void ReceivedDatagram(VirtualConnection connection, byte[] message)
+    {
+        if (connection != Connection || Drops?.Invoke(message) == true)
+            return;
+        Arriving?.Invoke(default, message);
+        ClientCore.ReceiveLink(default, message, NowMs);
+        Flush();
+    }
+
     public void Closed(VirtualConnection connection)
     {
         if (connection != Connection)
@@ -164,12 +173,32 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
     {
+        if (peer.IsNone)
+            SendDatagram(message);
         if (_links.GetValueOrDefault(peer) is not { Other: { } other } link)
             return;
         if (Filter is null)
             Transmit(link, other, channel, message.ToArray());
         else
             Filter(peer, message.ToArray(), bytes => Transmit(link, other, channel, bytes));
+    }
+
+    private void SendDatagram(ReadOnlySpan<byte> message)
+    {
+        EnvelopeCodec.TryRead(message, out var envelope);
+        if (Filter is null)
+        {
+            Connection?.SendDatagram(message.ToArray());
+        }
+        else if (envelope.Header.Kind != Kind.Batch)
+        {
+            Filter(default, message.ToArray(), bytes => Connection?.SendDatagram(bytes));
+        }
+        else
+        {
+            for (var batch = new BatchReader(envelope.Payload); batch.TryNext(out var part); )
+                SendDatagram(part);
+        }
     }
 
     private void Transmit(Link link, VirtualClient other, LinkChannel channel, byte[] bytes)
@@ -204,6 +233,12 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         else if (type == SignalType.Bye && HasLink(peer, connection))
         {
             HangUp(peer);
+        }
+        else if (type == SignalType.Answer && peer.IsNone && Network.Datagrams)
+        {
+            test.Clock.After(HandshakeOneWayTrips * Network.LatencyMs, () =>
+                Later(() => ClientCore.LinkOpened(peer, connection, NowMs))
+            );
         }
         else if (type == SignalType.Answer && test.ClientOf(peer, _room) is { } other)
         {

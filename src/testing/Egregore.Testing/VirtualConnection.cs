@@ -10,6 +10,8 @@ internal interface IVirtualClient
 
     void Received(VirtualConnection connection, byte[] message);
 
+    void ReceivedDatagram(VirtualConnection connection, byte[] message) => Received(connection, message);
+
     /// <summary>The last call about this connection.</summary>
     void Closed(VirtualConnection connection);
 }
@@ -41,6 +43,7 @@ internal sealed class VirtualConnection : Connection
     {
         (_host, _client) = (host, client);
         (_up, _down) = (new VirtualChannel(clock, random), new VirtualChannel(clock, random));
+        Datagrams = new VirtualDatagrams(this);
         host.Opened(this);
     }
 
@@ -68,6 +71,14 @@ internal sealed class VirtualConnection : Connection
         Traffic.ToServerBytes +=
             TestTraffic.OverTls(FrameBytes(message.Length) + MaskBytes)
             * _up.SendReliable(_client.Network, () => Receive(message));
+
+    /// <summary>The client sends one datagram.</summary>
+    public void SendDatagram(byte[] message)
+    {
+        Traffic.ToServerBytes += TestTraffic.OverDataChannel(message.Length);
+        if (_client.Network.Datagrams)
+            _up.SendUnreliable(_client.Network, () => ((VirtualDatagrams)Datagrams!).Arrive(message));
+    }
 
     /// <summary>The client closes its end, after the messages that it has sent.</summary>
     public void CloseFromClient() => _up.SendReliable(_client.Network, Abort);
@@ -171,6 +182,37 @@ internal sealed class VirtualConnection : Connection
         _host.Receive(this, message, frameBytes);
         _host.Taken(this);
         Flush();
+    }
+
+    private sealed class VirtualDatagrams(VirtualConnection connection) : DatagramPath(connection, connection._host)
+    {
+        // SCTP's acknowledgement, which most of the server's packets carry.
+        private const int SackBytes = 16;
+
+        private readonly VirtualConnection _socket = connection;
+        private bool _isAccepted;
+
+        public void Arrive(byte[] message)
+        {
+            if (_isAccepted)
+                Receive(message);
+        }
+
+        protected override string? Accept(string offer)
+        {
+            _isAccepted = true;
+            return nameof(SignalType.Answer);
+        }
+
+        protected override void Send(ReadOnlySpan<byte> datagram)
+        {
+            var (message, client) = (datagram.ToArray(), _socket._client);
+            _socket.Traffic.FromServerBytes += SackBytes + TestTraffic.OverDataChannel(message.Length);
+            if (_isAccepted && client.Network.Datagrams)
+                _socket._down.SendUnreliable(client.Network, () => client.ReceivedDatagram(_socket, message));
+        }
+
+        protected override void CloseChannel() => _isAccepted = false;
     }
 }
 

@@ -1,5 +1,4 @@
 using Egregore.Authority.Interest;
-using Egregore.Wire;
 using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests.Interest;
@@ -7,6 +6,7 @@ namespace Egregore.Authority.Tests.Interest;
 public sealed class InterestManagerTests
 {
     private const int Block = 256;
+    private const int OverheadBytes = 46;
 
     [Theory]
     [InlineData(21, 4_096)]
@@ -37,17 +37,16 @@ public sealed class InterestManagerTests
             Assert.True(broadcaster.TryJoin(out others[i]));
         var counts = new int[64];
         var buffer = new byte[2048];
-        var reader = new MotionSnapshotReader(options.LookBytes);
+        var reader = new SnapshotReader(options.LookBytes);
         for (var tick = 0; tick < 400; tick++)
         {
             for (var i = 0; i < others.Length; i++)
                 broadcaster.Place(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
             broadcaster.LookAround(viewer);
-            var written = broadcaster.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, buffer);
-            reader.Begin(0, 0);
-            while (reader.TryNext(buffer.AsSpan(0, written), out var record))
+            var written = broadcaster.Compose(viewer, OverheadBytes, buffer);
+            broadcaster.EndSnapshots();
+            foreach (var record in Read(reader, buffer.AsSpan(0, written)))
                 counts[record.Handle]++;
-            Assert.True(reader.IsWhole);
         }
 
         for (var i = 0; i < options.Focus; i++)
@@ -85,124 +84,104 @@ public sealed class InterestManagerTests
         Assert.All(crowd.Handles, viewer => Assert.InRange(bytes[viewer] / 20.0, 900, 1_050));
     }
 
-    [Fact]
-    public void A_record_reads_back_where_it_was_from_any_cell_in_sight()
-    {
-        var options = new InterestOptions();
-        foreach (
-            var (x, y, z) in new[]
-            {
-                (0, 0, 0),
-                (-1, -1, -1),
-                (1_000_000, 100 * Block, -777_777),
-                (-(96 * Block), 191 * Block, 96 * Block),
-            }
-        )
-        {
-            var broadcaster = new InterestManager(options);
-            broadcaster.TryJoin(out var viewer);
-            broadcaster.TryJoin(out var other);
-            broadcaster.Place(viewer, x + (60 * Block), 0, z - (20 * Block), new byte[6]);
-            broadcaster.Place(other, x, y, z, [1, 2, 3, 4, 5, 6]);
-            Assert.True(broadcaster.LookAround(viewer));
-            Assert.Equal([other], broadcaster.Entered.ToArray());
-            var buffer = new byte[256];
-            var written = broadcaster.Compose(viewer, 0, buffer);
-            Assert.Equal(13, written);
-            var reader = new MotionSnapshotReader(options.LookBytes);
-            reader.Begin(MotionRecord.CellOf(x + (60 * Block)), MotionRecord.CellOf(z - (20 * Block)));
-            Assert.True(reader.TryNext(buffer.AsSpan(0, written), out var record));
-            Assert.Equal((other, x, y, z), (record.Handle, record.X, record.Y, record.Z));
-            Assert.Equal([1, 2, 3, 4, 5, 6], record.Look.ToArray());
-            Assert.False(reader.TryNext(buffer.AsSpan(0, written), out _));
-            Assert.True(reader.IsWhole);
-        }
-    }
-
-    [Fact]
-    public void A_viewer_knows_every_state_that_it_was_sent_whatever_the_way_and_the_jumps()
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(3, 0)]
+    [InlineData(3, 30)]
+    [InlineData(40, 10)]
+    public void Each_record_gives_the_true_state_and_the_last_one_arrives_whatever_is_lost(
+        int delayTicks,
+        int lossPercent
+    )
     {
         var random = new Random(11);
-        var options = new InterestOptions
+        var broadcaster = new InterestManager(
+            new InterestOptions
+            {
+                Capacity = 700,
+                LookBytes = 11,
+                AttendedMax = 30,
+            }
+        );
+        var reader = new SnapshotReader(lookBytes: 11);
+        var states = new Dictionary<ushort, string>();
+        var (seen, looks) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
+        // Some handles are further apart than one byte can say.
+        for (var i = 0; broadcaster.TryJoin(out var handle); i++)
         {
-            Capacity = 300,
-            LookBytes = 11,
-            SmallCrowdBytesPerSecond = 3000,
-            LargeCrowdBytesPerSecond = 9000,
-        };
-        var broadcaster = new InterestManager(options);
-        var bodies = new List<ushort>();
-        for (var i = 0; i < 200; i++)
-        {
-            Assert.True(broadcaster.TryJoin(out var handle));
-            bodies.Add(handle);
+            if (i is < 20 or 400 or 699)
+                looks[handle] = new byte[11];
         }
 
-        var places = bodies.ToDictionary(
-            h => h,
-            _ => (X: random.Next(-9_000, 9_000), Y: 0, Z: random.Next(-9_000, 9_000))
-        );
-        var looks = bodies.ToDictionary(h => h, _ => new byte[11]);
-        var viewer = bodies[0];
-        var reader = new MotionSnapshotReader(options.LookBytes);
-        var buffer = new byte[4096];
-        int records = 0,
-            whole = 0;
-        for (var tick = 0; tick < 600; tick++)
+        var viewer = looks.Keys.First();
+        var (applied, acked, acks) = (default(SnapshotSet), default(SnapshotSet), new Queue<SnapshotSet>());
+        var (buffer, records, quietTicks) = (new byte[4096], 0, 0);
+        for (var tick = 0; tick < 1_200; tick++)
         {
-            foreach (var handle in bodies)
+            foreach (var (handle, look) in looks.Where(_ => tick == 0 || (tick < 600 && random.Next(4) == 0)))
             {
-                var (x, y, z) = places[handle];
-                var step = random.Next(100) switch
-                {
-                    0 => 20_000,
-                    < 10 => 300,
-                    < 80 => 60,
-                    _ => 0,
-                };
-                places[handle] = (
-                    Math.Clamp(x + random.Next(-step, step + 1), -15_000, 15_000),
-                    Math.Clamp(y + random.Next(-step, step + 1), -10_000, 40_000),
-                    z + (step == 60 ? 1 : 0)
+                // Few values, so that bytes often change back.
+                look[random.Next(11)] = (byte)random.Next(2);
+                var position = Position.FromRaw(
+                    1_000_000 + random.Next(-2, 2),
+                    random.Next(-2, 2) << 20,
+                    255 + random.Next(2)
                 );
-                if (random.Next(3) == 0)
-                    looks[handle][random.Next(11)]++;
-                broadcaster.Place(handle, places[handle].X, places[handle].Y, places[handle].Z, looks[handle]);
-            }
-
-            if (tick % 50 == 49)
-            {
-                // A body goes, and another comes with its handle.
-                broadcaster.Leave(bodies[^1]);
-                bodies.RemoveAt(bodies.Count - 1);
+                broadcaster.Place(handle, position.RawX, position.RawY, position.RawZ, look);
+                states[handle] = $"{position} {Convert.ToHexString(look)}";
             }
 
             broadcaster.LookAround(viewer);
-            foreach (var left in broadcaster.Left)
-                reader.Forget(left);
-            var written = broadcaster.Compose(viewer, 0, buffer);
-            var own = places[viewer];
-            reader.Begin(MotionRecord.CellOf(own.X), MotionRecord.CellOf(own.Z));
-            var before = 0;
-            while (reader.TryNext(buffer.AsSpan(0, written), out var record))
+            foreach (var handle in broadcaster.Entered)
+                reader.Add(handle);
+            var written = broadcaster.Compose(viewer, 0, buffer, false, delayTicks == 0 ? null : acked, delayTicks + 1);
+            quietTicks = written == 0 ? quietTicks + 1 : 0;
+            if (written > 0 && random.Next(100) >= lossPercent)
             {
-                Assert.True(record.Handle > before);
-                before = record.Handle;
-                Assert.True(
-                    places[record.Handle] == (record.X, record.Y, record.Z),
-                    $"tick {tick}, {record.Handle}: {places[record.Handle]} is read as {(record.X, record.Y, record.Z)}"
-                );
-                Assert.Equal(looks[record.Handle], record.Look.ToArray());
-                records++;
+                applied = applied.With(broadcaster.Number);
+                foreach (var (handle, state) in Read(reader, buffer.AsSpan(0, written)))
+                {
+                    Assert.Equal(states[handle], seen[handle] = state);
+                    records++;
+                }
             }
 
-            Assert.True(reader.IsWhole);
-            whole += written;
+            broadcaster.EndSnapshots();
+            acks.Enqueue(applied);
+            if (acks.Count > delayTicks && acks.Dequeue() is var ack && random.Next(100) >= lossPercent)
+                acked = ack;
         }
 
-        Assert.Equal(0, reader.Skipped);
-        Assert.InRange(records, 5_000, 100_000);
-        Assert.InRange(whole / (double)records, 5, 15);
+        Assert.InRange(records, 500, 100_000);
+        Assert.Equal(
+            states.Where(body => body.Key != viewer).OrderBy(body => body.Key),
+            seen.OrderBy(body => body.Key)
+        );
+        Assert.InRange(quietTicks, 100, 600);
+    }
+
+    [Fact]
+    public void A_step_costs_the_bytes_that_have_changed_since_the_acknowledged_snapshot()
+    {
+        var broadcaster = new InterestManager(new InterestOptions());
+        broadcaster.TryJoin(out var viewer);
+        broadcaster.TryJoin(out var walker);
+        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
+        SnapshotSet first = new(1, 1);
+
+        // The handle, three bytes of the mask, and the changes.
+        int[] sizes = [Step(1, 0, default), Step(2, 0, default), Step(2, 1, first), Step(2, 2, first.With(3))];
+
+        Assert.Equal([4 + 18, 4 + 18, 4 + 2, 4 + 1], sizes);
+
+        int Step(int x, int z, SnapshotSet acked)
+        {
+            broadcaster.Place(walker, x, 0, z, new byte[6]);
+            broadcaster.LookAround(viewer);
+            var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
+            broadcaster.EndSnapshots();
+            return written;
+        }
     }
 
     [Fact]
@@ -210,19 +189,17 @@ public sealed class InterestManagerTests
     {
         var random = new Random(12);
         var bytes = new byte[200];
-        var reader = new MotionSnapshotReader(lookBytes: 6, bodiesMax: 50);
-        long records = 0;
+        var reader = new SnapshotReader(lookBytes: 6);
+        var count = 0;
         for (var i = 0; i < 20_000; i++)
         {
             random.NextBytes(bytes);
-            var states = bytes.AsSpan(0, random.Next(bytes.Length));
-            reader.Begin(random.Next(), random.Next());
-            while (reader.TryNext(states, out _))
-                records++;
+            ReadOnlySpan<byte> records = bytes.AsSpan(0, random.Next(bytes.Length));
+            for (ushort handle = 0; reader.TryRead(ref records, ref handle, out _, out _); )
+                count++;
         }
 
-        Assert.NotEqual(0, records);
-        Assert.NotEqual(0, reader.Skipped);
+        Assert.NotEqual(0, count);
     }
 
     [Fact]
@@ -285,18 +262,6 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void A_frame_is_the_flatbuffer_of_its_table_and_as_long_as_it_says()
-    {
-        var buffer = new byte[256];
-        var states = Enumerable.Range(0, 28).Select(i => (byte)i).ToArray();
-        var written = MotionSnapshotCodec.Write(buffer, 7, -3, 9, states);
-        Assert.Equal(MotionSnapshotCodec.OverheadBytes + states.Length, written);
-        Assert.Equal(VerifyError.None, MotionSnapshotView.TryRead(buffer.AsSpan(0, written), out var frame));
-        Assert.Equal((7u, -3, 9), (frame.Tick, frame.CellX, frame.CellZ));
-        Assert.Equal(states, frame.States.ToArray());
-    }
-
-    [Fact]
     public void The_steady_state_does_not_allocate()
     {
         var crowd = new Crowd(new InterestOptions(), 60, radiusBlocks: 30);
@@ -312,6 +277,15 @@ public sealed class InterestManagerTests
             new Crowd(new InterestOptions(), 50, 30).Run(200),
             new Crowd(new InterestOptions(), 50, 30).Run(200)
         );
+
+    private static List<(ushort Handle, string State)> Read(SnapshotReader reader, ReadOnlySpan<byte> records)
+    {
+        var bodies = new List<(ushort, string)>();
+        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var look); )
+            bodies.Add((handle, $"{position} {Convert.ToHexString(look)}"));
+        Assert.True(records.IsEmpty);
+        return bodies;
+    }
 
     /// <summary>Bodies that walk in circles; each is a viewer.</summary>
     private sealed class Crowd
@@ -367,9 +341,11 @@ public sealed class InterestManagerTests
                 {
                     Broadcaster.LookAround(viewer);
                     Broadcaster.Charge(viewer, OtherBytesPerTick);
-                    var written = Broadcaster.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _buffer);
-                    _bytes[viewer] += written == 0 ? 0 : written + MotionSnapshotCodec.WireOverheadBytes;
+                    var written = Broadcaster.Compose(viewer, OverheadBytes, _buffer);
+                    _bytes[viewer] += written == 0 ? 0 : written + OverheadBytes;
                 }
+
+                Broadcaster.EndSnapshots();
             }
         }
     }

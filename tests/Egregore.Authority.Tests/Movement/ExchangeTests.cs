@@ -38,7 +38,7 @@ public sealed class ExchangeTests
     public void A_direct_link_shows_a_move_before_the_server_could_and_spares_most_snapshots()
     {
         var snapshots = 0;
-        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).Kind == Kind.Snapshot ? 1 : 0;
+        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).HasRecords ? 1 : 0;
         Play(seconds: 20);
         Assert.InRange(snapshots, 20, 60);
 
@@ -83,6 +83,19 @@ public sealed class ExchangeTests
         Assert.Equal((ExchangeState.Paused, NeighbourPath.Server, null), (Seen.Exchange, Seen.Path, Seen.CheatedAtMs));
         Assert.Equal(0, CountInputsForMallory(seconds: 1));
         AssertDrawnTruly();
+    }
+
+    [Fact]
+    public void A_turn_that_a_stream_withholds_is_fetched_from_the_server_before_the_silence_is_a_fault()
+    {
+        Intercept(Kind.Inputs, (_, _) => { });
+        var before = _ada.PositionOf(_mallory)!.Value.Y;
+
+        _mallory.Move(new TopDownInput(0, 127));
+        _world.Advance(seconds: 0.3);
+
+        Assert.Equal(0, Seen.Faults);
+        Assert.NotEqual(before, _ada.PositionOf(_mallory)!.Value.Y);
     }
 
     [Fact]

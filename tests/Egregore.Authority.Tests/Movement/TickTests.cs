@@ -88,14 +88,15 @@ public sealed partial class TickTests
         world.Advance(seconds: 5);
         Assert.Equal(NeighbourPath.Direct, ada.ClientCore.FindNeighbour(mallory.Id)!.Path);
         var snapshots = 0;
-        ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).Kind == Kind.Snapshot ? 1 : 0;
+        ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).HasRecords ? 1 : 0;
 
         // She steps aside and back, while her stream says that she rests.
         var tick = (uint)mallory.ClientCore.Player.Tick + 4;
         mallory.Client.Batch(Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 1, 129, 0, 1, 0, 0]));
         world.Advance(seconds: 0.35);
 
-        Assert.Equal(3, snapshots);
+        // A fourth marks her as suspected.
+        Assert.InRange(snapshots, 3, 4);
     }
 
     [Theory]
@@ -131,13 +132,19 @@ public sealed partial class TickTests
     [InlineData(60, 70, 0)]
     [InlineData(20, 130, 0.2)]
     [InlineData(60, 70, 0.2)]
-    public void A_hundred_taps_of_a_millisecond_count_a_hundred_times(int rateHz, int intervalMs, double loss)
+    [InlineData(20, 130, 0.2, false)]
+    [InlineData(60, 70, 0.2, false)]
+    public void A_hundred_taps_of_a_millisecond_count_a_hundred_times(
+        int rateHz,
+        int intervalMs,
+        double loss,
+        bool hasDatagrams = true
+    )
     {
         var world = new TestWorld(() => new Hopper { TickRateHz = rateHz });
-        var ada = world.Join("Ada");
+        var ada = world.Join("Ada", network: new() { Datagrams = hasDatagrams });
         world.Advance(seconds: 3);
-        // A lost packet is sent again, and holds up those behind it.
-        ada.Network = new() { Loss = loss };
+        ada.Network = ada.Network with { Loss = loss };
 
         for (var tap = 0; tap < 100; tap++)
         {

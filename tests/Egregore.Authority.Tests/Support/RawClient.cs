@@ -12,7 +12,7 @@ internal sealed class RawClient : IVirtualClient
 
     private readonly TestWorld _world;
     private readonly Queue<Received> _inbox = [];
-    private readonly MotionSnapshotReader _snapshots = new(lookBytes: 7);
+    private readonly SnapshotReader _snapshots = new(lookBytes: 7);
     private uint _sequence;
     private uint _request;
     private bool _isClosed;
@@ -125,12 +125,11 @@ internal sealed class RawClient : IVirtualClient
     public bool WasWarnedOf(RawClient player)
     {
         var marks = AvatarMarks.None;
+        _snapshots.Add(player.Handle);
         foreach (var snapshot in Drain().Where(message => message.Kind == Kind.Snapshot))
         {
-            MotionSnapshotView.TryRead(snapshot.Payload, out var frame);
-            _snapshots.Begin(frame.CellX, frame.CellZ);
-            while (_snapshots.TryNext(frame.States, out var record))
-                marks = record.Handle == player.Handle ? (AvatarMarks)record.Look[^1] : marks;
+            foreach (var body in snapshot.Records(_snapshots))
+                marks = body.Handle == player.Handle ? (AvatarMarks)body.Look[^1] : marks;
         }
 
         return marks.HasFlag(AvatarMarks.Suspected);

@@ -60,7 +60,7 @@ internal sealed class Puppet : IClientCoreHost
     public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
 
     /// <summary>Its messages of inputs: the last tick, the number of ticks, and when it was sent.</summary>
-    public List<(uint Tick, int Count, long AtMs)> InputsSent { get; } = [];
+    public List<(uint Tick, long AtMs)> InputsSent { get; } = [];
 
     /// <summary>The links in its newest report.</summary>
     public MeshLink[] Links => [.. Sent<MeshReport>(Kind.MeshReport).Last().Links];
@@ -75,7 +75,8 @@ internal sealed class Puppet : IClientCoreHost
     public void Ignore(params Kind[] kinds) => Client.Drops = message => kinds.Contains(KindOf(message)!.Value);
 
     /// <summary>Hands the core a message as if the server had sent it.</summary>
-    public void Tell(Kind kind, byte[] payload) => ClientCore.ReceiveTruth(Envelopes.Write(kind, 1, payload), NowMs);
+    public void Tell(Kind kind, byte[] payload, uint sequence = 1) =>
+        ClientCore.ReceiveTruth(Envelopes.Write(kind, sequence, payload), NowMs);
 
     /// <summary>The handle by which the server has introduced another player; 0 if it has not.</summary>
     public ushort HandleOf(Puppet other) => ClientCore.FindNeighbour(other.Id)?.Handle ?? 0;
@@ -84,12 +85,7 @@ internal sealed class Puppet : IClientCoreHost
     {
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
         (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
-        if (view.Header.Kind == Kind.Inputs)
-        {
-            InputsSent.Add(
-                (view.Header.Sequence, InputRuns.CountTicks(view.Payload, ClientCore.Rules.InputSizeBytes), NowMs)
-            );
-        }
+        NoteInputs(message);
         if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
             Client.SendTruth(message);
     }
@@ -97,7 +93,11 @@ internal sealed class Puppet : IClientCoreHost
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
     {
         var bytes = message.ToArray();
-        Client.SendLink(peer, channel, _arena.Tamper?.Invoke(Id, peer, bytes) ?? bytes);
+        if (peer.IsNone)
+            NoteInputs(message);
+        else
+            bytes = _arena.Tamper?.Invoke(Id, peer, bytes) ?? bytes;
+        Client.SendLink(peer, channel, bytes);
     }
 
     public void Dial(PeerId peer, uint connection) => Client.Dial(peer, connection);
@@ -134,4 +134,17 @@ internal sealed class Puppet : IClientCoreHost
                 );
                 return value!;
             });
+
+    private void NoteInputs(ReadOnlySpan<byte> message)
+    {
+        EnvelopeCodec.TryRead(message, out var view);
+        if (view.Header.Kind == Kind.Inputs)
+            InputsSent.Add((view.Header.Sequence, NowMs));
+        for (
+            var batch = new BatchReader(view.Header.Kind == Kind.Batch ? view.Payload : []);
+            batch.TryNext(out var part);
+
+        )
+            NoteInputs(part);
+    }
 }

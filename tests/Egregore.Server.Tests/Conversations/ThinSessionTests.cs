@@ -30,14 +30,15 @@ public sealed class ThinSessionTests
         ada.Client.Filter = null;
         for (var i = 0; i < 20; i++)
             ada.Client.Batch(Envelopes.Write(Kind.Upgrade, 0, []));
-        _run.World.Advance(7);
+        // Her first offer may have been dropped, while she passed for thin.
+        _run.World.Advance(30);
         Assert.Single(received, Kind.Neighbours);
 
         received.Clear();
         ada.Move(new TopDownInput(50, 0));
         _run.World.Advance(1);
-        Assert.InRange(received.Count(kind => kind == Kind.Snapshot), 1, 5);
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(ada.Id)!.Path);
+        Assert.InRange(received.Count(kind => kind == Kind.Snapshot), 1, 5);
     }
 
     [Fact]

@@ -37,15 +37,17 @@ internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId
         return value!;
     }
 
-    /// <summary>The one record of a motion snapshot.</summary>
-    public (ushort Handle, int X, int Z, byte Look) OnlyRecord(MotionSnapshotReader reader)
+    /// <summary>Whether it is a snapshot that does more than acknowledge inputs.</summary>
+    public bool HasRecords => Kind == Kind.Snapshot && Payload.Length > SnapshotHeader.SizeBytes;
+
+    /// <summary>Applies a snapshot, and returns the bodies of its records.</summary>
+    public List<(ushort Handle, int X, int Z, byte[] Look)> Records(SnapshotReader reader)
     {
-        var crowd = As<MotionSnapshot>();
-        reader.Begin(crowd.CellX, crowd.CellZ);
-        Assert.True(reader.TryNext(crowd.States.Span, out var record));
-        var seen = (record.Handle, record.X, record.Z, record.Look[0]);
-        Assert.False(reader.TryNext(crowd.States.Span, out _));
-        Assert.True(reader.IsWhole);
-        return seen;
+        var bodies = new List<(ushort, int, int, byte[])>();
+        ReadOnlySpan<byte> records = Payload.AsSpan(SnapshotHeader.SizeBytes);
+        for (ushort handle = 0; reader.TryRead(ref records, ref handle, out var position, out var look); )
+            bodies.Add((handle, position.RawX, position.RawZ, look.ToArray()));
+        Assert.True(records.IsEmpty);
+        return bodies;
     }
 }

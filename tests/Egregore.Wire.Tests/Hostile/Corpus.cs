@@ -25,10 +25,9 @@ internal static class Corpus
         kind switch
         {
             Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
-            Kind.InputTiming => null,
+            Kind.Snapshot or Kind.SnapshotAck => null,
             _ when kind.ToString().StartsWith("Reserved", StringComparison.Ordinal) => null,
             Kind.Action => Of(typeof(ActionRequest)),
-            Kind.Snapshot => Of(typeof(MotionSnapshot)),
             Kind.Introductions => Of(typeof(Neighbours)),
             Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),

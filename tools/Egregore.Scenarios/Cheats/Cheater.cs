@@ -93,7 +93,12 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
     private static Func<bool> Between(Contestant player, int intervalMs) =>
         () => player.Core.Player.Tick % player.Clock.TickAt(intervalMs) != 0;
 
-    /// <summary>No margin, and a stream that reaches the rival 15 ms after the server's copy would.</summary>
-    private static Modification[] Lag(Contestant player) =>
-        [new ZeroMargin(player), new Listener(player), new DelayedStream(player, player.Test.Network.LatencyMs + 15)];
+    /// <summary>No margin, and a stream that reaches the rival just before it is due.</summary>
+    private static Modification[] Lag(Contestant player)
+    {
+        var (ownMs, rivalMs) = (player.Test.Network.LatencyMs, player.Rival!.Test.Network.LatencyMs);
+        // An input leaves one own delay before its tick, and the link has the mean delay of both players.
+        var delayMs = Math.Max(rivalMs, 20) + ownMs - ((ownMs + rivalMs) / 2) - 1;
+        return [new ZeroMargin(player), new Listener(player), new DelayedStream(player, delayMs)];
+    }
 }

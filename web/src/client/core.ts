@@ -78,6 +78,8 @@ export interface Core {
 export interface LinkMetrics {
   /** The newest motion tick. */
   tick: number;
+  /** Whether inputs and snapshots travel to and from the server as datagrams, and not over the WebSocket. */
+  datagrams: boolean;
   /** Players with a direct link, and players that the server relays. */
   direct: number;
   relayed: number;

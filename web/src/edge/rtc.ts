@@ -29,6 +29,8 @@ export const LinkState = { Connecting: 0, Open: 1, Disconnected: 2, Failed: 3, C
 /** What {@link RtcLinks.send} answers. */
 export const SendResult = { Sent: 0, NotOpen: 1, BufferFull: 2, TooLarge: 3 } as const;
 
+/** The link to this id leads to the server. It is not counted among the direct links. */
+const SERVER = '0'.repeat(32);
 const LINKS_MAX = 32;
 /** Chromium takes 256 KiB, the specification's floor is 64 KiB. */
 const MESSAGE_BYTES_MAX = 64 * 1024;
@@ -189,7 +191,7 @@ export class RtcLinks {
   }
 
   async stats(): Promise<LinkStats[]> {
-    return Promise.all([...this.byIndex.values()].map(readStats));
+    return Promise.all([...this.byIndex.values()].filter(({ peer }) => peer !== SERVER).map(readStats));
   }
 
   private create(peer: string, connection: number): Link | undefined {
@@ -222,7 +224,8 @@ export class RtcLinks {
   }
 
   private connect(link: Link): RTCPeerConnection {
-    const pc = (link.pc = this.makeConnection());
+    // The server has a public address, and knows this machine's already.
+    const pc = (link.pc = link.peer === SERVER ? new RTCPeerConnection() : this.makeConnection());
     const reliable = (link.reliable = pc.createDataChannel('reliable', { negotiated: true, id: 0, ordered: true }));
     const reflex = (link.reflex = pc.createDataChannel('reflex', {
       negotiated: true,
@@ -296,7 +299,7 @@ export class RtcLinks {
 
   private openWhenReady(link: Link): void {
     if (link.reliable?.readyState !== 'open' || link.reflex?.readyState !== 'open') return;
-    if (link.state === LinkState.Connecting) this.counters.opened++;
+    if (link.state === LinkState.Connecting && link.peer !== SERVER) this.counters.opened++;
     this.setState(link, LinkState.Open);
   }
 
@@ -308,7 +311,7 @@ export class RtcLinks {
 
   private end(link: Link, state: number): void {
     if (this.byIndex.get(link.index) !== link) return;
-    if (state === LinkState.Failed) this.counters.failed++;
+    if (state === LinkState.Failed && link.peer !== SERVER) this.counters.failed++;
     this.setState(link, state);
     this.remove(link);
   }

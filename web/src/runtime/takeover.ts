@@ -1,6 +1,7 @@
 import type { Identity } from '../client/core';
 import { viewOf } from '../edge/bytes';
 import type { ThinCore } from '../thin/core';
+import { SNAPSHOT_HEADER_BYTES } from '../thin/crowd';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 
@@ -86,11 +87,13 @@ function* repeatPlayers({ crowd }: ThinCore): Iterable<Uint8Array> {
   for (const [handle, other] of crowd.others) {
     if (handle < 0) continue;
     yield wire.envelope(Kind.Neighbours, wire.Neighbours.write({ peers: [other] }));
-    if (!other.state || !other.tick) continue;
-    // A varint of three bytes, and a position of zeros: the game's rules derive it from the state.
-    const head = [0x81 | (handle << 1), 0x80 | (handle >> 6), handle >> 13, 0, 0, 0, 0, 0, 0];
-    const states = Uint8Array.of(...head, ...other.state);
-    yield wire.envelope(Kind.Snapshot, wire.MotionSnapshot.write({ tick: other.tick >>> 0, states }));
+    if (!other.bytes) continue;
+    // A header that reports nothing, and one record with all bytes.
+    const header = new Uint8Array(SNAPSHOT_HEADER_BYTES);
+    header.set([0x00, 0x80, 0, 0, 0xff, 0x7f], 4);
+    const mask = new Uint8Array((other.bytes.length + 7) >> 3).fill(0xff);
+    const payload = concat([header, Uint8Array.of(0, handle, handle >> 8), mask, other.bytes]);
+    yield wire.envelope(Kind.Snapshot, payload, other.tick >>> 0);
   }
 }
 

@@ -11,7 +11,7 @@ import { Crowd, pointOf } from './crowd';
 import { Inputs } from './inputs';
 
 // As `ProtocolLimits` in C#.
-const PROTOCOL = 3;
+const PROTOCOL = 4;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
@@ -85,7 +85,7 @@ export class ThinCore implements Core {
     this.#send(Kind.Hello, hello);
   }
 
-  receive({ header: { kind }, payload, sender }: wire.Read<typeof wire.Envelope>, bytes: Uint8Array): void {
+  receive({ header: { kind, sequence }, payload, sender }: wire.Read<typeof wire.Envelope>, bytes: Uint8Array): void {
     const { cache, calls, clock, crowd } = this;
     const nowMs = this.#host.now();
     clock.stopWaiting();
@@ -98,7 +98,7 @@ export class ThinCore implements Core {
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
     else if (kind === Kind.OwnState) crowd.onOwnState(payload);
     else if (kind === Kind.Neighbours) crowd.onNeighbours(payload);
-    else if (kind === Kind.Snapshot) crowd.onSnapshot(payload, this.inputs.tickAt(nowMs + clock.offsetMs));
+    else if (kind === Kind.Snapshot) crowd.onSnapshot(payload, sequence, this.inputs.tickAt(nowMs + clock.offsetMs));
     else if (kind === Kind.Pong) clock.onPong(payload, nowMs);
     else if (kind === Kind.Refusal) this.#onRefusal(wire.Refusal.read(payload));
     else if (kind === Kind.IceServers) this.iceServers = bytes;
@@ -176,7 +176,15 @@ export class ThinCore implements Core {
   }
 
   figures(): LinkMetrics {
-    return { tick: this.inputs.tick, direct: 0, relayed: 0, directMs: null, viaServerMs: null, rtc: {} };
+    return {
+      tick: this.inputs.tick,
+      datagrams: false,
+      direct: 0,
+      relayed: 0,
+      directMs: null,
+      viaServerMs: null,
+      rtc: {},
+    };
   }
 
   #onWelcome(bytes: Uint8Array): void {

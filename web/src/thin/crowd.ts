@@ -3,7 +3,7 @@ import { UNLINKED, type Point, type Sighting } from '../client/players';
 import { Smoother } from '../client/smooth';
 import { viewOf } from '../edge/bytes';
 import { AvatarMarks } from '../wire/egregore_generated';
-import { MotionSnapshot, Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
+import { Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
 
 /** Players are drawn two ticks in the past, and this much for jitter, so that the next position has arrived. */
 const JITTER_MS = 20;
@@ -11,12 +11,18 @@ const JITTER_MS = 20;
 const SERVER_TICK_MS = 50;
 /** After a welcome, the server lists the players in sight within this time. */
 const LISTED_MS = 1_000;
+/** A snapshot's header reports on inputs, which only a client that predicts needs. */
+export const SNAPSHOT_HEADER_BYTES = 10;
+/** A body's bytes start with x, y and z. */
+const POSITION_BYTES = 12;
 
 /** A player's newest state from the server. */
 export interface Body extends Point {
   tick: number;
   /** Missing until the first snapshot. It ends with its `AvatarMarks`. */
   state?: Uint8Array;
+  /** What snapshots change: the position, and then the state. */
+  bytes?: Uint8Array;
   teleports?: number;
   shown?: Point;
 }
@@ -60,40 +66,28 @@ export class Crowd {
     for (const listed of peers) {
       const [handle, before] = known.get(listed.peer) ?? [0];
       if (this.others.get(handle) === before) this.others.delete(handle);
-      // Snapshots are deltas, so only they may move a player.
+      // Only snapshots move a player who is known already.
       const other = { tick: 0, ...before, ...listed, ...(before && pointOf(before)) };
       if (this.#identity.game.still) [other.state, other.shown] = [new Uint8Array(this.#stateBytes), pointOf(other)];
       this.others.set(listed.handle, other);
     }
   }
 
-  /** Reads the records that docs/reference/server-protocol.md describes. `nearTick` restores the tick's high bits. */
-  onSnapshot(payload: Uint8Array, nearTick: number): void {
-    const { tick, cellX, cellZ, states } = MotionSnapshot.read(payload);
+  /** Applies the records that docs/reference/server-protocol.md describes. `nearTick` has the tick's high bits. */
+  onSnapshot(payload: Uint8Array, shortTick: number, nearTick: number): void {
+    const tick = nearTick + ((shortTick - nearTick) | 0);
     const axes = this.#identity.game.flat ? (['x', 'z', 'y'] as const) : (['x', 'y', 'z'] as const);
-    let [at, handle] = [0, 0];
-    const take = (bytes: number) => states.subarray(at, (at += bytes));
-    const signed = (bytes: number) => bytes && viewOf(take(bytes))[bytes > 1 ? 'getInt16' : 'getInt8'](0, true);
-    while (at < states.length) {
-      let head = 0;
-      for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7) head |= ((byte = states[at++]!) & 0x7f) << shift;
-      const other = this.others.get((handle += head >> 1));
-      const body: Body = other ?? { x: 0, y: 0, z: 0, tick: 0 };
-      const state = (body.state ??= new Uint8Array(this.#stateBytes));
-      if (head & 1) {
-        // Coordinates are modulo 256 units.
-        [cellX * 16 + 8, body[axes[1]], cellZ * 16 + 8].forEach((near, i) => {
-          body[axes[i]!] = near + (((signed(2) - near * 256) << 16) >> 16) / 256;
-        });
-        state.set(take(state.length));
-      } else {
-        const form = states[at++]!;
-        axes.forEach((axis, i) => (body[axis] += signed((form >> (2 * i)) & 3) / 256));
-        const mask = take(form & 0x40 ? (state.length + 7) >> 3 : 0);
-        for (let i = 0; i < 8 * mask.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) state[i] = states[at++]!;
-      }
-      body.tick = nearTick + ((tick - nearTick) | 0);
-      if (other) this.#move(this.#tracks, other.peer, body);
+    for (let [at, handle] = [SNAPSHOT_HEADER_BYTES, 0]; at < payload.length;) {
+      const gap = payload[at++]!;
+      handle = gap ? handle + gap : payload[at++]! | (payload[at++]! << 8);
+      const other = this.others.get(handle);
+      const bytes = other?.bytes ?? new Uint8Array(POSITION_BYTES + this.#stateBytes);
+      const mask = payload.subarray(at, (at += (bytes.length + 7) >> 3));
+      for (let i = 0; i < bytes.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) bytes[i] = payload[at++]!;
+      if (!other) continue;
+      Object.assign(other, { bytes, state: bytes.subarray(POSITION_BYTES), tick });
+      axes.forEach((axis, i) => (other[axis] = viewOf(bytes).getInt32(4 * i, true) / 256));
+      this.#move(this.#tracks, other.peer, other);
     }
   }
 

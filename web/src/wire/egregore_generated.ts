@@ -65,9 +65,10 @@ export enum Kind {
   Camera = 69,
   OwnState = 70,
   Upgrade = 71,
-  InputTiming = 72,
+  Reserved72 = 72,
   LinkedPlayers = 73,
-  SignedInputs = 74
+  SignedInputs = 74,
+  SnapshotAck = 75
 }
 
 export enum LinkPolicy {
@@ -719,8 +720,13 @@ serverKeyArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+takesDatagrams():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 52);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(24);
+  builder.startObject(25);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -849,6 +855,10 @@ static createServerKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Arr
 
 static startServerKeyVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
+}
+
+static addTakesDatagrams(builder:flatbuffers.Builder, takesDatagrams:boolean) {
+  builder.addFieldInt8(24, +takesDatagrams, +false);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -2411,101 +2421,6 @@ static createRow(builder:flatbuffers.Builder, bytesOffset:flatbuffers.Offset):fl
   Row.startRow(builder);
   Row.addBytes(builder, bytesOffset);
   return Row.endRow(builder);
-}
-}
-
-export class MotionSnapshot {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):MotionSnapshot {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsMotionSnapshot(bb:flatbuffers.ByteBuffer, obj?:MotionSnapshot):MotionSnapshot {
-  return (obj || new MotionSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsMotionSnapshot(bb:flatbuffers.ByteBuffer, obj?:MotionSnapshot):MotionSnapshot {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new MotionSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-tick():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-cellX():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-cellZ():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-states(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-statesLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-statesArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-static startMotionSnapshot(builder:flatbuffers.Builder) {
-  builder.startObject(4);
-}
-
-static addTick(builder:flatbuffers.Builder, tick:number) {
-  builder.addFieldInt32(0, tick, 0);
-}
-
-static addCellX(builder:flatbuffers.Builder, cellX:number) {
-  builder.addFieldInt32(1, cellX, 0);
-}
-
-static addCellZ(builder:flatbuffers.Builder, cellZ:number) {
-  builder.addFieldInt32(2, cellZ, 0);
-}
-
-static addStates(builder:flatbuffers.Builder, statesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, statesOffset, 0);
-}
-
-static createStatesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStatesVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static endMotionSnapshot(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createMotionSnapshot(builder:flatbuffers.Builder, tick:number, cellX:number, cellZ:number, statesOffset:flatbuffers.Offset):flatbuffers.Offset {
-  MotionSnapshot.startMotionSnapshot(builder);
-  MotionSnapshot.addTick(builder, tick);
-  MotionSnapshot.addCellX(builder, cellX);
-  MotionSnapshot.addCellZ(builder, cellZ);
-  MotionSnapshot.addStates(builder, statesOffset);
-  return MotionSnapshot.endMotionSnapshot(builder);
 }
 }
 

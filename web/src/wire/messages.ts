@@ -157,6 +157,5 @@ export const Neighbour = message({
   isThin: 'bool',
 });
 export const Neighbours = message({ peers: { vector: Neighbour }, left: { vector: 'ushort' } });
-export const MotionSnapshot = message({ tick: 'uint', cellX: 'int', cellZ: 'int', states: bytes });
 export const OwnState = message({ tick: 'long', state: bytes, ...position });
 export const Camera = message(position);

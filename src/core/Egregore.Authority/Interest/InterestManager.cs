@@ -6,8 +6,8 @@ namespace Egregore.Authority.Interest;
 /// Interest management: decides which motion states each viewer is sent, and how often. Sans-I/O: the host sets
 /// accepted states, updates each viewer's relevant set, and once a tick asks for the bytes of each viewer's snapshot.
 /// <para>
-/// A snapshot holds what changed since the states that the viewer was last sent (layout:
-/// docs/reference/server-protocol.md). Priority decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
+/// A snapshot holds what has changed since the states that the viewer is known to have (see
+/// <see cref="SnapshotReader"/>). Priority decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
 /// every tick, the others from <see cref="InterestOptions.NearRateHz"/> down to <see cref="InterestOptions.FarRateHz"/>
 /// with distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the number
 /// of bodies nearby. Everything else the host sends is charged to it, and snapshots shrink to fit, down to a quarter of
@@ -25,7 +25,7 @@ public sealed class InterestManager
     private readonly InterestOptions _options;
     private readonly InterestGrid _grid;
     private readonly InterestViewer?[] _viewers;
-    private readonly MotionHistory?[] _bodies;
+    private readonly SnapshotBody?[] _bodies;
     private readonly int[] _x;
     private readonly int[] _z;
     private readonly ushort[] _life;
@@ -49,7 +49,7 @@ public sealed class InterestManager
         var slots = options.Capacity + 1;
         _grid = new InterestGrid(options.Capacity);
         _viewers = new InterestViewer?[slots];
-        _bodies = new MotionHistory?[slots];
+        _bodies = new SnapshotBody?[slots];
         _x = new int[slots];
         _z = new int[slots];
         _life = new ushort[slots];
@@ -65,6 +65,9 @@ public sealed class InterestManager
 
     /// <summary>Says whether a viewer may see a body that is in sight. Null: it may.</summary>
     public Func<ushort, ushort, bool>? IsVisible { get; init; }
+
+    /// <summary>The number of the snapshots that <see cref="Compose"/> writes next.</summary>
+    public uint Number { get; private set; } = 1;
 
     /// <summary>Bodies in the crowd.</summary>
     public int Count { get; private set; }
@@ -97,12 +100,12 @@ public sealed class InterestManager
         viewer.Active = true;
         viewer.Count = 0;
         viewer.Tokens = viewer.Reserve = 0;
-        _bodies[handle] ??= new MotionHistory(_options.LookBytes);
+        _bodies[handle] ??= new SnapshotBody(_options.LookBytes);
         return true;
     }
 
     /// <summary>Makes a body's latest state due for its viewers at any distance, within their budgets.</summary>
-    internal void SendAtOnce(ushort handle) => _bodies[handle]!.Urgent = _bodies[handle]!.Latest;
+    internal void SendAtOnce(ushort handle) => _bodies[handle]!.UrgentAt = _bodies[handle]!.ChangedAt;
 
     /// <summary>
     /// The bodies that a viewer may see within a range, in no order, without a change to its relevant set. Each has its
@@ -121,7 +124,7 @@ public sealed class InterestManager
     {
         var viewer = ViewerOf(handle);
         if (IsPlaced(handle))
-            _grid.Remove(handle, MotionRecord.CellOf(_x[handle]), MotionRecord.CellOf(_z[handle]));
+            _grid.Remove(handle, Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
         _bodies[handle]!.Clear();
         _life[handle]++;
         viewer.Active = false;
@@ -148,7 +151,7 @@ public sealed class InterestManager
         Move(handle, x, z);
         _x[handle] = x;
         _z[handle] = z;
-        _bodies[handle]!.Add(new InterestPosition(x, y, z), look);
+        _bodies[handle]!.Set([x, y, z], look, Number);
     }
 
     /// <summary>Where a body was placed last, in 1/256 block; false: it was not.</summary>
@@ -157,7 +160,8 @@ public sealed class InterestManager
         x = y = z = 0;
         if (!IsPlaced(handle))
             return false;
-        (x, y, z) = _bodies[handle]!.Place;
+        var axes = _bodies[handle]!.Axes;
+        (x, y, z) = (axes[0], axes[1], axes[2]);
         return true;
     }
 
@@ -241,14 +245,26 @@ public sealed class InterestManager
         return _enteredCount + _leftCount > 0;
     }
 
+    /// <summary>All viewers have got their snapshot. Call it before any body is placed again.</summary>
+    public void EndSnapshots() => Number++;
+
     /// <summary>Writes the states that are due for this viewer at this tick; called once a tick.</summary>
     /// <param name="viewer">The viewer's handle.</param>
     /// <param name="overheadBytes">What a frame costs on the wire besides its states; charged when there are
     /// any.</param>
     /// <param name="destination">Receives whole records; what does not fit waits for the next tick.</param>
     /// <param name="isAudit">Whether it includes the bodies of <see cref="SetLinked"/>.</param>
+    /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
+    /// <param name="ackTicks">A snapshot that is unacknowledged after this many ticks counts as lost.</param>
     /// <returns>Bytes written; 0: nothing is due, send nothing.</returns>
-    public int Compose(ushort viewer, int overheadBytes, Span<byte> destination, bool isAudit = false)
+    public int Compose(
+        ushort viewer,
+        int overheadBytes,
+        Span<byte> destination,
+        bool isAudit = false,
+        SnapshotSet? acked = null,
+        int ackTicks = 0
+    )
     {
         var attention = ViewerOf(viewer);
         var allowed = AllowedBytesPerSecond(attention.Count);
@@ -257,21 +273,22 @@ public sealed class InterestManager
         attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _options.TickRateHz / 8);
         var tokens = Math.Max(attention.Tokens, attention.Reserve);
         var room = (int)Math.Min((tokens / _options.TickRateHz) - overheadBytes, destination.Length);
-        var due = CountDue(attention, isAudit);
-        var sizeMax = MotionRecordCodec.SizeMax(_options.LookBytes);
+        var due = CountDue(attention, isAudit, acked.GetValueOrDefault(), ackTicks);
+        var sizeMax = _bodies[viewer]!.RecordBytesMax;
         if (due == 0 || room < sizeMax)
             return 0;
         if (due * sizeMax > room)
             due = ChooseDue(attention, due, room, destination);
 
         var written = 0;
-        var last = 0;
+        ushort last = 0;
         for (var i = 0; i < due; i++)
         {
             ref var other = ref attention.List[(int)(_due[i] & 0xFFFF)];
             other.Credit = Math.Min(other.Credit - InterestViewer.Due, InterestViewer.Due - 1);
-            written += Write(destination[written..], other, last);
-            other.SentVersion = _bodies[other.Handle]!.Latest;
+            written += _bodies[other.Handle]!.Write(destination[written..], other.Handle, last, other.AckedAt);
+            other.Sent = other.Sent.With(Number);
+            other.AckedAt = acked is null ? Number : other.AckedAt;
             last = other.Handle;
         }
 
@@ -279,21 +296,6 @@ public sealed class InterestManager
         attention.Tokens = Math.Max(attention.Tokens - spent, -(long)allowed * _options.TickRateHz);
         attention.Reserve = Math.Max(0, attention.Reserve - spent);
         return written;
-    }
-
-    private int Write(Span<byte> destination, in InterestViewer.Attended other, int last)
-    {
-        var body = _bodies[other.Handle]!;
-        return body.Knows(other.SentVersion)
-            ? MotionRecordCodec.WriteDelta(
-                destination,
-                other.Handle - last,
-                body.PlaceAt(other.SentVersion),
-                body.LookAt(other.SentVersion),
-                body.Place,
-                body.Look
-            )
-            : MotionRecordCodec.WriteWhole(destination, other.Handle - last, body.Place, body.Look);
     }
 
     /// <summary>
@@ -311,7 +313,8 @@ public sealed class InterestManager
         for (var i = due - 1; i >= 0 && chosen < due; i--)
         {
             // As if nobody stood in front of it: its handle takes no fewer bytes than it will.
-            room -= Write(scratch, attention.List[(int)(_due[i] & 0xFFFF)], 0);
+            ref var other = ref attention.List[(int)(_due[i] & 0xFFFF)];
+            room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt);
             if (room < 0)
                 break;
             _scratch[chosen++] = _due[i] & 0xFFFF;
@@ -335,21 +338,23 @@ public sealed class InterestManager
         return -1;
     }
 
-    private bool IsPlaced(ushort handle) => _bodies[handle] is { Latest: not 0 };
+    private bool IsPlaced(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
 
-    private int CountDue(InterestViewer attention, bool isAudit)
+    private int CountDue(InterestViewer attention, bool isAudit, SnapshotSet acked, int ackTicks)
     {
         var due = 0;
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
             var body = _bodies[other.Handle]!;
-            var isUrgent = other.SentVersion < body.Urgent;
+            var sentAt = other.Sent.Newest;
+            other.AckedAt = Math.Max(other.AckedAt, other.Sent.NewestCommon(acked));
+            var isLost = other.AckedAt < sentAt && (acked.Newest > sentAt || Number - sentAt > ackTicks);
+            var isUrgent = isLost || sentAt < body.UrgentAt;
             var isPaced = !isUrgent && !other.IsLinked;
             other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
-            var version = body.Latest;
             var waits = other.IsLinked && !isAudit && !isUrgent;
-            if (version == 0 || version == other.SentVersion || waits || other.Life != _life[other.Handle])
+            if ((body.ChangedAt <= sentAt && !isLost) || waits || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)
                 _due[due++] = ((long)other.Credit << 16) | (uint)i;
@@ -365,13 +370,9 @@ public sealed class InterestManager
         var inner = (long)blocks << 8;
         var outer = inner + (inner >> 3);
         var count = 0;
-        for (var cellX = MotionRecord.CellOf((int)(x - outer)); cellX <= MotionRecord.CellOf((int)(x + outer)); cellX++)
+        for (var cellX = Cell.OnAxis((int)(x - outer)); cellX <= Cell.OnAxis((int)(x + outer)); cellX++)
         {
-            for (
-                var cellZ = MotionRecord.CellOf((int)(z - outer));
-                cellZ <= MotionRecord.CellOf((int)(z + outer));
-                cellZ++
-            )
+            for (var cellZ = Cell.OnAxis((int)(z - outer)); cellZ <= Cell.OnAxis((int)(z + outer)); cellZ++)
             {
                 for (var other = _grid.First(cellX, cellZ); other != 0; other = _grid.Next(other))
                 {
@@ -419,14 +420,14 @@ public sealed class InterestManager
 
     private void Move(ushort handle, int x, int z)
     {
-        var (cellX, cellZ) = (MotionRecord.CellOf(x), MotionRecord.CellOf(z));
+        var (cellX, cellZ) = (Cell.OnAxis(x), Cell.OnAxis(z));
         if (!IsPlaced(handle))
         {
             _grid.Add(handle, cellX, cellZ);
             return;
         }
 
-        var (oldX, oldZ) = (MotionRecord.CellOf(_x[handle]), MotionRecord.CellOf(_z[handle]));
+        var (oldX, oldZ) = (Cell.OnAxis(_x[handle]), Cell.OnAxis(_z[handle]));
         if (oldX == cellX && oldZ == cellZ)
             return;
         _grid.Remove(handle, oldX, oldZ);

@@ -18,7 +18,6 @@ public sealed record InterestOptions : IValidatableObject
     public int TickRateHz { get; init; } = 20;
 
     /// <summary>The horizontal radius in which other players are relevant to a player, in units.</summary>
-    /// <remarks>A packed position is exact only within 128 units of its snapshot's cell.</remarks>
     [Range(1, 96)]
     public int SightBlocks { get; init; } = 64;
 

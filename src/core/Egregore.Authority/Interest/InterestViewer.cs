@@ -1,3 +1,5 @@
+using Egregore.World.Interest;
+
 namespace Egregore.Authority.Interest;
 
 /// <summary>
@@ -31,6 +33,11 @@ internal sealed class InterestViewer
         public bool IsLinked;
         public int Weight;
         public int Credit;
-        public uint SentVersion;
+
+        /// <summary>The snapshots that had a record of it.</summary>
+        public SnapshotSet Sent;
+
+        /// <summary>The newest of these that the viewer is known to have; 0 if none.</summary>
+        public uint AckedAt;
     }
 }

@@ -35,27 +35,6 @@ internal sealed partial class MotionHost
         }
     }
 
-    /// <summary>
-    /// Whether a player has got so far out of sight, as by a teleport, that its position in a snapshot would wrap.
-    /// </summary>
-    private bool SeesTooFar(ushort viewer)
-    {
-        const int RangeRaw = 120 * 256;
-        _crowd.TryPosition(viewer, out var x, out _, out var z);
-        for (var i = 0; i < _crowd.AttendedCount(viewer); i++)
-        {
-            if (
-                _crowd.TryPosition(_crowd.Attended(viewer, i), out var otherX, out _, out var otherZ)
-                && Math.Max(Math.Abs((long)otherX - x), Math.Abs((long)otherZ - z)) >= RangeRaw
-            )
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     private void SendOwnState(Session session)
     {
         session.IsOwedState = false;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Egregore.Authority.Interest;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
@@ -38,6 +39,9 @@ internal sealed partial class MotionHost
     // An outage lasts until clients have had this long to notice its end.
     private const int ReconnectMs = 5_000;
 
+    // A snapshot's header, its envelope (32) and its WebSocket frame (4).
+    private const int SnapshotOverheadBytes = SnapshotHeader.SizeBytes + 36;
+
     private readonly long _startedMs;
     private readonly WorldAuthority _world;
     private readonly IMotion _rules;
@@ -50,8 +54,7 @@ internal sealed partial class MotionHost
     private readonly Session?[] _byHandle;
     private readonly byte[] _state;
     private readonly byte[] _look;
-    private readonly byte[] _records = new byte[4096];
-    private readonly byte[] _frame = new byte[4096 + MotionSnapshotCodec.OverheadBytes];
+    private readonly byte[] _frame = new byte[4096];
     private long _busyUntilMs;
 
     // A teleport's destination must not be sent before the visibility rule has seen it.
@@ -320,6 +323,7 @@ internal sealed partial class MotionHost
                 Broadcast(session, connection, nowMs);
         }
 
+        _crowd.EndSnapshots();
         _mustCheckVisibility = false;
     }
 
@@ -351,26 +355,26 @@ internal sealed partial class MotionHost
             session.AuditAtMs =
                 nowMs + _world.Random.Next(_rules.RewindMs > 0 ? FightAuditMsMax : ProtocolLimits.AuditMsMax);
         }
-        var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records, isAudit);
-        if (written == 0)
+
+        var acked = connection.Datagrams?.BeginSnapshot(session.RttMs, nowMs);
+        var ackTicks = acked is null
+            ? 0
+            : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
+        var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
+        var written = _crowd.Compose(viewer, SnapshotOverheadBytes, records, isAudit, acked, ackTicks);
+        var header = new SnapshotHeader(_crowd.Number);
+        if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
-        StayBusy();
-        _crowd.TryPosition(viewer, out var x, out _, out var z);
-        var length = MotionSnapshotCodec.Write(
-            _frame,
-            (uint)_simulation.Tick,
-            MotionRecord.CellOf(x),
-            MotionRecord.CellOf(z),
-            _records.AsSpan(0, written)
-        );
-        queued = connection.BytesQueued;
-        session.Send(Kind.Snapshot, _frame.AsSpan(0, length));
+        if (written > 0)
+            StayBusy();
         FramesSent++;
-        // The crowd took its own bytes from the budget; what others queue meanwhile is charged at the next frame.
-        session.ChargedBytes += Math.Min(
-            connection.BytesQueued - queued,
-            MotionSnapshotCodec.WireOverheadBytes + written
-        );
+        MemoryMarshal.Write(_frame, header);
+        var payload = _frame.AsSpan(0, SnapshotHeader.SizeBytes + written);
+        if (connection.Datagrams?.TrySendSnapshot((uint)_simulation.Tick, header.Number, payload, acked) == true)
+            return;
+        connection.Send(Kind.Snapshot, (uint)_simulation.Tick, payload);
+        // Interest management has charged the snapshot already.
+        session.ChargedBytes += Math.Min(connection.BytesQueued - queued, SnapshotOverheadBytes + written);
     }
 
     /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
@@ -381,8 +385,7 @@ internal sealed partial class MotionHost
             : HidesPlayers ? VisibilityMs
             : session.IsUrgedToLook ? UrgentLookAroundMs
             : LookAroundMs;
-        var isDue = nowMs - session.LookedAroundMs >= intervalMs || (session.IsThin && SeesTooFar(session.Handle));
-        if (!isDue || session.Inputs?.CatchUp is not null)
+        if (nowMs - session.LookedAroundMs < intervalMs || session.Inputs?.CatchUp is not null)
             return false;
         (session.LookedAroundMs, session.IsUrgedToLook) = (nowMs, false);
         return _crowd.LookAround(session.Handle);
@@ -423,6 +426,9 @@ internal sealed partial class MotionHost
                 peers.Add(neighbour);
         }
 
+        // The viewer may have got this round's snapshot already.
+        if (peers.Count > 0)
+            session.Connection?.Datagrams?.FollowSocket(_crowd.Number + 1);
         session.Send(
             Kind.Neighbours,
             new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()

@@ -58,6 +58,12 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>When the client was last told of <see cref="Closest"/>.</summary>
     public long TimingSentMs { get; set; }
 
+    /// <summary>Whether the client repeats inputs until it hears that they have arrived.</summary>
+    public bool IsOwedAck { get; set; }
+
+    /// <summary>When the client was last told of <see cref="NewestTick"/>.</summary>
+    public long AckSentMs { get; set; }
+
     /// <summary>Whether the client's prediction differs from the avatar's state.</summary>
     public bool NeedsCorrection { get; set; }
 

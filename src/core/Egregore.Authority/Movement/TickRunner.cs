@@ -1,9 +1,9 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Movement;
 
@@ -13,10 +13,13 @@ namespace Egregore.Authority.Movement;
 /// <remarks>
 /// <para>
 /// The invariant: tick T runs once, with what had reached the server's socket by the time of T. The server never waits
-/// for a player, and never lets one catch up. Clients therefore run ahead, and learn from
-/// <see cref="Kind.InputTiming"/> by how much. Overwatch, lightyear and Unity's Netcode for Entities keep time this
-/// way. </para> <para> Only the time of arrival decides, so a loop that has rested or stalled gets the same result when
-/// it runs its missed ticks. Belongs to the world's loop. See docs/concepts/movement.md. </para>
+/// for a player, and never lets one catch up. Clients therefore run ahead, and learn from the
+/// <see cref="SnapshotHeader"/> by how much. Overwatch, lightyear and Unity's Netcode for Entities keep time this way.
+/// </para>
+/// <para>
+/// Only the time of arrival decides, so a loop that has rested or stalled gets the same result when it runs its missed
+/// ticks. Belongs to the world's loop. See docs/concepts/movement.md.
+/// </para>
 /// </remarks>
 internal sealed class TickRunner
 {
@@ -73,7 +76,8 @@ internal sealed class TickRunner
         _calls.Count > 0
         || (_simulation.TickRule is not null && _stepped.Count > 0)
         || _stepped.Exists(static session =>
-            session.Connection is not null && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true }
+            session.Connection is not null
+            && session.Inputs is { IsWaiting: true } or { NeedsCorrection: true } or { IsOwedAck: true }
         );
 
     /// <summary>Steps a session's avatar from now on, with the inputs of its new connection.</summary>
@@ -136,6 +140,7 @@ internal sealed class TickRunner
             return;
         }
 
+        inputs.IsOwedAck = session is { Connection.Datagrams.IsOpen: true, IsThin: false };
         var isOwed = inputs.CatchUp is not null;
         for (var runs = new InputReader(payload, _motion.InputSizeBytes, last); runs.MoveNext(); )
         {
@@ -203,7 +208,7 @@ internal sealed class TickRunner
         }
     }
 
-    /// <summary>Queues corrections and the timing of inputs. Call it last before the connections are flushed.</summary>
+    /// <summary>Queues corrections. Call it last before the connections are flushed.</summary>
     public void Report(long nowMs)
     {
         foreach (var session in _stepped)
@@ -221,25 +226,35 @@ internal sealed class TickRunner
             {
                 Correct(session, connection, nowMs);
             }
-            if (inputs.Closest is var (tick, earlyMs) && !session.IsThin)
-            {
-                var intervalMs =
-                    earlyMs <= 0 ? CorrectionIntervalMs
-                    : connection.BytesWaiting > 0 ? TimingIntervalMs
-                    : TimingIntervalMsMax;
-                if (nowMs - inputs.TimingSentMs < intervalMs)
-                    continue;
-                (inputs.Closest, inputs.TimingSentMs) = (null, nowMs);
-                SendTiming(connection, tick, earlyMs);
-            }
         }
     }
 
-    private static void SendTiming(Routing.Connection connection, long tick, long earlyMs)
+    /// <summary>Adds a report on a player's inputs to its snapshot. Returns whether it is worth sending.</summary>
+    /// <param name="session">The player.</param>
+    /// <param name="header">The snapshot's.</param>
+    /// <param name="isDue">Whether the snapshot is sent in any case.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    public bool Acknowledge(Session session, ref SnapshotHeader header, bool isDue, long nowMs)
     {
-        Span<byte> payload = stackalloc byte[sizeof(short)];
-        BinaryPrimitives.WriteInt16LittleEndian(payload, (short)Math.Max(earlyMs, short.MinValue));
-        connection.Send(Kind.InputTiming, (uint)tick, payload);
+        if (session is not { Inputs: { } inputs, Connection: { } connection, IsThin: false })
+            return isDue;
+        isDue |= inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
+        var timingIntervalMs =
+            inputs.Closest?.EarlyMs <= 0 ? CorrectionIntervalMs
+            : isDue || (connection.BytesWaiting > 0 && connection.Datagrams?.IsOpen != true) ? TimingIntervalMs
+            : TimingIntervalMsMax;
+        if (inputs.Closest is var (tick, earlyMs) && nowMs - inputs.TimingSentMs >= timingIntervalMs)
+        {
+            header = header with { TimedTicks = Short(tick - _simulation.Tick), EarlyMs = Short(earlyMs) };
+            (inputs.Closest, inputs.TimingSentMs, isDue) = (null, nowMs, true);
+        }
+
+        header = header with { InputTicks = Short(inputs.NewestTick - _simulation.Tick) };
+        if (isDue)
+            (inputs.IsOwedAck, inputs.AckSentMs) = (false, nowMs);
+        return isDue;
+
+        static short Short(long value) => (short)Math.Max(value, short.MinValue);
     }
 
     private void Correct(Session session, Routing.Connection connection, long nowMs)

@@ -20,7 +20,9 @@ internal enum CloseStatus : ushort
 /// <summary>
 /// A reliable, ordered connection to one client, with its rate limits. A host derives from it to supply the transport.
 /// </summary>
-/// <remarks>One thread at a time reads. Any thread may send and close.</remarks>
+/// <remarks>
+/// One thread at a time handles its messages, under <see cref="Reading"/>. Any thread may send and close.
+/// </remarks>
 internal abstract class Connection(string address, AuthorityOptions limits, long nowMs)
 {
     // Used by the reading thread only.
@@ -40,7 +42,13 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     public string Address { get; } = address;
 
     /// <summary>The UDP port on which its host answers STUN for this client; 0: none.</summary>
-    public ushort StunPort { get; init; }
+    public ushort StunPort { get; set; }
+
+    /// <summary>The unreliable path beside it; null if its host has none for this client.</summary>
+    public DatagramPath? Datagrams { get; set; }
+
+    /// <summary>Held while one of its messages is handled, since datagrams arrive on another thread.</summary>
+    public Lock Reading { get; } = new();
 
     /// <summary>Its own until the hello is accepted, and then that of the player's key.</summary>
     public Allowance Allowance { get; set; } = new(limits, nowMs);
@@ -50,7 +58,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
 
     public long OpenedMs { get; } = nowMs;
 
-    public long LastReceivedMs { get; protected set; } = nowMs;
+    public long LastReceivedMs { get; set; } = nowMs;
 
     /// <summary>The player's session; null until the hello is accepted.</summary>
     public Session? Session { get; set; }

@@ -85,6 +85,15 @@ internal static class MessageKinds
     private static readonly MessageKind?[] ByKind = Index(
         new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch, IsForSpectators = true },
         new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
+        new(Kind.SnapshotAck, "acknowledgement") { OnConnection = MessageRouter.OnSnapshotAck, IsForSpectators = true },
+        new(Kind.Signal, "offer")
+        {
+            Budget = Budget.Reports,
+            // The DTLS handshake.
+            Signatures = 2,
+            OnConnection = MessageRouter.OnSignal,
+            IsForSpectators = true,
+        },
         new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing, IsForSpectators = true },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
         new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest, IsForSpectators = true },

@@ -1,8 +1,10 @@
+using System.Runtime.InteropServices;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Routing;
 
@@ -42,6 +44,34 @@ internal sealed partial class MessageRouter
         if (router._game.Motion is not IMotion motion || InputRuns.CountTicks(payload, motion.InputSizeBytes) == 0)
             return false;
         router.Queue(connection, session, header, payload, wakes: false, CommandType.Inputs);
+        return true;
+    }
+
+    public static bool OnSnapshotAck(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (!MemoryMarshal.TryRead(payload, out SnapshotSet acked))
+            return false;
+        connection.Datagrams?.OnAck(acked);
+        return true;
+    }
+
+    public static bool OnSignal(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (connection.Datagrams is null || Signal.TryRead(payload, out var signal) != VerifyError.None)
+            return false;
+        connection.Datagrams.OnSignal(signal!);
         return true;
     }
 

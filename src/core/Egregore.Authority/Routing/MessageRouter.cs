@@ -48,6 +48,9 @@ internal sealed partial class MessageRouter(
 
     public void Closed(Connection connection)
     {
+        // Under the lock, so that no offer opens a channel afterwards.
+        lock (connection.Reading)
+            connection.Datagrams?.Close();
         _sessions.Remove(connection);
         _commands.TryAdd(Command.Closed(connection));
     }
@@ -58,13 +61,13 @@ internal sealed partial class MessageRouter(
     /// <summary>Takes one binary message: an envelope, or a batch of them.</summary>
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
     {
-        if (!connection.Allowance.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
+        lock (connection.Reading)
         {
-            Refuse(connection, RefusalCode.RateLimited, 0, "too many bytes");
-            return;
+            if (connection.Allowance.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
+                Route(connection, message);
+            else
+                Refuse(connection, RefusalCode.RateLimited, 0, "too many bytes");
         }
-
-        Route(connection, message);
     }
 
     private void Route(Connection connection, ReadOnlySpan<byte> message)

@@ -347,6 +347,7 @@ internal sealed class Admission(
             Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
             FiltersChat = world.Chat.IsFiltered,
             StunPort = session.Connection?.StunPort ?? 0,
+            TakesDatagrams = session.Connection?.Datagrams is not null && world.Crowd is { Ticks.HasTicks: true },
             State = session.LastState,
             StateTick = world.Crowd?.TickOf(session) ?? 0,
             Crowd = world.Crowd?.Id ?? 0,

@@ -37,10 +37,20 @@ internal static class ServerMeter
         "{message}",
         "Messages between peers for which the receiver's queue had no room"
     );
-    public static readonly Counter<long> StunDropped = Meter.CreateCounter<long>(
-        "egregore.stun.dropped",
+    public static readonly Counter<long> UdpDropped = Meter.CreateCounter<long>(
+        "egregore.udp.dropped",
         "{datagram}",
-        "Datagrams on the STUN port that were malformed or over the rate limit"
+        "Datagrams of strangers that were no STUN request, or over the rate limit"
+    );
+    public static readonly Counter<long> DatagramOffers = Meter.CreateCounter<long>(
+        "egregore.udp.offers",
+        "{channel}",
+        "Datagram channels that clients have tried to open"
+    );
+    public static readonly Counter<long> DatagramChannels = Meter.CreateCounter<long>(
+        "egregore.udp.channels",
+        "{channel}",
+        "Datagram channels that have opened"
     );
     public static readonly Counter<long> Corrections = Meter.CreateCounter<long>(
         "egregore.motion.corrections",

@@ -224,6 +224,11 @@ internal sealed class WorldStatistics
             );
 
         public static Totals Of(Connection connection) =>
-            new(connection.MessagesReceived, connection.MessagesSent, connection.BytesReceived, connection.BytesSent);
+            new(
+                connection.MessagesReceived,
+                connection.MessagesSent,
+                connection.BytesReceived + (connection.Datagrams?.BytesReceived ?? 0),
+                connection.BytesSent + (connection.Datagrams?.BytesSent ?? 0)
+            );
     }
 }

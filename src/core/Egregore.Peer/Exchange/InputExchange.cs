@@ -38,8 +38,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>A stream is silent when its tick is this much later than the server's copy would have been.</summary>
     public const int OverdueMs = 250;
 
-    // The server's copy waits about this long for its snapshot.
-    private const int SlackMs = 20;
+    // An input is due when the server's copy would arrive. Close to the server, frames alone take this long.
+    private const int DueMsMin = 20;
 
     // Changes of input that come later than that add up, so that a lost packet passes and a habit does not.
     private const int LateMsMax = 250;
@@ -56,6 +56,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private const int UnconfirmedMsMax = ProtocolLimits.AuditMsMax + 1_500;
     private const int UnsignedMsMax = 6_000;
 
+    private const int SilencePoints = 2;
     private const int DoubtfulPoints = 3;
     private const int ClosingPoints = 6;
     private const int PointForgivenMs = 60_000;
@@ -69,6 +70,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private long _unsignedTick;
     private long _signedTick;
     private long _untilMs;
+    private long _overdueMs;
     private long _forgivenMs;
     private long _votedMs;
     private (double Ms, long AtMs) _late;
@@ -91,6 +93,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// </summary>
     public bool IsUsed { get; private set; }
 
+    /// <summary>Whether the server may spare its snapshots of the peer. That ends when one input is overdue.</summary>
+    public bool IsSpared => IsUsed && client.NowMs - _overdueMs > OverdueMs;
+
     /// <summary>How long after their tick its inputs usually arrive, in milliseconds; negative if before.</summary>
     public double ArrivalMs { get; private set; }
 
@@ -104,6 +109,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
 
     /// <summary>The time of the tick whose copy from the server would arrive now.</summary>
     private long CopyMs => ServerMs - (long)Math.Max(0, client.TruthRttMs / 2);
+
+    /// <summary>The time of the tick whose direct input is due now.</summary>
+    private long DueMs => Math.Min(CopyMs, ServerMs - DueMsMin);
 
     /// <summary>The peer's offer or its inputs have arrived.</summary>
     public void Start()
@@ -163,7 +171,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             _unsignedTick = stream.NewestTick;
         var arrivalMs = ServerMs - client.Clock.TimeOf(stream.NewestTick);
         ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / 8);
-        IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - CopyMs + SlackMs;
+        IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - DueMs;
         if (changedTick is not { } tick || !hasServerCopy)
             return;
 
@@ -175,7 +183,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         {
             _unconfirmedTick = tick;
         }
-        AddLateness(CopyMs - SlackMs - client.Clock.TimeOf(tick));
+        AddLateness(DueMs - client.Clock.TimeOf(tick));
     }
 
     /// <summary>
@@ -239,7 +247,11 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     {
         if (State == ExchangeState.Paused && client.NowMs >= _untilMs)
             State = ExchangeState.Offering;
-        if (Stream is not { } stream || client.NowMs < _untilMs)
+        if (Stream is not { } stream)
+            return;
+        if (DueMs > client.Clock.TimeOf(stream.CoveredTick + 1))
+            _overdueMs = client.NowMs;
+        if (client.NowMs < _untilMs)
             return;
         if (Points > 0 && client.NowMs - _forgivenMs >= PointForgivenMs)
             (Points, _forgivenMs) = (Points - 1, client.NowMs);
@@ -250,7 +262,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (isSilent && !hasServerCopy)
             Stop();
         else if (isSilent)
-            Fault(Offence.Delay, 1);
+            Fault(Offence.Delay, SilencePoints);
         else if (_unsignedTick != 0 && IsOlder(_unsignedTick, UnsignedMsMax))
             Fault(Offence.Withholding, DoubtfulPoints);
         else if (_unconfirmedTick != 0 && IsOlder(_unconfirmedTick, UnconfirmedMsMax))

@@ -158,7 +158,7 @@ internal sealed class InputExchanges(ClientCore client)
             Apply(exchange, neighbour);
             if (!neighbour.IsInSight || !client.Server.IsLive)
                 continue;
-            if (exchange.IsUsed && _used.Count < ProtocolLimits.LinkedPlayersMax)
+            if (exchange.IsSpared && _used.Count < ProtocolLimits.LinkedPlayersMax)
                 _used.Add(neighbour.Handle);
             Escalate(exchange);
         }

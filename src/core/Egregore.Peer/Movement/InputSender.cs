@@ -1,5 +1,6 @@
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Peer;
 
@@ -7,19 +8,36 @@ namespace Egregore.Peer;
 /// Sends the player's inputs to the server, in the frame in which they are sampled. Ticks in which the player holds
 /// nothing down and does not move are left out, since the server computes them the same way.
 /// </summary>
+/// <remarks>
+/// Each datagram has all inputs that the server has not acknowledged, and one leaves in every frame, whatever the tick
+/// rate. So a lost packet delays an input by one frame. The WebSocket sends each input once.
+/// </remarks>
 internal sealed class InputSender(ClientCore client)
 {
     // The server reports on a tick within this time.
     private const int TimedSeconds = 4;
 
+    // The channel counts as dead when this many acknowledgements in a row are missing.
+    private const int MissedAcksMax = 3;
+
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(client.Rules.InputSizeBytes)];
     private readonly (long Tick, long AtMs)[] _sampled = new (long, long)[TimedSeconds * client.Rules.TickRateHz];
 
-    // Later ticks have to be sent.
+    // The server has or does not need the ticks up to the first. It needs none after the second.
     private long _doneTick;
+    private long _neededTick;
+
+    // The newest tick that the server has acknowledged, and the newest that has taken the socket.
+    private long _ackedTick;
+    private long _socketTick;
+
+    // The last datagram, and the first one since an acknowledgement.
+    private (long Tick, long AtMs) _sent;
+    private (long Tick, long AtMs)? _awaited;
 
     /// <summary>The server needs the inputs after this tick.</summary>
-    public void Restart(long tick) => _doneTick = tick;
+    public void Restart(long tick) =>
+        (_doneTick, _ackedTick, _socketTick, _neededTick, _awaited) = (tick, tick, tick, client.Player.Tick, null);
 
     /// <summary>Call it for each new tick of the player.</summary>
     /// <param name="isIdle">Whether the server gets the same result without its input.</param>
@@ -28,29 +46,64 @@ internal sealed class InputSender(ClientCore client)
     {
         var tick = client.Player.Tick;
         _sampled[tick % _sampled.Length] = client.Server.IsLive ? (tick, sampledMs) : default;
-        if (isIdle && _doneTick == tick - 1)
-            _doneTick++;
+        if (!isIdle)
+            _neededTick = tick;
+        else if (_doneTick >= _neededTick)
+            _doneTick = tick;
     }
 
-    /// <summary>The server says how early the input of a tick has arrived.</summary>
-    public void OnTiming(long tick, int earlyMs)
+    /// <summary>The server says which inputs it has, and how early one of them has arrived.</summary>
+    public void OnReport(long snapshotTick, SnapshotHeader header)
     {
-        if (tick > 0 && _sampled[tick % _sampled.Length] is var sampled && sampled.Tick == tick)
-            client.Player.Lead.AddSample(client.Clock.TimeOf(tick) - earlyMs - sampled.AtMs);
+        (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
+        _doneTick = _ackedTick >= _neededTick ? client.Player.Tick : Math.Max(_doneTick, _ackedTick);
+        if (_doneTick >= _awaited?.Tick)
+            _awaited = null;
+        if (
+            header.EarlyMs != SnapshotHeader.NotTimed
+            && timed > 0
+            && _sampled[timed % _sampled.Length] is var sampled
+            && sampled.Tick == timed
+        )
+            client.Player.Lead.AddSample(client.Clock.TimeOf(timed) - header.EarlyMs - sampled.AtMs);
     }
 
     /// <summary>Sends the inputs that wait, with the checksum of the predicted state.</summary>
     public void Flush()
     {
         var player = client.Player;
-        if (!client.Server.IsLive || client.IsSpectator || client.Rules is Still)
+        if (!client.Server.IsLive || client.IsSpectator || client.Rules is Still || _doneTick >= player.Tick)
             return;
-        while (_doneTick < player.Tick)
+        var silenceMsMax =
+            client.Server.RttMs + (MissedAcksMax * ProtocolLimits.InputAckMs) + (2_000 / client.Server.SendRateHz);
+        if (client.Datagrams.IsOpen && client.NowMs - _awaited?.AtMs > silenceMsMax)
+            client.Datagrams.Close();
+        if (client.Datagrams.IsOpen && TrySendDatagram())
+            return;
+        for (_awaited = null; _doneTick < player.Tick; )
         {
             var first = Math.Max(_doneTick + 1, player.OldestInputTick);
-            _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, player.Tick);
+            _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, player.Tick);
             var checksum = _doneTick == player.Tick ? InputRuns.Checksum(player.Now) : 0;
             client.Server.Send(Kind.Inputs, (uint)_doneTick, player.WriteInputs(first, _doneTick, checksum, _payload));
         }
+    }
+
+    /// <summary>Returns false if the inputs do not fit into one.</summary>
+    private bool TrySendDatagram()
+    {
+        var (player, nowMs) = (client.Player, client.NowMs);
+        if (player.Tick == _sent.Tick && nowMs - _sent.AtMs < client.Datagrams.RepeatMs)
+            return true;
+        _awaited ??= (player.Tick, nowMs);
+        _sent = (player.Tick, nowMs);
+        // The server would ignore inputs on the socket that a datagram has overtaken, so it has those too.
+        var first = (_ackedTick < _socketTick ? _ackedTick : _doneTick) + 1;
+        return player.Tick - first < ProtocolLimits.InputTicksMax
+            && client.Datagrams.TrySend(
+                Kind.Inputs,
+                (uint)player.Tick,
+                player.WriteInputs(first, player.Tick, InputRuns.Checksum(player.Now), _payload)
+            );
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
@@ -13,7 +14,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     private readonly Dictionary<ushort, PeerId> _handles = [];
 
     // Each record ends with its AvatarMarks.
-    private readonly MotionSnapshotReader _snapshotReader = new(crowd.LookBytes + 1);
+    private readonly SnapshotReader _snapshotReader = new(crowd.LookBytes + 1);
 
     /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
     public void OnWelcome(long nowMs)
@@ -31,7 +32,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
         {
             if (_handles.Remove(handle, out var peer) && client.Nearby.Find(peer) is { } neighbour)
                 client.Nearby.Forget(neighbour);
-            _snapshotReader.Forget(handle);
+            _snapshotReader.Remove(handle);
         }
 
         foreach (var one in near.Peers)
@@ -39,7 +40,11 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             if (one.Peer == client.Self)
                 continue;
             if (one.Handle != 0)
+            {
                 _handles[one.Handle] = one.Peer;
+                _snapshotReader.Add(one.Handle);
+            }
+
             // A player that the server admits again has served its sanction.
             client.Nearby.Admit(one.Peer);
             if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
@@ -59,26 +64,25 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
         }
     }
 
-    public VerifyError ReceiveSnapshot(ReadOnlySpan<byte> payload, long nowMs)
+    /// <summary>Returns false if the snapshot is malformed.</summary>
+    public bool ReceiveSnapshot(uint shortTick, ReadOnlySpan<byte> payload, long nowMs)
     {
-        if (MotionSnapshotView.TryRead(payload, out var frame) is var error && error != VerifyError.None)
-            return error;
-        var tick = MotionClock.Expand(frame.Tick, client.Clock.TickAt(nowMs + client.TruthOffsetMs));
-        _snapshotReader.Begin(frame.CellX, frame.CellZ);
-        while (_snapshotReader.TryNext(frame.States, out var record))
+        if (!MemoryMarshal.TryRead(payload, out SnapshotHeader header))
+            return false;
+        if (!client.Datagrams.TryAccept(header.Number))
+            return true;
+        var tick = MotionClock.Expand(shortTick, client.Clock.TickAt(nowMs + client.TruthOffsetMs));
+        client.Inputs.OnReport(tick, header);
+        var records = payload[SnapshotHeader.SizeBytes..];
+        for (ushort handle = 0; _snapshotReader.TryRead(ref records, ref handle, out var position, out var look); )
         {
-            if (
-                !_handles.TryGetValue(record.Handle, out var peer)
-                || client.Nearby.Meet(peer, nowMs) is not { } neighbour
-            )
-            {
+            if (!_handles.TryGetValue(handle, out var peer) || client.Nearby.Meet(peer, nowMs) is not { } neighbour)
                 continue;
-            }
-            crowd.Unpack(Position.FromRaw(record.X, record.Y, record.Z), record.Look[..^1], neighbour.ServerState);
-            SetServerState(neighbour, tick, (AvatarMarks)record.Look[^1]);
+            crowd.Unpack(position, look[..^1], neighbour.ServerState);
+            SetServerState(neighbour, tick, (AvatarMarks)look[^1]);
         }
 
-        return _snapshotReader.IsWhole ? VerifyError.None : VerifyError.VectorOutOfBounds;
+        return records.IsEmpty;
     }
 
     /// <summary>Whether a snapshot's state has an input, as far as its compression shows.</summary>

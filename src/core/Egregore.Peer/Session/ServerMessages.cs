@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Peer;
 
@@ -32,6 +30,19 @@ internal sealed class ServerMessages(ClientCore client)
         }
     }
 
+    /// <summary>A datagram says nothing about the socket, whose silence must still be noticed.</summary>
+    public void ReceiveDatagram(ReadOnlySpan<byte> message, long nowMs)
+    {
+        client.Stats.TruthBytesIn += message.Length;
+        if (
+            EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
+            || !TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload, nowMs)
+        )
+        {
+            client.Stats.TruthRefused++;
+        }
+    }
+
     private void Receive(in EnvelopeView view, ReadOnlySpan<byte> raw, long nowMs)
     {
         client.Server.OnMessage();
@@ -55,7 +66,7 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
                 return client.Events.Receive(emitted);
             case Kind.Snapshot:
-                return client.Interest.ReceiveSnapshot(payload, nowMs) == Ok;
+                return client.Interest.ReceiveSnapshot(sequence, payload, nowMs);
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;
@@ -85,8 +96,8 @@ internal sealed class ServerMessages(ClientCore client)
                 return true;
             case Kind.Trust:
                 return client.Modules.ReceiveTrust(payload) == Ok;
-            case Kind.InputTiming when BinaryPrimitives.TryReadInt16LittleEndian(payload, out var earlyMs):
-                client.Inputs.OnTiming(MotionClock.Expand(sequence, client.Player.Tick), earlyMs);
+            case Kind.Signal when Signal.TryRead(payload, out var signal) == Ok:
+                client.Datagrams.OnSignal(signal!);
                 return true;
             case Kind.OwnState:
                 client.Server.OnOwnState(nowMs);

@@ -24,8 +24,9 @@ internal static class ServeFlags
         new("--world", "World", "The world's name"),
         new("--no-direct-links", "DirectLinks", "Send all movement through the server", "false"),
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),
-        new("--stun-port", "StunPort", "The UDP port on which the server answers STUN"),
-        new("--no-stun", "Stun", "Do not answer STUN", "false"),
+        new("--udp-port", "UdpPort", "The UDP port for datagrams and STUN"),
+        new("--udp-host", "UdpHost", "The public address or name of the UDP port, if it is not the WebSocket's host"),
+        new("--no-udp", "Udp", "Open no UDP port: inputs take the WebSocket, and STUN is not answered", "false"),
         List("--ice", "IceServers", "A STUN or TURN server, stun:HOST[:PORT] or turn:HOST[:PORT]") with
         {
             Aliases = ["--turn"],

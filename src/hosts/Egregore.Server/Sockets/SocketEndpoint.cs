@@ -21,7 +21,7 @@ namespace Egregore.Server.Sockets;
 /// </remarks>
 internal sealed class SocketEndpoint(
     OriginPolicy origins,
-    StunServer stun,
+    UdpServer udp,
     IHostApplicationLifetime application,
     ILogger<SocketEndpoint> log
 )
@@ -118,10 +118,9 @@ internal sealed class SocketEndpoint(
         var poll = context.Features.Get<ITlsConnectionFeature>() is null
             ? context.Features.Get<PollConnection>()
             : null;
-        var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log)
-        {
-            StunPort = host is MessageRouter ? stun.PortFor(context.Connection) : default,
-        };
+        var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log);
+        if (host is MessageRouter)
+            udp.Attach(connection, host, context);
         host.Opened(connection);
         try
         {

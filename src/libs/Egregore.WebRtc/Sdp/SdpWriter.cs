@@ -27,6 +27,8 @@ internal sealed record SdpLocal
 
     public bool EndOfCandidates { get; init; }
 
+    public bool IsIceLite { get; init; }
+
     /// <summary>
     /// The peer's description whose sections are repeated in their order: the offer that is answered, or what was
     /// agreed before an offer of our own. Null for a first offer.
@@ -66,6 +68,7 @@ internal static class SdpWriter
             text.Append("\r\n");
         }
 
+        text.Append(local.IsIceLite ? "a=ice-lite\r\n" : "");
         text.Append("a=extmap-allow-mixed\r\na=msid-semantic: WMS\r\n");
         foreach (var media in local.Remote?.Media ?? [First])
         {

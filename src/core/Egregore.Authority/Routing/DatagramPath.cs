@@ -1,0 +1,132 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+using Egregore.World.Interest;
+
+namespace Egregore.Authority.Routing;
+
+/// <summary>
+/// The unreliable path beside a connection: inputs come in on it, and snapshots go out. A host derives from it to
+/// supply the data channel. The connection works without it, so any failure just closes it, and the client offers
+/// another one later.
+/// </summary>
+/// <remarks>Any thread may open and close it. Snapshots belong to the world's loop.</remarks>
+internal abstract class DatagramPath(Connection connection, IConnectionHost host)
+{
+    /// <summary>IPv4 20, UDP 8, DTLS 37, SCTP 12 and its DATA chunk 16.</summary>
+    public const int HeaderBytes = 93;
+
+    // Beyond the round trip.
+    private const int UnacknowledgedMsMax = 1_000;
+
+    private volatile bool _isOpen;
+    private uint _offer;
+
+    // A SnapshotSet, in one word so that the loop reads it whole.
+    private long _acked;
+
+    // A datagram must not overtake what it builds on, so snapshots take the socket until this one is acknowledged.
+    private uint _socketUntil;
+    private (uint Number, long SentMs) _awaited;
+
+    /// <summary>Whether a datagram has arrived since the last offer.</summary>
+    public bool IsOpen => _isOpen;
+
+    /// <summary>Counts IP bytes.</summary>
+    public long BytesSent { get; private set; }
+
+    /// <inheritdoc cref="BytesSent"/>
+    public long BytesReceived { get; private set; }
+
+    private SnapshotSet Acked => Volatile.Read(ref _acked) is var word ? new((uint)(word >> 32), (uint)word) : default;
+
+    /// <summary>Handles an offer or a bye from the client. Either ends the channel before it.</summary>
+    public void OnSignal(Signal signal)
+    {
+        Close();
+        if (signal.Type != SignalType.Offer)
+            return;
+        ServerMeter.DatagramOffers.Add(1);
+        _offer = signal.Connection;
+        var answer = Accept(signal.Data);
+        SendSignal(answer is null ? SignalType.Bye : SignalType.Answer, answer ?? "");
+    }
+
+    public void OnAck(SnapshotSet acked) =>
+        Volatile.Write(ref _acked, Math.Max(_acked, ((long)acked.Newest << 32) | acked.Bits));
+
+    /// <summary>The snapshots from this number on need a message that has just been queued on the socket.</summary>
+    public void FollowSocket(uint number) => _socketUntil = Math.Max(_socketUntil, number);
+
+    /// <summary>
+    /// Call it before each snapshot is composed. Returns the snapshots that the client has acknowledged, or null if the
+    /// path is closed.
+    /// </summary>
+    public SnapshotSet? BeginSnapshot(int rttMs, long nowMs)
+    {
+        var (isOpen, acked) = (_isOpen, Acked);
+        if (!isOpen || acked.Newest >= _awaited.Number)
+            _awaited = default;
+        if (_awaited.Number == 0 || nowMs - _awaited.SentMs < rttMs + UnacknowledgedMsMax)
+            return isOpen ? acked : null;
+        Close();
+        SendSignal(SignalType.Bye, "");
+        return null;
+    }
+
+    /// <summary>Returns false if the snapshot has to take the socket.</summary>
+    /// <param name="tick">Its tick.</param>
+    /// <param name="number">Its number.</param>
+    /// <param name="payload">Its header and records.</param>
+    /// <param name="acked">The result of <see cref="BeginSnapshot"/>.</param>
+    public bool TrySendSnapshot(uint tick, uint number, ReadOnlySpan<byte> payload, SnapshotSet? acked)
+    {
+        // Records are repeated until they are acknowledged; a header alone is not.
+        if (_awaited.Number == 0 && payload.Length > SnapshotHeader.SizeBytes)
+            _awaited = (number, host.NowMs);
+        if (acked is null)
+            FollowSocket(number);
+        if (!(acked?.Newest >= _socketUntil) || EnvelopeCodec.SizeMax(payload.Length) > ProtocolLimits.DatagramBytesMax)
+            return false;
+        Span<byte> datagram = stackalloc byte[EnvelopeCodec.SizeMax(payload.Length)];
+        var length = EnvelopeCodec.Write(datagram, Kind.Snapshot, tick, payload);
+        BytesSent += HeaderBytes + length;
+        Send(datagram[..length]);
+        return true;
+    }
+
+    public void Close()
+    {
+        _isOpen = false;
+        CloseChannel();
+    }
+
+    /// <summary>Handles a datagram like a message of the socket, within the same rate limits.</summary>
+    protected void Receive(ReadOnlySpan<byte> datagram)
+    {
+        if (!_isOpen)
+            ServerMeter.DatagramChannels.Add(1);
+        (_isOpen, connection.LastReceivedMs) = (true, host.NowMs);
+        BytesReceived += HeaderBytes + datagram.Length;
+        host.Receive(connection, datagram, datagram.Length);
+        connection.Flush();
+    }
+
+    /// <summary>Creates the channel, and returns its session description; null if that fails.</summary>
+    protected abstract string? Accept(string offer);
+
+    protected abstract void Send(ReadOnlySpan<byte> datagram);
+
+    protected abstract void CloseChannel();
+
+    private void SendSignal(SignalType type, string data) =>
+        connection.Send(
+            Kind.Signal,
+            0,
+            new Signal
+            {
+                Type = type,
+                Connection = _offer,
+                Data = data,
+            }.ToArray()
+        );
+}

@@ -1,0 +1,159 @@
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+using Egregore.World.Interest;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// The unreliable data channel to the server, for inputs and snapshots. To the host, it is a direct link to the peer
+/// without an id. The session works without it: any failure closes it, and a later offer tries again.
+/// </summary>
+internal sealed class DatagramLink(ClientCore client)
+{
+    private const int ConnectMsMax = 10_000;
+
+    // The pause doubles with each failure, so that a blocked port costs little.
+    private const int RetryMsMin = 2_000;
+    private const int RetryMsMax = 64_000;
+
+    private readonly byte[] _batch = new byte[ProtocolLimits.DatagramBytesMax];
+    private State _state;
+    private uint _attempt;
+    private long _dueMs;
+    private int _retryMs;
+    private SnapshotSet _applied;
+    private bool _owesAck;
+    private long _ackedMs;
+
+    private enum State : byte
+    {
+        Unavailable,
+        Waiting,
+        Dialing,
+        Offered,
+        Open,
+    }
+
+    public bool IsOpen => _state == State.Open;
+
+    /// <summary>
+    /// The least time between two datagrams that repeat the same inputs, in milliseconds. By default, that is every
+    /// frame of a 60 Hz screen. Repeats take a third of the allowed messages at most.
+    /// </summary>
+    public int RepeatMs { get; private set; }
+
+    /// <summary>A channel belongs to one connection. Null: the socket has closed.</summary>
+    public void Restart(Welcome? welcome)
+    {
+        if (_state >= State.Dialing)
+            client.Host.HangUp(default);
+        _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
+        (_dueMs, _retryMs, _applied, _owesAck) = (0, RetryMsMin, default, false);
+        RepeatMs = (int)Math.Max(14, 2_800 / (welcome?.MessagesPerSecond is > 0 and var rate ? rate : uint.MaxValue));
+    }
+
+    /// <summary>Call it once per frame.</summary>
+    public void Update()
+    {
+        if (_state == State.Waiting && client.NowMs >= _dueMs)
+        {
+            (_state, _dueMs) = (State.Dialing, client.NowMs + ConnectMsMax);
+            client.Host.Dial(default, ++_attempt);
+        }
+        else if (_state is State.Dialing or State.Offered && client.NowMs >= _dueMs)
+        {
+            Close();
+        }
+        else if (IsOpen && _owesAck && client.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
+        {
+            client.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
+        }
+    }
+
+    /// <summary>The server needs no candidates: it answers the address from which the checks come.</summary>
+    public void OnLocalSignal(uint attempt, SignalType type, string data)
+    {
+        if (attempt != _attempt || _state != State.Dialing || type != SignalType.Offer)
+            return;
+        _state = State.Offered;
+        SendSignal(type, data);
+    }
+
+    public void OnSignal(Signal signal)
+    {
+        if (signal is { Type: SignalType.Answer } && signal.Connection == _attempt && _state == State.Offered)
+            client.Host.RemoteSignal(default, _attempt, signal.Type, signal.Data, signal.Mid);
+        else
+            OnClosed(signal.Connection);
+    }
+
+    public void OnOpened(uint attempt)
+    {
+        // The first datagram tells the server that the channel works.
+        if (attempt == _attempt && _state == State.Offered)
+            (_state, _dueMs, _owesAck) = (State.Open, client.NowMs + RetryMsMax, true);
+    }
+
+    public void OnClosed(uint attempt)
+    {
+        if (attempt == _attempt && _state >= State.Dialing)
+            Close();
+    }
+
+    /// <summary>Falls back to the WebSocket.</summary>
+    public void Close()
+    {
+        client.Host.HangUp(default);
+        if (_state != State.Dialing)
+            SendSignal(SignalType.Bye, "");
+        var pauseMs = IsOpen && client.NowMs >= _dueMs ? RetryMsMin : _retryMs;
+        (_state, _dueMs, _retryMs) = (State.Waiting, client.NowMs + pauseMs, Math.Min(2 * pauseMs, RetryMsMax));
+    }
+
+    /// <summary>Records a snapshot from either path. Returns false if a newer one has overtaken it.</summary>
+    public bool TryAccept(uint number)
+    {
+        if (number < _applied.Newest)
+            return false;
+        (_applied, _owesAck) = (_applied.With(number), true);
+        return true;
+    }
+
+    /// <summary>Sends a message, with the acknowledgement of snapshots. Returns false if it is too long.</summary>
+    public bool TrySend(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        // The envelopes of the message, the acknowledgement and their batch take less than this.
+        const int EnvelopesBytes = 128;
+        if (payload.Length > ProtocolLimits.DatagramBytesMax - EnvelopesBytes)
+            return false;
+        var length = EnvelopeCodec.Write(client.Scratch, kind, sequence, payload);
+        if (_owesAck && client.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs / 2)
+        {
+            var batch = new BatchWriter(_batch);
+            batch.TryAdd(client.Scratch.AsSpan(0, length));
+            batch.TryAdd(WriteAck(client.Scratch));
+            length = EnvelopeCodec.Write(client.Scratch, Kind.Batch, 0, batch.Written);
+        }
+
+        client.Stats.TruthBytesOut += length;
+        client.Host.SendLink(default, LinkChannel.Motion, client.Scratch.AsSpan(0, length));
+        return true;
+    }
+
+    private Span<byte> WriteAck(Span<byte> buffer)
+    {
+        (_owesAck, _ackedMs) = (false, client.NowMs);
+        return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, MemoryMarshal.AsBytes([_applied]))];
+    }
+
+    private void SendSignal(SignalType type, string data) =>
+        client.Server.Send(
+            Kind.Signal,
+            new Signal
+            {
+                Type = type,
+                Connection = _attempt,
+                Data = data,
+            }.ToArray()
+        );
+}

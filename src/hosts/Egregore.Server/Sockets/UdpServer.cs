@@ -1,0 +1,232 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Egregore.Authority.Links;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
+using Egregore.WebRtc;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Server.Sockets;
+
+/// <summary>
+/// The server's one UDP port. It carries the players' datagram channels, and answers STUN, so that players can link
+/// through NATs.
+/// </summary>
+/// <remarks>
+/// A configured port opens at the start. The default one opens for the first player from another machine: a server for
+/// local development then has no public port, and raises no firewall dialog.
+/// </remarks>
+internal sealed partial class UdpServer : IDisposable
+{
+    private const int NamesMax = 16;
+    private const int AddressesMax = 4;
+    private static readonly TimeSpan NameLifetime = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly ServerOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly bool _announcesStun;
+    private readonly bool _hasTicks;
+    private readonly Lazy<RtcCertificate> _certificate = new(() => RtcCertificate.Generate());
+    private readonly ConcurrentDictionary<string, (IPAddress[] Addresses, DateTimeOffset Expires)> _names = new();
+    private Task _lookup = Task.CompletedTask;
+    private RtcHost? _host;
+    private bool _hasTried;
+    private volatile bool _lacksOpenSsl;
+
+    /// <exception cref="EgregoreEnvironmentException">The configured port cannot be opened.</exception>
+    public UdpServer(
+        ServerOptions options,
+        Game game,
+        WorldDefinition definition,
+        TimeProvider time,
+        ILogger<UdpServer> log
+    )
+    {
+        (_options, _time, _log, _hasTicks) = (options, time, log, definition.Motion is not (null or Still));
+        _announcesStun =
+            LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
+            && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
+        if (options is { Udp: true, UdpPort: { } port } && TryOpen(port) is { } problem)
+        {
+            throw new EgregoreEnvironmentException(
+                $"UDP port {port} cannot be opened: {problem}; choose another with --udp-port"
+            );
+        }
+    }
+
+    /// <summary>Tells a player's new connection what it can use the port for.</summary>
+    public void Attach(Connection connection, IConnectionHost host, HttpContext context)
+    {
+        // Neither a NAT nor loss lies between a server and a player on its own machine.
+        var isRemote = context.Connection.RemoteIpAddress is { } address && !IsLoopback(address);
+        if (_options.Udp && isRemote && (_announcesStun || _hasTicks))
+            OpenDefault(context.Connection.LocalPort);
+        if (_host is not { } udp || !(isRemote || _options.UdpPort is not null))
+            return;
+        connection.StunPort = (ushort)(isRemote && _announcesStun ? udp.Port : 0);
+        if (!_hasTicks || _lacksOpenSsl)
+            return;
+        var name = (_options.UdpHost.Length > 0 ? _options.UdpHost : context.Request.Host.Host).ToLowerInvariant();
+        connection.Datagrams = new Path(this, name, connection, host);
+        // The lookup has usually ended when the offer arrives.
+        Resolve(name);
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+            _hasTried = true;
+        _host?.Dispose();
+    }
+
+    private static bool IsLoopback(IPAddress address) =>
+        IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
+
+    private void OpenDefault(int port)
+    {
+        lock (_lock)
+        {
+            if (_hasTried || TryOpen(port) is not { } problem)
+                return;
+            TryOpen(0);
+            LogOtherPort(_log, port, problem, _host?.Port ?? 0);
+        }
+    }
+
+    /// <summary>Returns null, or the reason why the port cannot be opened.</summary>
+    private string? TryOpen(int port)
+    {
+        _hasTried = true;
+        // A server on loopback has a reverse proxy in front, which forwards no UDP.
+        var isSpecific =
+            IPAddress.TryParse(new Uri(_options.Url).Host, out var own)
+            && !IsLoopback(own)
+            && !own.Equals(IPAddress.Any)
+            && !own.Equals(IPAddress.IPv6Any);
+        try
+        {
+            _host = new RtcHost(
+                new RtcHostOptions
+                {
+                    Port = port,
+                    Addresses = isSpecific ? [own!] : null,
+                    IncludeLoopback = true,
+                    // Each WebSocket has one channel at most.
+                    ConnectionsMax = int.MaxValue,
+                    AnswersStun = true,
+                    OnUnknownDatagram = static () => ServerMeter.UdpDropped.Add(1),
+                }
+            );
+        }
+        catch (RtcException e)
+        {
+            return e.InnerException?.Message ?? e.Message;
+        }
+
+        LogListening(_log, _host.Port);
+        return null;
+    }
+
+    /// <summary>
+    /// The known addresses of a name. Not every browser takes a name as a candidate. A client chooses its Host header,
+    /// and a lookup blocks a thread, so only one runs at a time, and no name evicts another.
+    /// </summary>
+    private IPAddress[] Resolve(string name)
+    {
+        if (IPAddress.TryParse(name, out var literal))
+            return [literal];
+        lock (_lock)
+        {
+            var isDue = _names.TryGetValue(name, out var known)
+                ? _time.GetUtcNow() >= known.Expires
+                : _names.Count < NamesMax;
+            if (isDue && _lookup.IsCompleted)
+                _lookup = LookUpAsync(name);
+            return known.Addresses ?? [];
+        }
+    }
+
+    private async Task LookUpAsync(string name)
+    {
+        try
+        {
+            _names[name] = (
+                [.. (await Dns.GetHostAddressesAsync(name)).Take(AddressesMax)],
+                _time.GetUtcNow() + NameLifetime
+            );
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            // The last addresses stay. Without any, offers are declined, which egregore.udp.offers shows.
+            await Task.Delay(TimeSpan.FromSeconds(1), _time);
+        }
+    }
+
+    private RtcDatagramChannel? TryAccept(string offer, string name, RtcDatagramHandler onMessage)
+    {
+        try
+        {
+            return Resolve(name) is { Length: > 0 } addresses
+                ? new RtcDatagramChannel(_host!, _certificate.Value, offer, addresses, onMessage)
+                : null;
+        }
+        catch (Exception e) when (e is RtcException or ObjectDisposedException)
+        {
+            if (e is RtcException { Kind: RtcErrorKind.LibraryMissing } && !_lacksOpenSsl)
+            {
+                _lacksOpenSsl = true;
+                LogNoDatagrams(_log, e.Message);
+            }
+
+            return null;
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "listening on UDP port {Port} for datagrams and STUN")]
+    private static partial void LogListening(ILogger log, int port);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "UDP port {Wanted} cannot be opened: {Problem}. Players are told of port {Port} instead; "
+            + "if a firewall blocks it, choose one with --udp-port"
+    )]
+    private static partial void LogOtherPort(ILogger log, int wanted, string problem, int port);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "inputs travel over WebSockets, not as datagrams: {Problem}")]
+    private static partial void LogNoDatagrams(ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "a datagram broke its connection's reader")]
+    private static partial void LogFault(ILogger log, Exception exception);
+
+    private sealed class Path(UdpServer server, string name, Connection connection, IConnectionHost host)
+        : DatagramPath(connection, host)
+    {
+        private readonly Connection _connection = connection;
+        private RtcDatagramChannel? _channel;
+
+        protected override string? Accept(string offer) =>
+            (_channel = server.TryAccept(offer, name, OnMessage))?.Answer;
+
+        protected override void Send(ReadOnlySpan<byte> datagram) => _channel?.Send(datagram);
+
+        protected override void CloseChannel() => Interlocked.Exchange(ref _channel, null)?.Dispose();
+
+        private void OnMessage(ReadOnlySpan<byte> datagram)
+        {
+            try
+            {
+                Receive(datagram);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                // A bug that one client's message has met must not end the thread that serves all.
+                LogFault(server._log, e);
+                _connection.Close(RefusalCode.Malformed, "internal error", CloseStatus.InternalError);
+            }
+        }
+    }
+}

@@ -1,0 +1,248 @@
+using Egregore.WebRtc.Dtls;
+using Egregore.WebRtc.Host;
+using Egregore.WebRtc.Ice;
+using Egregore.WebRtc.Sctp;
+using Egregore.WebRtc.Sdp;
+using Egregore.WebRtc.Stun;
+using static System.Security.Cryptography.RandomNumberGenerator;
+
+namespace Egregore.WebRtc;
+
+/// <summary>Handles one message, on the host's receiving thread. It must not block or throw.</summary>
+/// <param name="message">Valid during the call only.</param>
+public delegate void RtcDatagramHandler(ReadOnlySpan<byte> message);
+
+/// <summary>
+/// A server's end of one unreliable data channel. The client is an ordinary peer connection with a negotiated channel:
+/// id 1, unordered, without retransmissions. Each message is one UDP datagram. Thread-safe.
+/// </summary>
+/// <remarks>
+/// This is an ICE-lite agent (RFC 8445 section 2.5), so it never contacts an address that the client names. It keeps
+/// the first address that knows the password; a client that moves must make a new offer. It has no queues and no
+/// congestion control: the caller bounds what it sends, and disposes a channel whose client does not answer.
+/// </remarks>
+public sealed class RtcDatagramChannel : IHostClient, IDisposable
+{
+    /// <summary>The longest message in either direction, in bytes. A longer one is dropped.</summary>
+    public const int MessageBytesMax = DatagramAssociation.MessageBytesMax;
+
+    // It bounds the retransmissions that a client can direct at another address, by forging its own.
+    private const long HandshakeUsMax = 3_000_000;
+
+    // A client that sends more is disconnected.
+    private const int PacketsPerSecondMax = 1_000;
+
+    [ThreadStatic]
+    private static byte[]? _packet;
+
+    private readonly Lock _lock = new();
+    private readonly RtcHost _host;
+    private readonly RtcDatagramHandler _onMessage;
+    private readonly IceCredentials _credentials = new(0, GetBytes(IceCredentials.RandomBytes));
+    private readonly DatagramAssociation _sctp;
+    private readonly DtlsSession _dtls;
+    private readonly HostTimerEntry _timer;
+    private HostSocket? _socket;
+    private TransportAddress _client;
+    private long _handshakeEndUs;
+    private (long Second, int Packets) _received;
+    private bool _isDisposed;
+
+    /// <param name="host">Has the UDP port.</param>
+    /// <param name="certificate">The server's.</param>
+    /// <param name="offer">The client's session description. Its candidates are ignored.</param>
+    /// <param name="addresses">The addresses at which the client can reach the host's port.</param>
+    /// <param name="onMessage">Gets the client's messages, possibly reordered or repeated.</param>
+    /// <exception cref="RtcException">The offer is invalid, the host is full, or OpenSSL 3 is missing.</exception>
+    public RtcDatagramChannel(
+        RtcHost host,
+        RtcCertificate certificate,
+        string offer,
+        IEnumerable<System.Net.IPAddress> addresses,
+        RtcDatagramHandler onMessage
+    )
+    {
+        var remote = SdpParser.TryParse(offer, out var error)
+            ?? throw new RtcException(RtcErrorKind.InvalidDescription, error);
+        OpenSsl.Require();
+        host.Register(this);
+        (_host, _onMessage, _timer, _sctp) = (host, onMessage, new(this), new(SendPacket));
+        _dtls = new DtlsSession(certificate, server: true);
+        _dtls.Start(remote.Fingerprints);
+        Answer = SdpWriter.Write(
+            new SdpLocal
+            {
+                SessionId = 1,
+                Version = 1,
+                IsIceLite = true,
+                Ufrag = _credentials.LocalUfrag,
+                Password = _credentials.LocalPassword,
+                Fingerprint = certificate.Fingerprint,
+                Setup = DtlsSetup.Passive,
+                MaxMessageSize = MessageBytesMax,
+                SctpPort = DatagramAssociation.Port,
+                Candidates = [.. addresses.Select((address, i) => Candidate(address, host.Port, i))],
+                EndOfCandidates = true,
+                Remote = remote,
+            }
+        );
+        host.AddUfrag(_credentials, this);
+    }
+
+    /// <summary>The session description for the client.</summary>
+    public string Answer { get; }
+
+    HostTimerEntry IHostClient.TimerEntry => _timer;
+
+    /// <summary>Sends a message. It is dropped if the channel is not open.</summary>
+    public void Send(ReadOnlySpan<byte> message)
+    {
+        lock (_lock)
+            _sctp.Send(message);
+    }
+
+    /// <summary>Closes the channel, and tells the client.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+                return;
+            _isDisposed = true;
+            _dtls.Close();
+            SendHandshake();
+            _dtls.Dispose();
+            if (_socket is not null)
+                _host.Release(_socket, _client, this);
+            _host.RemoveUfrag(_credentials);
+            _host.Unregister(this);
+        }
+    }
+
+    bool IHostClient.OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+                return true;
+            if (StunMessage.LooksLikeStun(datagram))
+                return AnswerCheck(socket, remote, datagram);
+            var isHandshake = _dtls.State == DtlsState.Handshaking;
+            _dtls.Receive(datagram);
+            if (isHandshake)
+                OnHandshake();
+        }
+
+        // The handler runs without the lock, so that it may take locks under which others send.
+        var buffer = _packet ??= new byte[DtlsSession.PacketBytesMax];
+        for (int length; (length = ReadPacket(buffer)) > 0; )
+            DatagramAssociation.Deliver(buffer.AsSpan(0, length), _onMessage);
+        return true;
+    }
+
+    void IHostClient.OnBatchEnd() { }
+
+    void IHostClient.OnTimer()
+    {
+        lock (_lock)
+        {
+            if (_dtls.State == DtlsState.Handshaking)
+            {
+                _dtls.OnTimer();
+                OnHandshake();
+            }
+            else if (_sctp.AckDueUs <= _host.NowUs)
+            {
+                _sctp.Send([]);
+            }
+            else
+            {
+                Arm(_sctp.AckDueUs);
+            }
+        }
+    }
+
+    private static IceCandidate Candidate(System.Net.IPAddress address, int port, int index) =>
+        new(
+            IceCandidateType.Host,
+            TransportAddress.From(address, port),
+            IceCandidate.PriorityOf(IceCandidateType.Host, ushort.MaxValue - index),
+            $"h{index}"
+        );
+
+    /// <summary>Answers a connectivity check. Returns false if its sender does not know the password.</summary>
+    private bool AnswerCheck(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
+    {
+        if (
+            StunMessage.TryParse(datagram, out var check) != StunParseResult.Ok
+            || check.Class != StunClass.Request
+            || !check.CheckIntegrity(_credentials.LocalKey)
+        )
+        {
+            return false;
+        }
+
+        if (_socket is null && _host.TryClaim(socket, remote, this))
+            (_socket, _client) = (socket, remote);
+        if (socket == _socket && remote == _client && CountPacket())
+            RtcHost.AnswerBinding(socket, remote, check, _credentials.LocalKey);
+        return true;
+    }
+
+    private void OnHandshake()
+    {
+        _handshakeEndUs = _handshakeEndUs == 0 ? _host.NowUs + HandshakeUsMax : _handshakeEndUs;
+        if (_host.NowUs >= _handshakeEndUs)
+            Dispose();
+        SendHandshake();
+        if (_dtls.TimeoutUs is >= 0 and var timeoutUs)
+            Arm(_host.NowUs + timeoutUs);
+    }
+
+    /// <summary>Decrypts the next packet of the last datagram, and returns its length; 0 if there is none.</summary>
+    private int ReadPacket(Span<byte> buffer)
+    {
+        lock (_lock)
+        {
+            var length = _dtls.Read(buffer);
+            if (length == 0 || !CountPacket())
+            {
+                // The client may have repeated its last flight of the handshake, because ours was lost.
+                SendHandshake();
+                return 0;
+            }
+
+            _sctp.Receive(buffer[..length], _host.NowUs);
+            Arm(_sctp.AckDueUs);
+            return length;
+        }
+    }
+
+    /// <summary>Counts an authentic packet. Returns false if it was one too many.</summary>
+    private bool CountPacket()
+    {
+        var second = _host.NowUs / 1_000_000;
+        _received = (second, second == _received.Second ? _received.Packets + 1 : 1);
+        if (_received.Packets > PacketsPerSecondMax)
+            Dispose();
+        return !_isDisposed;
+    }
+
+    private void Arm(long dueUs)
+    {
+        if (!_isDisposed && dueUs < Volatile.Read(ref _timer.ArmedUs))
+            _host.Timers.Arm(_timer, dueUs);
+    }
+
+    private void SendHandshake()
+    {
+        for (int length; _socket is not null && (length = _dtls.TakeRecord(SendBatch.Current.Reserve())) > 0; )
+            SendBatch.Current.Commit(_socket, _client, length, isOrdered: false);
+    }
+
+    private void SendPacket(ReadOnlySpan<byte> packet)
+    {
+        if (_dtls.Write(packet, SendBatch.Current.Reserve()) is > 0 and var length)
+            SendBatch.Current.Commit(_socket!, _client, length, isOrdered: false);
+    }
+}

@@ -1,0 +1,140 @@
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace Egregore.WebRtc.Sctp;
+
+/// <summary>
+/// The part of SCTP that a server needs for small unreliable messages. It keeps nothing but sequence numbers.
+/// </summary>
+/// <remarks>
+/// It departs from RFC 9260 twice, so it is no substitute for <see cref="SctpAssociation"/>. An acknowledgement waits
+/// for outgoing data, for up to a quarter of a second. And it covers every number up to the highest received, so the
+/// client never sees a loss, and never holds a message back. DTLS has authenticated each packet, so tags, checksums and
+/// cookies are not verified.
+/// </remarks>
+/// <param name="send">Sends one packet.</param>
+internal sealed class DatagramAssociation(RtcDatagramHandler send)
+{
+    public const ushort Port = 5_000;
+
+    /// <summary>With all headers and an acknowledgement, it fits the 1,280 bytes that every path carries.</summary>
+    public const int MessageBytesMax = 1_100;
+
+    // Below the least retransmission timeout of browsers, 400 ms.
+    private const long AckDelayUs = 250_000;
+
+    private const int PacketBytesMax = 1_188;
+    private const int DataFixedBytes = 12;
+    private const uint WindowBytes = 1 << 20;
+    private const ushort Streams = 16;
+    private const ushort ChannelId = 1;
+    private const uint BinaryMessage = 53;
+
+    private uint _peerTag;
+    private uint _receivedTsn;
+    private uint _sentTsn;
+    private bool _isEstablished;
+    private bool _hasPeerGaps;
+
+    /// <summary>When an empty <see cref="Send"/> is due, if no message leaves before.</summary>
+    public long AckDueUs { get; private set; } = long.MaxValue;
+
+    /// <summary>Passes the unfragmented messages of a packet to a handler.</summary>
+    public static void Deliver(ReadOnlySpan<byte> packet, RtcDatagramHandler onMessage)
+    {
+        for (var chunks = ChunksOf(packet); chunks.Next(); )
+        {
+            var isWhole = chunks.Type == ChunkType.Data && (chunks.Flags & DataFlags.Whole) == DataFlags.Whole;
+            if (isWhole && chunks.Value.Length is > DataFixedBytes and <= DataFixedBytes + MessageBytesMax)
+                onMessage(chunks.Value[DataFixedBytes..]);
+        }
+    }
+
+    /// <summary>Updates the sequence numbers from a packet, and sends at most one reply.</summary>
+    public void Receive(ReadOnlySpan<byte> packet, long nowUs)
+    {
+        for (var chunks = ChunksOf(packet); chunks.Next(); )
+        {
+            var value = chunks.Value;
+            switch (chunks.Type)
+            {
+                case ChunkType.Init when value.Length >= 16:
+                    (_peerTag, _receivedTsn) = (ReadUInt32BigEndian(value), ReadUInt32BigEndian(value[12..]) - 1);
+                    AnswerInit();
+                    return;
+                case ChunkType.CookieEcho:
+                    _isEstablished = true;
+                    Reply(ChunkType.CookieAck, []);
+                    return;
+                case ChunkType.Heartbeat when value.Length <= MessageBytesMax:
+                    Reply(ChunkType.HeartbeatAck, value);
+                    return;
+                case ChunkType.Data or ChunkType.ForwardTsn when value.Length >= sizeof(uint):
+                    if (Serial.Less(_receivedTsn, ReadUInt32BigEndian(value)))
+                        _receivedTsn = ReadUInt32BigEndian(value);
+                    AckDueUs = Math.Min(AckDueUs, nowUs + AckDelayUs);
+                    break;
+                case ChunkType.Sack when value.Length >= 12:
+                    _hasPeerGaps = ReadUInt16BigEndian(value[8..]) != 0;
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Sends a message, with the acknowledgement if one is owed. An empty one sends only that.</summary>
+    public void Send(ReadOnlySpan<byte> message)
+    {
+        (var owesAck, AckDueUs) = (AckDueUs != long.MaxValue, long.MaxValue);
+        if (!_isEstablished || message.Length > MessageBytesMax)
+            return;
+        var writer = new PacketWriter(stackalloc byte[PacketBytesMax]);
+        if (owesAck)
+        {
+            var sack = writer.Chunk(ChunkType.Sack, 0, 12);
+            WriteUInt32BigEndian(sack, _receivedTsn);
+            WriteUInt32BigEndian(sack[4..], WindowBytes);
+            WriteUInt32BigEndian(sack[8..], 0);
+        }
+
+        // The client must not wait for messages that were lost (RFC 3758).
+        if (_hasPeerGaps)
+            WriteUInt32BigEndian(writer.Chunk(ChunkType.ForwardTsn, 0, sizeof(uint)), _sentTsn);
+        _hasPeerGaps = false;
+        if (!message.IsEmpty)
+        {
+            var data = writer.Chunk(
+                ChunkType.Data,
+                DataFlags.Whole | DataFlags.Unordered,
+                DataFixedBytes + message.Length
+            );
+            WriteUInt32BigEndian(data, ++_sentTsn);
+            WriteUInt32BigEndian(data[4..], (uint)ChannelId << 16);
+            WriteUInt32BigEndian(data[8..], BinaryMessage);
+            message.CopyTo(data[DataFixedBytes..]);
+        }
+
+        send(writer.Finish(Port, Port, _peerTag, checksum: true));
+    }
+
+    private static ChunkReader ChunksOf(ReadOnlySpan<byte> packet) =>
+        new(packet[Math.Min(packet.Length, PacketWriter.HeaderBytes)..]);
+
+    private void AnswerInit()
+    {
+        Span<byte> value = stackalloc byte[28];
+        WriteUInt32BigEndian(value, 1); // The tag.
+        WriteUInt32BigEndian(value[4..], WindowBytes);
+        WriteUInt32BigEndian(value[8..], ((uint)Streams << 16) | Streams);
+        WriteUInt32BigEndian(value[12..], _sentTsn + 1);
+        // Two parameters, each with its type and length: no value, and a cookie of four bytes.
+        WriteUInt32BigEndian(value[16..], ((uint)ParameterType.ForwardTsnSupported << 16) | 4);
+        WriteUInt64BigEndian(value[20..], (((ulong)ParameterType.StateCookie << 16) | 8) << 32);
+        Reply(ChunkType.InitAck, value);
+    }
+
+    private void Reply(byte type, ReadOnlySpan<byte> value)
+    {
+        var writer = new PacketWriter(stackalloc byte[PacketBytesMax]);
+        value.CopyTo(writer.Chunk(type, 0, value.Length));
+        send(writer.Finish(Port, Port, _peerTag, checksum: true));
+    }
+}

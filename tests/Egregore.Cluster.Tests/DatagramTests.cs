@@ -1,0 +1,44 @@
+using Egregore.Bench.Nodes;
+using Egregore.Client;
+using Egregore.Games;
+
+namespace Egregore.Cluster.Tests;
+
+/// <summary>Each node has a UDP port of its own.</summary>
+[Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
+public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
+{
+    private readonly List<GameClient> _clients = [];
+
+    [Fact]
+    public async Task Datagrams_go_to_the_node_of_the_world_also_after_a_failover()
+    {
+        using var first = await StartAsync();
+        await using var ada = await JoinAsync(first, "one");
+        using var second = await StartAsync();
+        await using var bob = await JoinAsync(second, "one");
+        await UntilAsync(() => ada.ClientCore.UsesDatagrams && bob.ClientCore.UsesDatagrams);
+
+        first.Kill();
+
+        await UntilAsync(() => !bob.IsLive);
+        await UntilAsync(() => bob.IsLive && bob.ClientCore.UsesDatagrams);
+    }
+
+    private Task<Node> StartAsync() =>
+        Node.StartAsync(postgres.Database, typeof(Orchard).Assembly.Location, "--udp-port", "0");
+
+    private async Task<GameClient> JoinAsync(Node node, string room)
+    {
+        _clients.Add(await GameClient.JoinAsync(node.Address, new Orchard(), new() { Room = room }));
+        return _clients[^1];
+    }
+
+    private async Task UntilAsync(Func<bool> isSo)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        for (; !isSo(); await Task.Delay(10, patience.Token))
+            _clients.ForEach(client => client.Update());
+    }
+}
