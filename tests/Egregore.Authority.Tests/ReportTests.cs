@@ -17,6 +17,7 @@ public sealed class ReportTests
         var world = LineWorld.Start(LineWorld.Linked);
         var (ada, eve) = (RawClient.Join(world, name: "Ada"), RawClient.Join(world, name: "Eve"));
         world.Praise(hours: 12, [ada.Id, eve.Id]);
+        eve.Receive(Kind.Neighbours);
         Assert.False(IsRefused());
         Assert.True(IsRefused());
         for (var i = 1; i <= ReportsPerHour; i++)

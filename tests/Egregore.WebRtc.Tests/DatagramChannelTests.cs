@@ -129,6 +129,33 @@ public sealed class DatagramChannelTests : IDisposable
     }
 
     [Fact]
+    public void Bad_checks_close_their_own_channel_and_use_up_nothing_of_the_host()
+    {
+        var check = new byte[100];
+        var writer = new StunWriter(check, StunClass.Request, StunMethod.Binding, default);
+        writer.AddText(StunAttribute.Username, Regex.Match(_served.Answer, "ufrag:(.+)\r").Groups[1] + ":name");
+
+        for (var i = 0; i < 10_000; i++)
+            _server.Dispatch(_server.Sockets[0], WebRtc.Ice.TransportAddress.From(IPAddress.Loopback, 9), check.AsSpan(0, writer.Length));
+
+        Assert.Equal((0, 0), (_server.ConnectionCount, _server.StunDropped));
+    }
+
+    [Fact]
+    public void A_heartbeat_is_echoed_once_a_second()
+    {
+        var replies = 0;
+        var association = new DatagramAssociation(_ => replies++);
+        var writer = new PacketWriter(new byte[1_200]);
+        writer.Chunk(ChunkType.Heartbeat, 0, 1_000);
+
+        for (var ms = 0; ms < 3_000; ms++)
+            association.Receive(writer.Finish(0, 0, 0, checksum: false), ms * 1_000);
+
+        Assert.Equal(3, replies);
+    }
+
+    [Fact]
     public void Any_packet_is_read_without_harm_and_gets_one_reply_at_most()
     {
         var (random, replies, messages) = (new Random(5), 0, 0);

@@ -125,8 +125,14 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         {
             if (_isDisposed)
                 return true;
+            // Only the client knows this channel's name. Its bad checks count against it, and not against the host.
             if (StunMessage.LooksLikeStun(datagram))
-                return AnswerCheck(socket, remote, datagram);
+            {
+                if (CountPacket())
+                    AnswerCheck(socket, remote, datagram);
+                return true;
+            }
+
             var isHandshake = _dtls.State == DtlsState.Handshaking;
             _dtls.Receive(datagram);
             if (isHandshake)
@@ -170,8 +176,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
             $"h{index}"
         );
 
-    /// <summary>Answers a connectivity check. Returns false if its sender does not know the password.</summary>
-    private bool AnswerCheck(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
+    private void AnswerCheck(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
     {
         if (
             StunMessage.TryParse(datagram, out var check) != StunParseResult.Ok
@@ -179,14 +184,13 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
             || !check.CheckIntegrity(_credentials.LocalKey)
         )
         {
-            return false;
+            return;
         }
 
         if (_socket is null && _host.TryClaim(socket, remote, this))
             (_socket, _client) = (socket, remote);
-        if (socket == _socket && remote == _client && CountPacket())
+        if (socket == _socket && remote == _client)
             RtcHost.AnswerBinding(socket, remote, check, _credentials.LocalKey);
-        return true;
     }
 
     private void OnHandshake()
@@ -218,7 +222,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         }
     }
 
-    /// <summary>Counts an authentic packet. Returns false if it was one too many.</summary>
+    /// <summary>Counts a packet of the client. Returns false if it was one too many.</summary>
     private bool CountPacket()
     {
         var second = _host.NowUs / 1_000_000;

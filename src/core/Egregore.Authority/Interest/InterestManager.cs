@@ -350,7 +350,8 @@ public sealed class InterestManager
             var sentAt = other.Sent.Newest;
             other.AckedAt = Math.Max(other.AckedAt, other.Sent.NewestCommon(acked));
             var isLost = other.AckedAt < sentAt && (acked.Newest > sentAt || Number - sentAt > ackTicks);
-            var isUrgent = isLost || sentAt < body.UrgentAt;
+            // A loss does not make a body urgent, since the viewer could claim any.
+            var isUrgent = sentAt < body.UrgentAt;
             var isPaced = !isUrgent && !other.IsLinked;
             other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
             var waits = other.IsLinked && !isAudit && !isUrgent;

@@ -64,6 +64,10 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         ChargeLoopTime(session.Connection?.Address ?? session.Address, started);
     }
 
+    /// <summary>Whether a player's held calls have to wait, as its queued commands do.</summary>
+    public bool HasUsedLoopTime(Session session) =>
+        !world.Loop.IsFinishing && budgets.HasUsedLoopTime(session.Connection?.Address ?? session.Address);
+
     public void OnSubscribe(Session session, ReadOnlySpan<byte> payload)
     {
         var code = session.IsMoving ? RefusalCode.None : _transactor.Replicator.Subscribe(session.Id, payload);

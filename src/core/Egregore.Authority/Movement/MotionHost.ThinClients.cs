@@ -14,19 +14,18 @@ internal sealed partial class MotionHost
         session.IsThin = false;
         // Its prediction starts from a state that is a round trip old.
         session.Inputs?.NeedsCorrection = true;
-        Reintroduce(session);
+        if (HasMesh)
+            Reintroduce(session);
     }
 
-    /// <summary>Tells the viewers of a player whether they can link to it.</summary>
-    private void Reintroduce(Session session)
+    /// <summary>A player has another client. Tells its viewers of its name, and whether they can link to it.</summary>
+    public void Reintroduce(Session session)
     {
-        if (!HasMesh || session.Handle == 0)
-            return;
         foreach (var viewer in _byHandle)
         {
             if (
                 viewer is { Connection: not null }
-                && _crowd.Knows(viewer.Handle, session.Handle)
+                && Sees(viewer, session)
                 && Introduce(session) is { } neighbour
             )
             {

@@ -126,11 +126,8 @@ internal sealed partial class MotionHost
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
             Place(session);
-        if (!session.IsThin)
-            return;
-        SendOwnState(session);
-        // Viewers of a player who has lingered or crossed a border know it already.
-        Reintroduce(session);
+        if (session.IsThin)
+            SendOwnState(session);
     }
 
     /// <summary>Shows a player of another zone, who has no connection here.</summary>
@@ -236,7 +233,8 @@ internal sealed partial class MotionHost
         SetState(session, _simulation.Avatars.Find(session.Peer));
         // OnJoin may have moved the player.
         session.MovedSinceKept |= session.Avatar!.Changes != AvatarChanges.None;
-        Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : 0, nowMs);
+        session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
+        Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
     }
 
     /// <summary>The tick after which a session's <see cref="Session.LastState"/> holds.</summary>
@@ -306,13 +304,8 @@ internal sealed partial class MotionHost
         }
     }
 
-    /// <summary>Whether two players are within sight of each other.</summary>
-    public bool Sees(Session one, Session other) =>
-        TryPosition(one, out var x, out var y, out var z)
-        && TryPosition(other, out var otherX, out var otherY, out var otherZ)
-        && Position
-            .FromRaw(x, y, z)
-            .IsWithinRaw(_options.Crowd.SightBlocks * 256, Position.FromRaw(otherX, otherY, otherZ));
+    /// <summary>Whether a viewer has been told of a player.</summary>
+    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _crowd.Knows(viewer.Handle, other.Handle);
 
     /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)

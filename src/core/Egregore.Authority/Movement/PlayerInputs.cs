@@ -75,6 +75,9 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>The earliest tick for the player's next call. Its calls keep their order.</summary>
     public long CallTick { get; set; }
 
+    /// <summary>The last tick in which the player's calls had to wait for its address's share of the loop.</summary>
+    public long PostponedTick { get; set; }
+
     /// <summary>Whether inputs wait for their tick.</summary>
     public bool IsWaiting => _latchedTick < NewestTick;
 
@@ -154,5 +157,7 @@ internal sealed class PlayerInputs : IInputSource
 /// Ticks that the server owes a player, because it was down or has handed the player to another zone.
 /// </summary>
 /// <param name="DeadlineMs">The ticks whose inputs have not come by then are lost.</param>
-/// <param name="QuietUntilTick">Ticks up to this one are from an outage, and fire no triggers.</param>
-internal sealed record CatchUp(long DeadlineMs, long QuietUntilTick);
+/// <param name="OutageEndTick">
+/// After an outage, the last tick that is owed. Those ticks fire no triggers. Null after a handoff.
+/// </param>
+internal sealed record CatchUp(long DeadlineMs, long? OutageEndTick);

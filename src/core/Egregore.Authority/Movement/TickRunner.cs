@@ -47,7 +47,7 @@ internal sealed class TickRunner
     private readonly Action<long> _runCalls;
     private readonly List<Session> _stepped = [];
 
-    // In the order of arrival. The rate limits bound them, since none waits for longer than the longest lead.
+    // In the order of arrival. The rate limits bound them, and so does an address's share of the loop.
     private readonly List<HeldCall> _calls = [];
 
     /// <param name="world">Runs the calls.</param>
@@ -62,7 +62,7 @@ internal sealed class TickRunner
         _simulation.Tick = _clock.TickAt(world.NowMs);
         _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world.Sessions, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
-        _runCalls = RunCalls;
+        _runCalls = tick => TakeCalls(only: null, runsThem: true, tick);
     }
 
     /// <summary>Whether the world has ticks. Without them, calls run as they arrive.</summary>
@@ -85,16 +85,16 @@ internal sealed class TickRunner
     /// <param name="owedSinceMs">
     /// The time of the avatar's state, if the server has kept the player waiting since.
     /// </param>
-    /// <param name="outageEndMs">Owed ticks before this time fire no triggers.</param>
+    /// <param name="outageEndMs">After an outage, when the player could have been back.</param>
     /// <param name="nowMs">The server's clock.</param>
-    public void Start(Session session, long? owedSinceMs, long outageEndMs, long nowMs)
+    public void Start(Session session, long? owedSinceMs, long? outageEndMs, long nowMs)
     {
         var tick = owedSinceMs is { } ms && HasTicks ? Math.Min(_clock.TickAt(ms), _simulation.Tick) : _simulation.Tick;
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
         {
             CatchUp =
                 tick < _simulation.Tick
-                    ? new CatchUp(nowMs + CatchUpMs, _clock.TickAt(Math.Min(outageEndMs, nowMs)))
+                    ? new CatchUp(nowMs + CatchUpMs, outageEndMs is { } endMs ? _clock.TickAt(endMs) : null)
                     : null,
         };
         var avatar = session.Avatar!;
@@ -111,7 +111,7 @@ internal sealed class TickRunner
     public void Add(Session session, IInputSource inputs)
     {
         session.Avatar!.Inputs = inputs;
-        session.History = _rewind.NewHistory();
+        session.History ??= _rewind.NewHistory();
         if (!_stepped.Contains(session))
             _stepped.Add(session);
     }
@@ -179,14 +179,7 @@ internal sealed class TickRunner
     /// <summary>
     /// Takes a player's calls out of the queue: to run them now, because it leaves, or to forget them.
     /// </summary>
-    public void DropCalls(Session session, bool runsThem)
-    {
-        for (var i = 0; i < _calls.Count; i++)
-        {
-            if (_calls[i].Session == session)
-                Take(i--, runsThem);
-        }
-    }
+    public void DropCalls(Session session, bool runsThem) => TakeCalls(session, runsThem, tick: 0);
 
     /// <summary>Runs the ticks that are due at a time.</summary>
     /// <param name="untilMs">Everything that arrived before it has been received.</param>
@@ -288,9 +281,9 @@ internal sealed class TickRunner
                 avatar,
                 next,
                 next == tick ? input : released,
-                next > owed.QuietUntilTick ? _world.Transactor.Scheduler : null
+                owed.OutageEndTick is null ? _world.Transactor.Scheduler : null
             );
-            if (avatar.Changes.HasFlag(AvatarChanges.Edited))
+            if (avatar.Changes.HasFlag(AvatarChanges.Edited) || next >= owed.OutageEndTick)
                 EndCatchUp(session);
         }
 
@@ -336,27 +329,38 @@ internal sealed class TickRunner
         }
     }
 
-    private void RunCalls(long tick)
+    /// <summary>Takes one player's calls out of the queue, or else all that may run in a tick.</summary>
+    private void TakeCalls(Session? only, bool runsThem, long tick)
     {
+        var kept = 0;
         for (var i = 0; i < _calls.Count; i++)
         {
-            if (_calls[i].Tick <= tick)
-                Take(i--, runs: true);
+            var call = _calls[i];
+            if (only is null ? !MayRun(call, tick) : call.Session != only)
+            {
+                _calls[kept++] = call;
+                continue;
+            }
+
+            if (runsThem)
+            {
+                _rewind.Begin(call.Session, call.Request);
+                _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
+                _rewind.End();
+            }
+
+            ArrayPool<byte>.Shared.Return(call.Request.Array!);
         }
+
+        _calls.RemoveRange(kept, _calls.Count - kept);
     }
 
-    private void Take(int index, bool runs)
+    private bool MayRun(in HeldCall call, long tick)
     {
-        var call = _calls[index];
-        _calls.RemoveAt(index);
-        if (runs)
-        {
-            _rewind.Begin(call.Session, call.Request);
-            _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
-            _rewind.End();
-        }
-
-        ArrayPool<byte>.Shared.Return(call.Request.Array!);
+        var inputs = call.Session.Inputs!;
+        if (call.Tick <= tick && _world.Commands.HasUsedLoopTime(call.Session))
+            inputs.PostponedTick = tick;
+        return call.Tick <= tick && inputs.PostponedTick != tick;
     }
 
     private readonly record struct HeldCall(Session Session, long Tick, ArraySegment<byte> Request, bool IsExcess);

@@ -14,6 +14,7 @@ namespace Egregore.Authority.Routing;
 internal sealed class Allowance(AuthorityOptions limits, long nowMs)
 {
     private const int ReportsPerSecond = 30;
+    private const int JoinBurst = 20;
 
     public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
     public TokenBucket Bytes = new(
@@ -27,6 +28,9 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
     public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
     public TokenBucket Chat = new(ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst, nowMs);
     public TokenBucket Offences = new(1, limits.OffencesMax, nowMs);
+
+    /// <summary>Each join costs the server and every neighbour. For the world's loop only.</summary>
+    public TokenBucket Joins = new(1, JoinBurst, nowMs);
 
     /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
     public long IntroductionsDueMs { get; set; }

@@ -38,6 +38,9 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Whether a batch is being read.</summary>
     public bool IsInBatch;
 
+    /// <summary>Whether a datagram is being read.</summary>
+    public bool IsInDatagram;
+
     /// <summary>The remote address; for limits only, never shown.</summary>
     public string Address { get; } = address;
 

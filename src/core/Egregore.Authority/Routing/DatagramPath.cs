@@ -107,7 +107,13 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
             ServerMeter.DatagramChannels.Add(1);
         (_isOpen, connection.LastReceivedMs) = (true, host.NowMs);
         BytesReceived += HeaderBytes + datagram.Length;
-        host.Receive(connection, datagram, datagram.Length);
+        lock (connection.Reading)
+        {
+            connection.IsInDatagram = true;
+            host.Receive(connection, datagram, datagram.Length);
+            connection.IsInDatagram = false;
+        }
+
         connection.Flush();
     }
 

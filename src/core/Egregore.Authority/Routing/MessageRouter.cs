@@ -96,6 +96,12 @@ internal sealed partial class MessageRouter(
             return;
         }
 
+        if (connection.IsInDatagram && (isRelayed || header.Kind is not (Kind.Batch or Kind.Inputs or Kind.SnapshotAck)))
+        {
+            Refuse(connection, RefusalCode.Malformed, header.Sequence, "a datagram has only inputs and acknowledgements");
+            return;
+        }
+
         if (connection.Session is not { } session)
         {
             Greet(connection, header, envelope.Payload);

@@ -25,7 +25,7 @@ internal sealed class Admission(
     // The earliest time whose movement this world can have lost before it started.
     private readonly long _downSinceMs = world.Transactor.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
 
-    // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
+    // Hellos of players who are between two zones or join too often: one for each connection, until its time is over.
     private readonly Queue<(Connection Connection, Greeting Greeting)> _waiting = [];
 
     public void RetryWaiting()
@@ -48,6 +48,12 @@ internal sealed class Admission(
 
         if (world.Zone is not null && !IsHere(connection, greeting))
             return;
+        if (_sessions.FindAllowance(greeting.Peer)?.Joins.TryTake(1, now) == false)
+        {
+            _waiting.Enqueue((connection, greeting));
+            return;
+        }
+
         // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
         world.RunTicks(now);
         _transactor.Tick(now);
@@ -139,7 +145,8 @@ internal sealed class Admission(
 
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(peer, name) : null;
         var opening = _transactor.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
-        if (old is not null && old.Id != opening.Session)
+        // A reload keeps the handle, by which shots at the player are rewound.
+        if (old is not null && old.Id != opening.Session && old.Id != opening.Replaces)
             world.Crowd?.Hide(old);
         if (opening.Code != RefusalCode.None)
         {
@@ -184,7 +191,7 @@ internal sealed class Admission(
         world.Status.OnJoin(now);
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
-        connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(peer) ?? connection.Allowance;
+        connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
         _transactor.Sessions.Find(session.Id)!.Feed.Budget = connection.Allowance.Subscriptions;
         connection.Session = session;
         session.Connection = connection;
@@ -193,6 +200,8 @@ internal sealed class Admission(
         world.Departures.ReportPresence(peer, isDropped: false, now);
         Welcome(session, opening.Resumed);
         world.Crowd?.Join(session, world.Zone?.Ghosts.Release(peer));
+        if (opening.Replaces != 0 || (hello.IsThin && world.Links.Policy != LinkPolicy.None))
+            world.Crowd?.Reintroduce(session);
         if (hello.SubscribesAll)
             SubscribeToAll(session);
         world.Sender.FlushLater(session);

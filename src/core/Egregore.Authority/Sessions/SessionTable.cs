@@ -50,8 +50,8 @@ internal sealed class SessionTable(AuthorityOptions options)
     /// <summary>Whether an address may have another session.</summary>
     public SlotResult Look(string address) => _places.Look(address);
 
-    /// <summary>Hands over the allowance that a key's last session has left; null if none is remembered.</summary>
-    public Allowance? TakeAllowance(PeerId peer) => _departed.Remove(peer, out var allowance) ? allowance : null;
+    /// <summary>The allowance of a key's session, or of its last one; null if none is remembered.</summary>
+    public Allowance? FindAllowance(PeerId peer) => Find(peer)?.Allowance ?? _departed.GetValueOrDefault(peer);
 
     public void Add(Session session)
     {
@@ -78,8 +78,9 @@ internal sealed class SessionTable(AuthorityOptions options)
             if (!session.IsSpectator)
                 _places.Return(session.Address);
             _all = [.. _all.Where(other => other != session)];
+            _departed.Remove(session.Peer);
             if (session.Allowance is { } allowance)
-                _departed[session.Peer] = allowance;
+                _departed.Add(session.Peer, allowance);
             if (_departed.Count > options.SessionsMax)
                 _departed.RemoveAt(0);
         }

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
@@ -20,19 +18,13 @@ namespace Egregore.Server.Sockets;
 /// </remarks>
 internal sealed partial class UdpServer : IDisposable
 {
-    private const int NamesMax = 16;
-    private const int AddressesMax = 4;
-    private static readonly TimeSpan NameLifetime = TimeSpan.FromMinutes(1);
-
     private readonly Lock _lock = new();
     private readonly ServerOptions _options;
-    private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly bool _announcesStun;
     private readonly bool _hasTicks;
     private readonly Lazy<RtcCertificate> _certificate = new(() => RtcCertificate.Generate());
-    private readonly ConcurrentDictionary<string, (IPAddress[] Addresses, DateTimeOffset Expires)> _names = new();
-    private Task _lookup = Task.CompletedTask;
+    private readonly NameCache _names;
     private RtcHost? _host;
     private bool _hasTried;
     private volatile bool _lacksOpenSsl;
@@ -46,7 +38,7 @@ internal sealed partial class UdpServer : IDisposable
         ILogger<UdpServer> log
     )
     {
-        (_options, _time, _log, _hasTicks) = (options, time, log, definition.Motion is not (null or Still));
+        (_options, _names, _log, _hasTicks) = (options, new(time, Dns.GetHostAddressesAsync), log, definition.Motion is not (null or Still));
         _announcesStun =
             LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
             && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
@@ -73,7 +65,7 @@ internal sealed partial class UdpServer : IDisposable
         var name = (_options.UdpHost.Length > 0 ? _options.UdpHost : context.Request.Host.Host).ToLowerInvariant();
         connection.Datagrams = new Path(this, name, connection, host);
         // The lookup has usually ended when the offer arrives.
-        Resolve(name);
+        _names.Resolve(name, connection.Address);
     }
 
     public void Dispose()
@@ -131,46 +123,11 @@ internal sealed partial class UdpServer : IDisposable
         return null;
     }
 
-    /// <summary>
-    /// The known addresses of a name. Not every browser takes a name as a candidate. A client chooses its Host header,
-    /// and a lookup blocks a thread, so only one runs at a time, and no name evicts another.
-    /// </summary>
-    private IPAddress[] Resolve(string name)
-    {
-        if (IPAddress.TryParse(name, out var literal))
-            return [literal];
-        lock (_lock)
-        {
-            var isDue = _names.TryGetValue(name, out var known)
-                ? _time.GetUtcNow() >= known.Expires
-                : _names.Count < NamesMax;
-            if (isDue && _lookup.IsCompleted)
-                _lookup = LookUpAsync(name);
-            return known.Addresses ?? [];
-        }
-    }
-
-    private async Task LookUpAsync(string name)
+    private RtcDatagramChannel? TryAccept(string offer, IPAddress[] addresses, RtcDatagramHandler onMessage)
     {
         try
         {
-            _names[name] = (
-                [.. (await Dns.GetHostAddressesAsync(name)).Take(AddressesMax)],
-                _time.GetUtcNow() + NameLifetime
-            );
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            // The last addresses stay. Without any, offers are declined, which egregore.udp.offers shows.
-            await Task.Delay(TimeSpan.FromSeconds(1), _time);
-        }
-    }
-
-    private RtcDatagramChannel? TryAccept(string offer, string name, RtcDatagramHandler onMessage)
-    {
-        try
-        {
-            return Resolve(name) is { Length: > 0 } addresses
+            return addresses.Length > 0
                 ? new RtcDatagramChannel(_host!, _certificate.Value, offer, addresses, onMessage)
                 : null;
         }
@@ -209,7 +166,7 @@ internal sealed partial class UdpServer : IDisposable
         private RtcDatagramChannel? _channel;
 
         protected override string? Accept(string offer) =>
-            (_channel = server.TryAccept(offer, name, OnMessage))?.Answer;
+            (_channel = server.TryAccept(offer, server._names.Resolve(name, _connection.Address), OnMessage))?.Answer;
 
         protected override void Send(ReadOnlySpan<byte> datagram) => _channel?.Send(datagram);
 

@@ -22,6 +22,9 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     // Below the least retransmission timeout of browsers, 400 ms.
     private const long AckDelayUs = 250_000;
 
+    // An echo is outside the limits of the caller, who never sees it.
+    private const long HeartbeatIntervalUs = 1_000_000;
+
     private const int PacketBytesMax = 1_188;
     private const int DataFixedBytes = 12;
     private const uint WindowBytes = 1 << 20;
@@ -32,6 +35,7 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     private uint _peerTag;
     private uint _receivedTsn;
     private uint _sentTsn;
+    private long _heartbeatDueUs;
     private bool _isEstablished;
     private bool _hasPeerGaps;
 
@@ -65,7 +69,8 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
                     _isEstablished = true;
                     Reply(ChunkType.CookieAck, []);
                     return;
-                case ChunkType.Heartbeat when value.Length <= MessageBytesMax:
+                case ChunkType.Heartbeat when value.Length <= MessageBytesMax && nowUs >= _heartbeatDueUs:
+                    _heartbeatDueUs = nowUs + HeartbeatIntervalUs;
                     Reply(ChunkType.HeartbeatAck, value);
                     return;
                 case ChunkType.Data or ChunkType.ForwardTsn when value.Length >= sizeof(uint):
