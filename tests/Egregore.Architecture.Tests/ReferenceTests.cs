@@ -239,6 +239,7 @@ public sealed class ReferenceTests
         ["Egregore.Bench"] =
         [
             "Egregore.Language",
+            "CoinRush",
             "VoxelArena",
             "Egregore.Bench.Budget",
             "Egregore.Bench.Fight",

@@ -5,7 +5,7 @@ using Egregore.Bench;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary><c>egregore bench</c> as a person or a script calls it, without measuring anything.</summary>
+/// <summary><c>egregore bench</c> as a person or a script calls it.</summary>
 [Trait("Suite", "Full")]
 public sealed class BenchCommandTests
 {
@@ -31,6 +31,33 @@ public sealed class BenchCommandTests
         Assert.Equal("crdt", line.GetProperty("name").GetString());
         Assert.Equal(JsonValueKind.Null, line.GetProperty("value").ValueKind);
         Assert.Contains("apt-get install nodejs", line.GetProperty("missing").GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_area_net_measures_both_transports_or_says_that_it_needs_root()
+    {
+        string[] arguments = ["bench", "net", "--json", "--quick", "--repeats", "1"];
+
+        (var exit, var output) = await RunAsync(arguments, Environment.GetEnvironmentVariable("PATH"), seconds: 300);
+
+        if (!Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
+        {
+            Assert.Equal(69, exit);
+            Assert.Contains("run it as root", output, StringComparison.Ordinal);
+            return;
+        }
+
+        Assert.True(exit == 0, output);
+        var lines = output.Trim().Split('\n').Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToArray();
+        Assert.Equal(
+            ["net.input_p99_ms", "net.late", "net.packet_us"],
+            lines.Select(line => line.GetProperty("name").GetString())
+        );
+        // No input is faster than the link.
+        Assert.True(lines[0].GetProperty("value").GetDouble() >= 30, output);
+        Assert.True(lines[0].GetProperty("peerValue").GetDouble() >= 30, output);
+        // An input whose arrival was not matched counts as late.
+        Assert.True(lines[1].GetProperty("value").GetDouble() < 1, output);
     }
 
     [Fact]
@@ -60,13 +87,16 @@ public sealed class BenchCommandTests
     }
 
     /// <summary>Runs the command line on a machine without any other program.</summary>
-    private static async Task<(int Exit, string Output)> RunAsync(params string[] arguments)
+    private static Task<(int Exit, string Output)> RunAsync(params string[] arguments) =>
+        RunAsync(arguments, path: "", seconds: 60);
+
+    private static async Task<(int Exit, string Output)> RunAsync(string[] arguments, string? path, int seconds)
     {
         var dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
         var start = new ProcessStartInfo(dotnet, [ServerProcess.Cli, .. arguments]) { RedirectStandardOutput = true };
-        start.Environment["PATH"] = "";
+        start.Environment["PATH"] = path;
         using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(seconds));
         var output = await process.StandardOutput.ReadToEndAsync(limit.Token);
         await process.WaitForExitAsync(limit.Token);
         return (process.ExitCode, output);

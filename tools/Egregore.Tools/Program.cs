@@ -7,6 +7,7 @@ return await EgregoreCli.RunAsync(
     new SimulateCommand(),
     new BenchCommand(),
     new BenchHelpersCommand(),
+    new BenchNetCommand(),
     new BenchRtcPeerCommand(),
     new WasmCommand()
 );

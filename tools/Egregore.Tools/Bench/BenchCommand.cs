@@ -21,7 +21,7 @@ internal sealed class BenchCommand : Command
 
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster: a short run that only shows that the benchmark works",
+        Description = "cluster, net: a short run that only shows that the benchmark works",
     };
     private readonly Option<RoomPart?> _part = new("--part")
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Egregore.Bench.Durability;
 using Egregore.Bench.Games;
+using Egregore.Bench.Net;
 using Egregore.Bench.Nodes;
 using Egregore.Bench.WebRtc;
 using Egregore.Bench.Work;
@@ -44,6 +45,7 @@ public sealed class BenchRunner
             new KernelsArea(),
             new LedgerArea(),
             new MeshArea(),
+            new NetArea(),
             new NpcsArea(),
             new PreferencesArea(),
             new RoomArea(),

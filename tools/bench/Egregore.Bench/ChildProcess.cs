@@ -34,6 +34,27 @@ internal sealed class ChildProcess : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
+    /// <summary>The command line of this program, the CLI: its host and its library.</summary>
+    /// <exception cref="BenchException">The running program is not the CLI.</exception>
+    public static string[] Cli
+    {
+        get
+        {
+            var library = Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll");
+            if (!File.Exists(library))
+            {
+                throw new BenchException(
+                    "this area starts servers and bots as processes of their own: run it as 'egregore bench'."
+                );
+            }
+
+            var path = Environment.ProcessPath;
+            return [Path.GetFileNameWithoutExtension(path) == "dotnet" ? path! : "dotnet", library];
+        }
+    }
+
+    public int Id => _process.Id;
+
     /// <summary>Starts a program.</summary>
     /// <exception cref="BenchException">It was not found.</exception>
     public static ChildProcess Start(
@@ -68,6 +89,7 @@ internal sealed class ChildProcess : IAsyncDisposable
             var getIt = program switch
             {
                 "node" or "npm" or "npm.cmd" => "apt-get install nodejs npm (Node.js 20 or later)",
+                "ip" => "apt-get install iproute2",
                 _ => $"apt-get install {program}",
             };
             throw new BenchException($"{program} was not found; get it: {getIt}", missing);
@@ -76,20 +98,7 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     /// <summary>Starts this program, the CLI, once more.</summary>
     /// <exception cref="BenchException">The running program is not the CLI.</exception>
-    public static ChildProcess StartCli(params string[] arguments)
-    {
-        var library = Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll");
-        if (!File.Exists(library))
-        {
-            throw new BenchException(
-                "this area starts servers and bots as processes of their own: run it as 'egregore bench'."
-            );
-        }
-
-        var host =
-            Environment.ProcessPath is { } path && Path.GetFileNameWithoutExtension(path) == "dotnet" ? path : "dotnet";
-        return Start(host, [library, .. arguments]);
-    }
+    public static ChildProcess StartCli(params string[] arguments) => Start(Cli[0], [Cli[1], .. arguments]);
 
     /// <summary>
     /// User and system time of the whole process so far, in seconds, from <c>/proc/PID/stat</c>, to a hundredth of a

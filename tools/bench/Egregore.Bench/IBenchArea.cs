@@ -30,7 +30,7 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>How often a measure is repeated; the median counts.</summary>
     public int Repeats { get; init; } = 3;
 
-    /// <summary>Whether the area <c>cluster</c> only shows that it runs. Its figures then mean nothing.</summary>
+    /// <summary>Whether <c>cluster</c> and <c>net</c> only show they run. The figures then mean nothing.</summary>
     public bool IsQuick { get; init; }
 
     /// <summary>The one part of the area <c>room</c> to run; null: all.</summary>

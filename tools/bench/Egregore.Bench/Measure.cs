@@ -13,7 +13,7 @@ namespace Egregore.Bench;
 /// <param name="Value">Ours; null where the whole area could not run.</param>
 /// <param name="Peer">What it is measured against; null: nothing.</param>
 /// <param name="PeerValue">The peer's; null without one.</param>
-/// <param name="Ratio">Ours against the peer's, above 1 where ours is better; null without a peer.</param>
+/// <param name="Ratio">Ours against the peer's, above 1 where ours is better; null if there is no finite one.</param>
 /// <param name="Note">What was compared: versions, settings, load.</param>
 public sealed record Measure(
     string Name,
@@ -89,10 +89,10 @@ public sealed record Measure(
     /// <summary>One line for a person.</summary>
     public override string ToString()
     {
-        var ours = Value is null ? $"{Name, -20}" : $"{Name, -20} {Value, 14:#,0.###} {Unit}{Range(Low, High)}";
+        var ours = Value is null ? $"{Name, -20}" : $"{Name, -20} {Value, 14:#,0.#####} {Unit}{Range(Low, High)}";
         var beside = PeerValue is null
             ? ""
-            : $"   {Ratio:0.##}x {Peer} ({PeerValue:#,0.###}{Range(PeerLow, PeerHigh)})";
+            : $"   {Ratio:0.##x} {Peer} ({PeerValue:#,0.#####}{Range(PeerLow, PeerHigh)})";
         return Missing is null ? $"{ours}{beside}   ({Note})" : $"{ours}   MISSING: {Missing}   ({Note})";
     }
 
@@ -105,10 +105,15 @@ public sealed record Measure(
         double ratio,
         string note
     ) =>
-        new Measure(name, unit, Round(value.Middle), peer, Round(peerValue.Middle), Round(ratio), note).WithSpread(
-            value,
-            peerValue
-        );
+        new Measure(
+            name,
+            unit,
+            Round(value.Middle),
+            peer,
+            Round(peerValue.Middle),
+            double.IsFinite(ratio) ? Round(ratio) : null,
+            note
+        ).WithSpread(value, peerValue);
 
     private Measure WithSpread(Figure value, Figure? peer) =>
         this with
@@ -120,7 +125,16 @@ public sealed record Measure(
         };
 
     private static string Range(double? low, double? high) =>
-        low is null ? "" : string.Create(CultureInfo.CurrentCulture, $" [{low:#,0.###} to {high:#,0.###}]");
+        low is null ? "" : string.Create(CultureInfo.CurrentCulture, $" [{low:#,0.#####} to {high:#,0.#####}]");
 
-    private static double Round(double value) => Math.Abs(value) >= 100 ? Math.Round(value) : Math.Round(value, 3);
+    private static double Round(double value) =>
+        Math.Round(
+            value,
+            Math.Abs(value) switch
+            {
+                >= 100 => 0,
+                >= 0.1 => 3,
+                _ => 5,
+            }
+        );
 }

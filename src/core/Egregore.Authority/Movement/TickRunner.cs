@@ -148,8 +148,11 @@ internal sealed class TickRunner
             if (tick <= inputs.NewestTick || (inputs.CatchUp is not null && TryCatchUp(session, tick, runs.Input)))
                 continue;
             inputs.Add(tick, runs.Input, tick == last ? runs.Header : 0, isOwed ? tick : Math.Max(tick, nextTick));
-            inputs.NeedsCorrection |= !isOwed && tick < nextTick;
-            if (!isOwed && !(inputs.Closest?.EarlyMs <= earlyMs))
+            if (isOwed)
+                continue;
+            ServerMeter.InputEarlyMs.Record(earlyMs);
+            inputs.NeedsCorrection |= tick < nextTick;
+            if (!(inputs.Closest?.EarlyMs <= earlyMs))
                 inputs.Closest = (tick, earlyMs);
         }
     }

@@ -57,6 +57,11 @@ internal static class ServerMeter
         "{correction}",
         "Corrections of players whose prediction differed from the server's state"
     );
+    public static readonly Histogram<long> InputEarlyMs = Meter.CreateHistogram<long>(
+        "egregore.motion.input_margin",
+        "ms",
+        "How long before its tick an input arrived; at 0 or less, it was late"
+    );
     public static readonly Counter<long> Proofs = Meter.CreateCounter<long>(
         "egregore.proofs",
         "{proof}",

@@ -1,0 +1,26 @@
+namespace Egregore.Bench.Net;
+
+/// <summary>Runs the frames of many clients on one thread, evenly out of step, as separate machines would be.</summary>
+internal static class Frames
+{
+    public const int RateHz = 60;
+
+    /// <summary>Calls <paramref name="frame"/> with each client's index in turn, until it is stopped.</summary>
+    public static Task RunAsync(int clients, Action<int> frame, CancellationToken stop) =>
+        Task.Factory.StartNew(
+            () =>
+            {
+                var startUs = Libc.NowUs;
+                for (var turn = 0L; !stop.IsCancellationRequested; turn++)
+                {
+                    var dueUs = startUs + (turn * 1_000_000 / (RateHz * clients));
+                    // After a stall, a client skips the frames that it has missed.
+                    if (Libc.NowUs - dueUs > 1_000_000 / RateHz)
+                        continue;
+                    Libc.WaitUntil(dueUs);
+                    frame((int)(turn % clients));
+                }
+            },
+            TaskCreationOptions.LongRunning
+        );
+}

@@ -1,0 +1,40 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Egregore.Bench.Net;
+
+/// <summary>The calls of 64-bit Linux that .NET has no API for.</summary>
+internal static partial class Libc
+{
+    public const short PollIn = 1;
+
+    /// <summary>The time on <see cref="Stopwatch"/>'s clock, in microseconds.</summary>
+    public static long NowUs => (long)Stopwatch.GetElapsedTime(0).TotalMicroseconds;
+
+    /// <summary>Waits for a time, or until a file is ready. .NET's own waits count whole milliseconds.</summary>
+    public static void WaitUntil(long dueUs, Span<PollFile> files = default)
+    {
+        var waitUs = Math.Max(0, dueUs - NowUs);
+        if (waitUs > 0 || !files.IsEmpty)
+            _ = ppoll(files, (nuint)files.Length, [waitUs / 1_000_000, waitUs % 1_000_000 * 1_000], 0);
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int setns(SafeHandle file, int type);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int ioctl(SafeHandle file, nuint request, Span<byte> argument);
+
+    [LibraryImport("libc")]
+    public static partial nint read(SafeHandle file, Span<byte> to, nint length);
+
+    [LibraryImport("libc")]
+    public static partial nint write(SafeHandle file, ReadOnlySpan<byte> from, nint length);
+
+    [LibraryImport("libc")]
+    private static partial int ppoll(Span<PollFile> files, nuint count, ReadOnlySpan<long> timeout, nint signals);
+
+    /// <summary>struct pollfd.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly record struct PollFile(int Descriptor, short Events, short Ready = 0);
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Egregore.Server;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Egregore.Bench.Net;
+
+/// <summary>
+/// The processes that the area <c>net</c> starts. Each writes a line when it is ready, answers each line of its input
+/// with a line of JSON, and ends with its input.
+/// </summary>
+public static class NetProgram
+{
+    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    /// <summary>Runs one of them.</summary>
+    public static Task RunAsync(string[] arguments) =>
+        arguments switch
+        {
+            ["server", var data, var udp] => InputDelay.ServeAsync(data, bool.Parse(udp)),
+            ["players", var udp] => InputDelay.PlayAsync(bool.Parse(udp)),
+            ["transport", var data] => TransportServer.RunAsync(data),
+            _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
+        };
+
+    internal static Task<EgregoreServer> ServeAsync(
+        ServerOptions options,
+        Action<IServiceCollection>? services = null
+    ) =>
+        EgregoreServer.StartAsync(
+            new CoinRush(),
+            options with
+            {
+                DirectLinks = false,
+                Log = false,
+                PagesFolder = "",
+                BrowserFolder = "",
+                // All clients have one address, and join at once.
+                RequestUnitsPerSecond = 1_000_000,
+            },
+            services
+        );
+
+    /// <summary>Writes the first line, and then a report for each line of input.</summary>
+    internal static void Answer<T>(string ready, Func<T> report)
+    {
+        Console.WriteLine(ready);
+        while (Console.ReadLine() is not null)
+            Console.WriteLine(JsonSerializer.Serialize(report()));
+    }
+
+    internal static async Task<T> AskAsync<T>(ChildProcess process, CancellationToken cancellation)
+    {
+        await process.WriteAsync("").ConfigureAwait(false);
+        return JsonSerializer.Deserialize<T>(
+            await process.ReadAsync("", Patience, cancellation).ConfigureAwait(false)
+        )!;
+    }
+}
