@@ -53,18 +53,22 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     }
 
     [Fact]
-    public async Task Asking_where_a_room_is_costs_its_start_unless_it_runs()
+    public async Task Asking_where_a_room_is_costs_its_start_once_and_nothing_after_its_node_has_stopped()
     {
         var game = typeof(Parlour).Assembly.Location;
-        using var node = await Node.StartAsync(postgres.Database, game, "--set", "RequestUnitsPerSecond=100");
-        using var http = new HttpClient { BaseAddress = node.Address };
+        using var first = await Node.StartAsync(postgres.Database, game);
+        Assert.Equal(20, await CountAnswersAsync(first, 20, i => $"old-{i}"));
+        using var second = await Node.StartAsync(postgres.Database, game, "--set", "RequestUnitsPerSecond=100");
+        first.Stop();
+        await first.EndAsync();
 
-        Assert.Equal(1, await CountAnswersAsync(1, _ => "known"));
-        Assert.Equal(30, await CountAnswersAsync(30, _ => "known"));
-        Assert.InRange(await CountAnswersAsync(30, i => $"new-{i}"), 1, 12);
+        Assert.Equal(20, await CountAnswersAsync(second, 20, i => $"old-{i}"));
+        Assert.Equal(30, await CountAnswersAsync(second, 30, _ => "shared"));
+        Assert.InRange(await CountAnswersAsync(second, 30, i => $"new-{i}"), 1, 12);
 
-        async Task<int> CountAnswersAsync(int requests, Func<int, string> room)
+        static async Task<int> CountAnswersAsync(Node node, int requests, Func<int, string> room)
         {
+            using var http = new HttpClient { BaseAddress = node.Address };
             var asked = Enumerable
                 .Range(0, requests)
                 .Select(i => http.GetAsync(new Uri($"where/{room(i)}", UriKind.Relative)));

@@ -132,7 +132,9 @@ internal sealed class ClusterNodes(
 
     public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
 
-    public Task<bool> IsAwakeAsync(string room, CancellationToken cancel) => rooms.IsAwakeAsync(room, cancel);
+    // The database knows of a start only when it is over, and whoever joins a search starts nothing.
+    public async Task<bool> IsAwakeAsync(string room, CancellationToken cancel) =>
+        await rooms.IsAwakeAsync(room, cancel) || _searches.ContainsKey(room);
 
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
         AskAsync(
