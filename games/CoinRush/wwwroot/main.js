@@ -15,14 +15,11 @@ const inUnits = (pixels) => (40 * pixels) / canvas.clientWidth;
 for (const type of ['pointerdown', 'pointermove', 'pointerup', 'pointercancel'])
   canvas.addEventListener(type, (e) => (finger = e.buttons ? { x: inUnits(e.offsetX), y: inUnits(e.offsetY) } : null));
 
-world.move(() => {
+world.onFrame(() => {
   const x = finger ? finger.x - world.me.x : held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft');
   const y = finger ? finger.y - world.me.y : held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp');
   const length = Math.max(1, Math.hypot(x, y));
-  return { x: (127 * x) / length, y: (127 * y) / length };
-});
-
-world.onFrame(() => {
+  world.move({ x: (127 * x) / length, y: (127 * y) / length });
   const near = world.coins.find((coin) => Math.hypot(coin.x - world.me.x, coin.y - world.me.y) < 1);
   if (near) world.take(near.id).catch(() => {});
 
