@@ -217,6 +217,8 @@ internal sealed partial class Deployment : IDisposable
                     ("--cluster", _) => $"{word};{_postgres.Database}",
                     _ => word,
                 });
+        // The guide has the game's appsettings.json say this.
+        environment["Egregore__Accounts__SignInPages"] = $"{Address}/";
         _processes.Add(new(_folder, _folder, [ServerProcess.Cli, "serve", .. arguments], variables: environment));
         await _processes[^1].SaysAsync("Open it in two windows");
     }
