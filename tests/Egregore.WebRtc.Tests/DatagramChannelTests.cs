@@ -136,7 +136,13 @@ public sealed class DatagramChannelTests : IDisposable
         writer.AddText(StunAttribute.Username, Regex.Match(_served.Answer, "ufrag:(.+)\r").Groups[1] + ":name");
 
         for (var i = 0; i < 10_000; i++)
-            _server.Dispatch(_server.Sockets[0], WebRtc.Ice.TransportAddress.From(IPAddress.Loopback, 9), check.AsSpan(0, writer.Length));
+        {
+            _server.Dispatch(
+                _server.Sockets[0],
+                WebRtc.Ice.TransportAddress.From(IPAddress.Loopback, 9),
+                check.AsSpan(0, writer.Length)
+            );
+        }
 
         Assert.Equal((0, 0), (_server.ConnectionCount, _server.StunDropped));
     }
@@ -174,6 +180,7 @@ public sealed class DatagramChannelTests : IDisposable
         {
             var writer = new PacketWriter(buffer);
             for (var chunks = random.Next(4); chunks > 0; chunks--)
+            {
                 random.NextBytes(
                     writer.Chunk(
                         types[random.Next(types.Length)],
@@ -181,6 +188,8 @@ public sealed class DatagramChannelTests : IDisposable
                         random.Next(i % 2 == 0 ? 20 : 1_300)
                     )
                 );
+            }
+
             var (packet, before) = (buffer[..random.Next(i % 5 == 0 ? 0 : writer.Length, writer.Length + 1)], replies);
 
             association.Receive(packet, nowUs: i);

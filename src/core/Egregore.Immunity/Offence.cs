@@ -15,7 +15,7 @@ public enum Offence : byte
     /// <summary>Sending its peers other inputs than the server.</summary>
     Equivocation,
 
-    /// <summary>Not signing the inputs that it sends to its peers, or signing others.</summary>
+    /// <summary>Signing other inputs than it has sent to its peers.</summary>
     Withholding,
 
     /// <summary>Sending its peers inputs late, or not at all. A bad link looks the same.</summary>

@@ -554,13 +554,11 @@ public sealed class ClientCore
     {
         var tickMs = 1_000.0 / Rules.TickRateHz;
         var knownMs =
-            JitterMs
-            + (
-                neighbour.Path == NeighbourPath.Direct
-                    ? Exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs
-                    : Math.Max(0, TruthRttMs / 2)
-                        + (Math.Ceiling((double)Rules.TickRateHz / Server.SendRateHz) * tickMs)
-            );
+            Math.Max(0, TruthRttMs / 2) + (Math.Ceiling((double)Rules.TickRateHz / Server.SendRateHz) * tickMs);
+        // The peer chooses when its inputs arrive, so that can only shorten the delay.
+        if (neighbour.Path == NeighbourPath.Direct)
+            knownMs = Math.Min(knownMs, Exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs);
+        knownMs += JitterMs;
         var leadMs = Player.Lead.OffsetMs - TruthOffsetMs;
         return Math.Max(
             0,

@@ -144,7 +144,8 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
-    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left.
+    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left,
+    /// is in another zone, or has not connected since a handoff or a restart.
     /// </summary>
     /// <exception cref="NotSupportedException">The game's motion does not override <c>Teleport</c>.</exception>
     public void Teleport(PeerId player, Position destination)

@@ -259,20 +259,30 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void Calling_every_input_a_rest_does_not_spare_the_signature()
+    public void Old_ticks_under_a_promise_do_not_make_a_viewer_draw_later_than_from_the_server()
     {
-        _mallory.Client.Filter = (to, message, send) =>
-        {
-            var sent = Received.Of(message);
-            if (!to.IsNone && sent.Kind == Kind.Inputs)
-                send(Envelopes.Write(Kind.Inputs, sent.Sequence, [1, .. sent.Payload[1..]]));
-            else if (sent.Kind != Kind.SignedInputs)
-                send(message);
-        };
         _mallory.Stop();
-        Play(seconds: 8.5);
+        _world.Advance(seconds: 2);
+        Intercept(Kind.Inputs, (_, _) => { });
+        for (var i = 0; i < 100; i++, _world.Advance(seconds: 0.05))
+        {
+            var tick = (uint)(_mallory.ClientCore.Player.Tick - Math.Min(i / 2, 18));
+            _ada.ClientCore.ReceiveLink(
+                _mallory.Id,
+                Envelopes.Write(Kind.Inputs, tick, [20, 0, 0, 0, 1, 0, 0]),
+                _ada.Client.NowMs
+            );
+            _ada.Draws(_mallory);
+        }
 
-        Assert.NotNull(Seen.CheatedAtMs);
+        var before = _ada.Draws(_mallory);
+        _mallory.Client.Filter = null;
+        _mallory.Move(Right);
+        for (var frame = 0; frame < 20; frame++, _world.Advance(seconds: 0.01))
+            _ada.Draws(_mallory);
+
+        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+        Assert.NotEqual(before, _ada.Draws(_mallory));
     }
 
     [Fact]
@@ -287,21 +297,17 @@ public sealed class ExchangeTests
         Assert.NotNull(Seen.CheatedAtMs);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Inputs_without_a_valid_signature_are_a_fault(bool isForged)
+    [Fact]
+    public void A_signature_that_does_not_verify_is_ignored()
     {
         Intercept(Kind.SignedInputs, (message, send) =>
         {
-            var forged = message.As<SignedInputs>() with { Signature = new byte[EnvelopeCodec.SignatureBytes] };
-            if (isForged)
-                send(Envelopes.Write(Kind.SignedInputs, 0, forged.ToArray()));
+            var forged = message.As<SignedInputs>() with { Inputs = new byte[] { 0, 0, 0, 0, 9, 5, 5 } };
+            send(Envelopes.Write(Kind.SignedInputs, 0, forged.ToArray()));
         });
-        Play(seconds: 8.5);
+        Play(seconds: 5);
 
-        Assert.NotNull(Seen.CheatedAtMs);
-        Assert.Empty(_world.Conduct().Incidents);
+        Assert.Equal(0, Seen.Faults);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore.Authority.Tests.Support;
+using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
@@ -8,22 +9,37 @@ using static Egregore.Authority.Tests.Movement.YardWorld;
 
 namespace Egregore.Authority.Tests.Movement;
 
-/// <summary>Mallory's client is written from scratch, and uses connections, calls and acknowledgements as weapons.</summary>
+/// <summary>Mallory's own client abuses connections, calls and acknowledgements.</summary>
 public sealed class ModifiedClientTests
 {
     private const string Attacker = "203.0.113.1";
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Reconnecting_does_not_dodge_shots(bool isReload)
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(false, 15)]
+    public void Neither_reconnecting_nor_a_crowd_of_keys_dodges_shots(bool isReload, int keys)
     {
         var moves = new TopDown { Speed = 6, RewindMs = 250 };
-        var world = Yard.Start(() => new() { Moves = moves, Spawn = Position.At(50, 50) }, false, new() { LatencyMs = 40 });
+        var world = Yard.Start(
+            () => new() { Moves = moves, Spawn = Position.At(50, 50) },
+            false,
+            new() { LatencyMs = 40 }
+        );
         var (ada, mallory) = (world.Join("Ada"), new Bot(world));
         mallory.Play(tick => tick / 16 % 2 == 0 ? Right : Left, tick => tick % 20 == 0, isReload);
+        for (var i = 0; i < keys; i++)
+            new Bot(world).Play(_ => default, _ => false);
         world.Advance(seconds: 4);
         List<Position> aimed = [];
+        // The arguments of a shot at an angle do not name the target, so it is not listed first.
+        ada.Client.Filter = (_, message, send) =>
+        {
+            var sent = Received.Of(message);
+            if (sent.Kind == Kind.Action && keys > 0 && sent.As<ActionRequest>() is var call)
+                message = Envelopes.Write(Kind.Action, 0, (call with { Seen = call.Seen.RemoveAt(1) }).ToArray());
+            send(message);
+        };
 
         for (var shot = 0; shot < 100; shot++, world.Advance(seconds: 0.107))
         {
@@ -33,7 +49,7 @@ public sealed class ModifiedClientTests
 
         world.Advance(seconds: 1);
         var hits = aimed.Zip(world.Rows<Yard.Note>()).Count(shot => Math.Abs(shot.First.RawX - shot.Second.X) <= 128);
-        Assert.InRange(mallory.Welcomes, 15, 17);
+        Assert.InRange(mallory.Welcomes, 15, 19);
         Assert.InRange(hits, 98, 100);
     }
 
@@ -129,7 +145,12 @@ public sealed class ModifiedClientTests
         var world = Yard.Start(() => new());
         var mallory = world.Join("Mallory");
         world.Advance(seconds: 2);
-        var call = new ActionRequest { Request = 1, Reducer = Yard.Calls.Mark().Reducer, Arguments = Yard.Calls.Mark().Arguments };
+        var call = new ActionRequest
+        {
+            Request = 1,
+            Reducer = Yard.Calls.Mark().Reducer,
+            Arguments = Yard.Calls.Mark().Arguments,
+        };
 
         mallory.Client.Connection!.SendDatagram(Envelopes.Write(Kind.Action, 0, call.ToArray()));
         world.Advance(seconds: 1);
@@ -165,7 +186,8 @@ public sealed class ModifiedClientTests
 
         public long Tick => Clock.TickAt(_world.NowMs);
 
-        public Position OnServer => _world.World(null).Definition.Motion!.Position(_world.Sessions().Find(Id)!.LastState);
+        public Position OnServer =>
+            _world.World(null).Definition.Motion!.Position(_world.Sessions().Find(Id)!.LastState);
 
         public void Connect(bool resumes)
         {
@@ -178,7 +200,16 @@ public sealed class ModifiedClientTests
             _connection.SendToServer(Envelopes.Write(kind, (uint)sequence, payload));
 
         public void Call(ReducerCall call, long tick) =>
-            Send(Kind.Action, new ActionRequest { Request = ++_request, Reducer = call.Reducer, Arguments = call.Arguments, Tick = (uint)tick }.ToArray());
+            Send(
+                Kind.Action,
+                new ActionRequest
+                {
+                    Request = ++_request,
+                    Reducer = call.Reducer,
+                    Arguments = call.Arguments,
+                    Tick = (uint)tick,
+                }.ToArray()
+            );
 
         public void Inputs(long last, TopDownInput input, int ticks = 1) =>
             Send(Kind.Inputs, [0, 0, 0, 0, (byte)ticks, (byte)input.X, (byte)input.Y], last);
@@ -203,9 +234,9 @@ public sealed class ModifiedClientTests
                 _world.Clock.After(Clock.TimeOf(tick) + afterMs - Network.LatencyMs - _world.NowMs, send);
         }
 
-        public void Received(VirtualConnection connection, byte[] message)
+        void IVirtualClient.Received(VirtualConnection connection, byte[] message)
         {
-            var received = Server.Tests.Support.Received.Of(message);
+            var received = Received.Of(message);
             if (received.Kind == Kind.Welcome)
                 (_session, Welcomes) = (received.As<Welcome>().Session, Welcomes + 1);
             if (received.Kind == Kind.Refusal)

@@ -145,6 +145,8 @@ internal sealed class Puppet : IClientCoreHost
             batch.TryNext(out var part);
 
         )
+        {
             NoteInputs(part);
+        }
     }
 }

@@ -35,19 +35,24 @@ internal sealed class LagCompensation(IMotion motion, SessionTable sessions, Sim
 
     public Position? SeenBy(PeerId sender, PeerId target)
     {
-        if (_caller?.Peer != sender || sessions.FindBody(target) is not { History: { } history, Handle: not 0 } other)
-            return null;
-        var ticksPerMs = motion.TickRateHz / 1_000.0;
-        foreach (var seen in _seen.AsSpan(0, _count))
+        // An earlier call of this tick may have teleported the target.
+        if (
+            _caller?.Peer != sender
+            || _count == 0
+            || sessions.FindBody(target) is not { History: { } history, Handle: not 0 } other
+            || other.Avatar!.Changes.HasFlag(AvatarChanges.Teleported)
+        )
         {
-            // An earlier call of this tick may have teleported it.
-            if (seen.Handle != other.Handle || other.Avatar!.Changes.HasFlag(AvatarChanges.Teleported))
-                continue;
-            var oldest = simulation.Tick - (motion.RewindMs * ticksPerMs);
-            return history.At(Math.Max(_callTick - (seen.AgoMs * ticksPerMs), oldest));
+            return null;
         }
 
-        return null;
+        // An unlisted player was drawn at about the same time as the last listed one.
+        var index = 0;
+        while (index < _count - 1 && _seen[index].Handle != other.Handle)
+            index++;
+        var ticksPerMs = motion.TickRateHz / 1_000.0;
+        var oldest = simulation.Tick - (motion.RewindMs * ticksPerMs);
+        return history.At(Math.Max(_callTick - (_seen[index].AgoMs * ticksPerMs), oldest));
     }
 
     public int? ViewDelayMsOf(PeerId player) =>

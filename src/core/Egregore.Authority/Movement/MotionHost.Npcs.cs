@@ -86,8 +86,8 @@ internal sealed partial class MotionHost
     /// <summary>An NPC has no relevant set from which to find its viewers.</summary>
     private void UrgeViewersOf(Session npc)
     {
-        foreach (var viewer in _world.Sessions.All)
-            viewer.IsUrgedToLook |= Sees(viewer, npc);
+        foreach (var found in _crowd.Within(npc.Handle, _options.Crowd.SightBlocks))
+            _byHandle[(ushort)found]!.IsUrgedToLook = true;
         StayBusy();
     }
 }

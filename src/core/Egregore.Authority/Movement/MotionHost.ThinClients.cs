@@ -23,11 +23,7 @@ internal sealed partial class MotionHost
     {
         foreach (var viewer in _byHandle)
         {
-            if (
-                viewer is { Connection: not null }
-                && Sees(viewer, session)
-                && Introduce(session) is { } neighbour
-            )
+            if (viewer is { Connection: not null } && Sees(viewer, session) && Introduce(session) is { } neighbour)
             {
                 _world.Sender.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
             }

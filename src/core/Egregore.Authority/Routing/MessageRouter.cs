@@ -96,9 +96,16 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        if (connection.IsInDatagram && (isRelayed || header.Kind is not (Kind.Batch or Kind.Inputs or Kind.SnapshotAck)))
+        if (
+            connection.IsInDatagram && (isRelayed || header.Kind is not (Kind.Batch or Kind.Inputs or Kind.SnapshotAck))
+        )
         {
-            Refuse(connection, RefusalCode.Malformed, header.Sequence, "a datagram has only inputs and acknowledgements");
+            Refuse(
+                connection,
+                RefusalCode.Malformed,
+                header.Sequence,
+                "a datagram has only inputs and acknowledgements"
+            );
             return;
         }
 

@@ -244,7 +244,7 @@ internal sealed partial class Conduct
             Offence.Pace => "more movement than time",
             Offence.Flood => "too many actions",
             Offence.Equivocation => "other inputs for its peers than for the server",
-            Offence.Withholding => "inputs that it does not sign",
+            Offence.Withholding => "a signature of other inputs than it sent",
             Offence.Delay => "inputs that it holds back",
             Offence.Clairvoyance => "acting on what it cannot see",
             Offence.Reported => "what others report",

@@ -20,7 +20,7 @@ public enum ExchangeState : byte
     Closed,
 }
 
-/// <summary>Checks one peer's direct stream: it must be what the server ran, signed, and on time.</summary>
+/// <summary>Checks one peer's direct stream: it must be what the server ran, and on time.</summary>
 /// <remarks>
 /// <para>
 /// A link is an exchange. A cheater could listen to its rival's inputs and withhold or forge its own, and so see first.
@@ -52,9 +52,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     // For the peer's answer to the first inputs, and after this client has stalled.
     private const int GraceMs = 600;
 
-    // An audit follows each change of input, and a signature each move.
+    // An audit follows each change of input.
     private const int UnconfirmedMsMax = ProtocolLimits.AuditMsMax + 1_500;
-    private const int UnsignedMsMax = 6_000;
 
     private const int SilencePoints = 2;
     private const int DoubtfulPoints = 3;
@@ -67,8 +66,6 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private long _auditedTick;
     private long _mismatchTick;
     private long _unconfirmedTick;
-    private long _unsignedTick;
-    private long _signedTick;
     private long _untilMs;
     private long _overdueMs;
     private long _forgivenMs;
@@ -119,7 +116,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (State != ExchangeState.Offering)
             return;
         (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(client.Rules), client.NowMs + GraceMs);
-        (_auditedTick, _unconfirmedTick, _unsignedTick, _forgivenMs) = (0, 0, 0, client.NowMs);
+        (_auditedTick, _unconfirmedTick, _forgivenMs) = (0, 0, client.NowMs);
     }
 
     /// <summary>Ends the stream without a fault, as when the peer has left sight.</summary>
@@ -165,10 +162,6 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             return;
         if (changedTick is { } from && IsUsed)
             neighbour.Track.Resimulate(from);
-        // The signature of the first inputs may have overtaken them, and come before the stream began.
-        var needsSignature = (message.Header == 0 || changedTick is not null) && client.NowMs >= _untilMs;
-        if (needsSignature && _unsignedTick == 0 && stream.NewestTick > _signedTick)
-            _unsignedTick = stream.NewestTick;
         var arrivalMs = ServerMs - client.Clock.TimeOf(stream.NewestTick);
         ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / 8);
         IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - DueMs;
@@ -263,8 +256,6 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             Stop();
         else if (isSilent)
             Fault(Offence.Delay, SilencePoints);
-        else if (_unsignedTick != 0 && IsOlder(_unsignedTick, UnsignedMsMax))
-            Fault(Offence.Withholding, DoubtfulPoints);
         else if (_unconfirmedTick != 0 && IsOlder(_unconfirmedTick, UnconfirmedMsMax))
             FaultAt(_unconfirmedTick, Offence.Delay);
         else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
@@ -343,9 +334,6 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         var inputs = new InputReader(signed.Inputs.Span, client.Rules.InputSizeBytes, signed.LastTick);
         if (inputs.Tick == signed.LastTick)
             return;
-        if (inputs.Tick < _unsignedTick && signed.LastTick >= _unsignedTick)
-            _unsignedTick = 0;
-        _signedTick = Math.Min(signed.LastTick, Stream?.NewestTick + client.Rules.TickRateHz ?? 0);
         // Written anew, so that the peer cannot pad what this client may forward.
         _signed = (signed.LastTick, signed.ToArray());
         if (Stream?.Contradicts(inputs) == true)

@@ -65,7 +65,9 @@ internal sealed class InputSender(ClientCore client)
             && _sampled[timed % _sampled.Length] is var sampled
             && sampled.Tick == timed
         )
+        {
             client.Player.Lead.AddSample(client.Clock.TimeOf(timed) - header.EarlyMs - sampled.AtMs);
+        }
     }
 
     /// <summary>Sends the inputs that wait, with the checksum of the predicted state.</summary>

@@ -38,7 +38,12 @@ internal sealed partial class UdpServer : IDisposable
         ILogger<UdpServer> log
     )
     {
-        (_options, _names, _log, _hasTicks) = (options, new(time, Dns.GetHostAddressesAsync), log, definition.Motion is not (null or Still));
+        (_options, _names, _log, _hasTicks) = (
+            options,
+            new(time, Dns.GetHostAddressesAsync),
+            log,
+            definition.Motion is not (null or Still)
+        );
         _announcesStun =
             LinkHost.PolicyOf(game, definition, options) == LinkPolicy.Direct
             && !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
