@@ -65,7 +65,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private TokenBucket _signatures = new(2, 4, client.NowMs);
     private long _auditedTick;
     private long _mismatchTick;
-    private long _unconfirmedTick;
+    private long _confirmedTick;
     private long _untilMs;
     private long _overdueMs;
     private long _forgivenMs;
@@ -116,7 +116,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (State != ExchangeState.Offering)
             return;
         (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(client.Rules), client.NowMs + GraceMs);
-        (_auditedTick, _unconfirmedTick, _forgivenMs) = (0, 0, client.NowMs);
+        (_auditedTick, _forgivenMs) = (0, client.NowMs);
+        _confirmedTick = client.Clock.TickAt(ServerMs) - ProtocolLimits.InputTicksMax;
     }
 
     /// <summary>Ends the stream without a fault, as when the peer has left sight.</summary>
@@ -165,18 +166,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         var arrivalMs = ServerMs - client.Clock.TimeOf(stream.NewestTick);
         ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / 8);
         IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - DueMs;
-        if (changedTick is not { } tick || !hasServerCopy)
-            return;
-
-        if (
-            _unconfirmedTick == 0
-            && tick > neighbour.ServerTick
-            && !client.Interest.HasInput(neighbour.ServerState, stream.At(tick))
-        )
-        {
-            _unconfirmedTick = tick;
-        }
-        AddLateness(DueMs - client.Clock.TimeOf(tick));
+        if (changedTick is { } tick && hasServerCopy)
+            AddLateness(DueMs - client.Clock.TimeOf(tick));
     }
 
     /// <summary>
@@ -188,8 +179,6 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <param name="isPredictable">Whether the state follows from the last one by steps alone.</param>
     public void OnServerState(Neighbour neighbour, long tick, bool isPredictable)
     {
-        if (tick >= _unconfirmedTick)
-            _unconfirmedTick = 0;
         if (_auditedTick != 0 || Stream is null)
             return;
         _auditedTick = tick;
@@ -235,8 +224,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     }
 
     /// <summary>Runs the checks that depend on time. Call it once per frame.</summary>
-    /// <param name="hasServerCopy">Whether the server sends the peer's states. Without them, nothing is late.</param>
-    public void Update(bool hasServerCopy)
+    /// <param name="shown">The peer, if the server sends its states. Without them, nothing is late.</param>
+    public void Update(Neighbour? shown)
     {
         if (State == ExchangeState.Paused && client.NowMs >= _untilMs)
             State = ExchangeState.Offering;
@@ -248,18 +237,39 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             return;
         if (Points > 0 && client.NowMs - _forgivenMs >= PointForgivenMs)
             (Points, _forgivenMs) = (Points - 1, client.NowMs);
-        if (!hasServerCopy)
-            (_auditedTick, _unconfirmedTick) = (0, 0);
+        if (shown is null)
+            (_auditedTick, _confirmedTick) = (0, stream.NewestTick);
 
         var isSilent = IsOlder(stream.CoveredTick, OverdueMs);
-        if (isSilent && !hasServerCopy)
+        if (isSilent && shown is null)
             Stop();
         else if (isSilent)
             Fault(Offence.Delay, SilencePoints);
-        else if (_unconfirmedTick != 0 && IsOlder(_unconfirmedTick, UnconfirmedMsMax))
-            FaultAt(_unconfirmedTick, Offence.Delay);
+        else if (shown is not null && FindUnconfirmed(stream, shown) is { } tick)
+            FaultAt(tick, Offence.Delay);
         else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
             Audit(stream);
+    }
+
+    /// <summary>
+    /// The first tick with an input that the server's newest state lacks, although an audit would have brought it by
+    /// now. A player who rests on the server causes no audits, so this is all that finds its decoys.
+    /// </summary>
+    private long? FindUnconfirmed(InputStream stream, Neighbour shown)
+    {
+        _confirmedTick = Math.Max(_confirmedTick, shown.ServerTick);
+        while (IsOlder(_confirmedTick + 1, UnconfirmedMsMax))
+        {
+            if (
+                stream.At(++_confirmedTick) is { IsEmpty: false } input
+                && !client.Interest.HasInput(shown.ServerState, input)
+            )
+            {
+                return _confirmedTick;
+            }
+        }
+
+        return null;
     }
 
     private void Audit(InputStream stream)

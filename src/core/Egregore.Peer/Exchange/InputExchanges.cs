@@ -152,7 +152,7 @@ internal sealed class InputExchanges(ClientCore client)
             var neighbour = client.Nearby.Find(exchange.Peer);
             if (neighbour is null || !MayExchange(neighbour))
                 exchange.Stop();
-            exchange.Update(hasServerCopy: neighbour is { IsInSight: true });
+            exchange.Update(shown: neighbour is { IsInSight: true } ? neighbour : null);
             if (neighbour is null)
                 continue;
             Apply(exchange, neighbour);
