@@ -123,8 +123,6 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     {
         lock (_lock)
         {
-            if (_isDisposed)
-                return true;
             // Only the client knows this channel's name. Its bad checks count against it, and not against the host.
             if (StunMessage.LooksLikeStun(datagram))
             {
@@ -240,8 +238,8 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
 
     private void SendHandshake()
     {
-        for (int length; _socket is not null && (length = _dtls.TakeRecord(SendBatch.Current.Reserve())) > 0; )
-            SendBatch.Current.Commit(_socket, _client, length, isOrdered: false);
+        for (int length; (length = _dtls.TakeRecord(SendBatch.Current.Reserve())) > 0; )
+            SendBatch.Current.Commit(_socket!, _client, length, isOrdered: false);
     }
 
     private void SendPacket(ReadOnlySpan<byte> packet)

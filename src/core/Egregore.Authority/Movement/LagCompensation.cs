@@ -77,13 +77,14 @@ internal sealed class PositionHistory(IMotion motion, int ticks)
     /// <summary>Call it after each tick. A second call for the same tick replaces the first.</summary>
     public void Record(long tick, Avatar avatar)
     {
-        var isBreak = tick > _newestTick + 1 || avatar.Teleports != _teleports;
-        _oldestTick = isBreak ? tick : Math.Max(_oldestTick, tick - ticks + 1);
+        if (tick > _newestTick + 1 || avatar.Teleports != _teleports)
+            _oldestTick = tick;
         (_newestTick, _teleports) = (tick, avatar.Teleports);
         _positions[tick % ticks] = motion.Position(avatar.State);
     }
 
     /// <summary>The position at a tick with a fraction, clamped to those recorded; null before the first.</summary>
+    /// <param name="tick">At most <c>RewindMs</c> before the newest. Older positions have been overwritten.</param>
     public Position? At(double tick)
     {
         if (_newestTick == 0)

@@ -120,7 +120,7 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>Compares the result of a tick with the client's prediction.</summary>
     public void Verify(long tick, ReadOnlySpan<byte> state, bool hasChanged) =>
         NeedsCorrection |=
-            _entries[SlotOf(tick)] is var entry && entry.Tick == tick && entry.RunTick == tick
+            _entries[SlotOf(tick)] is var entry && entry.RunTick == tick
                 ? entry.Checksum != 0 && entry.Checksum != InputRuns.Checksum(state)
                 // A client leaves out only the ticks in which it predicts no change.
                 : hasChanged;

@@ -325,7 +325,7 @@ internal sealed class TickRunner
             }
 
             if (hasStepped)
-                session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0 && session.Inputs.CatchUp is null);
+                session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0);
             session.History?.Record(_simulation.Tick, avatar);
             if (changes != AvatarChanges.None)
                 _changed(session, changes);

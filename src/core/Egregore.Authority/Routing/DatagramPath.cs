@@ -55,7 +55,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
         Volatile.Write(ref _acked, Math.Max(_acked, ((long)acked.Newest << 32) | acked.Bits));
 
     /// <summary>The snapshots from this number on need a message that has just been queued on the socket.</summary>
-    public void FollowSocket(uint number) => _socketUntil = Math.Max(_socketUntil, number);
+    public void FollowSocket(uint number) => _socketUntil = number;
 
     /// <summary>
     /// Call it before each snapshot is composed. Returns the snapshots that the client has acknowledged, or null if the

@@ -41,17 +41,13 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             Vote.TryRead(payload, out var vote) != VerifyError.None
             || vote!.Offence > (byte)Offence.Reported
             || sessions.Find(vote.Peer) is not { } accused
-            || accused == voter
-            || accused.IsSpectator
             || !movement.Sees(voter, accused)
         )
         {
             return;
         }
 
-        var couldSee = sessions.All.Where(other =>
-            other != accused && !other.IsSpectator && movement.Sees(other, accused)
-        );
+        var couldSee = sessions.All.Where(other => !other.IsSpectator && movement.Sees(other, accused));
         var step = conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs);
         if (step == CourtStep.Refused)
         {

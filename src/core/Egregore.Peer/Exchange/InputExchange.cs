@@ -110,11 +110,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>The time of the tick whose direct input is due now.</summary>
     private long DueMs => Math.Min(CopyMs, ServerMs - DueMsMin);
 
-    /// <summary>The peer's offer or its inputs have arrived.</summary>
+    /// <summary>The peer's offer or its inputs have arrived while this client is offering.</summary>
     public void Start()
     {
-        if (State != ExchangeState.Offering)
-            return;
         (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(client.Rules), client.NowMs + GraceMs);
         (_auditedTick, _forgivenMs) = (0, client.NowMs);
         _confirmedTick = client.Clock.TickAt(ServerMs) - ProtocolLimits.InputTicksMax;
@@ -196,8 +194,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     public void ReceiveSignature(ReadOnlySpan<byte> message)
     {
         if (
-            (Stream is null && _suspectTick == 0)
-            || !_signatures.TryTake(1, client.NowMs)
+            !_signatures.TryTake(1, client.NowMs)
             || !client.Exchanges.Crypto.CanVerify
             || InputProof.Read(message) is not { } signed
             || PeerId.FromPublicKey(signed.PublicKey.Span) != peer
@@ -362,11 +359,11 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private void Fault(Offence offence, int points)
     {
         Points = Math.Min(Points + points, ClosingPoints);
-        State = Points < ClosingPoints && State != ExchangeState.Closed ? ExchangeState.Paused : ExchangeState.Closed;
+        State = Points < ClosingPoints ? ExchangeState.Paused : ExchangeState.Closed;
         (Stream, IsUsed, _late, _untilMs) = (null, false, default, client.NowMs + (1_000L << Points));
         client.Nearby.Find(peer)?.OnFault(offence, client.NowMs);
-        // A bad link looks like delay, so that is nothing to tell others.
-        if (State != ExchangeState.Closed || offence == Offence.Delay || client.NowMs - _votedMs < VoteAgainMs)
+        // A bad link looks like delay, so that is nothing to tell others. Any other offence closes the exchange.
+        if (offence == Offence.Delay || client.NowMs - _votedMs < VoteAgainMs)
             return;
         (Vote, _votedMs) = (offence, client.NowMs);
         client.Stats.Votes++;

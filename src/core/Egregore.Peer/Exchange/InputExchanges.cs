@@ -156,7 +156,7 @@ internal sealed class InputExchanges(ClientCore client)
             if (neighbour is null)
                 continue;
             Apply(exchange, neighbour);
-            if (!neighbour.IsInSight || !client.Server.IsLive)
+            if (!neighbour.IsInSight)
                 continue;
             if (exchange.IsSpared && _used.Count < ProtocolLimits.LinkedPlayersMax)
                 _used.Add(neighbour.Handle);
@@ -226,7 +226,7 @@ internal sealed class InputExchanges(ClientCore client)
                     && client.Rules is not Still
                     && client.Nearby.Find(link.Peer) is { } neighbour
                     && MayExchange(neighbour)
-                : state <= ExchangeState.Streaming && link.Kind == LinkKind.Direct;
+                : state <= ExchangeState.Streaming;
             var payload = isLive ? [] : client.Player.Now;
             if (isOffered)
                 client.Mesh.Send(link.Peer, Kind.Motion, (uint)client.Player.Tick, payload, Reliability.Unreliable);
@@ -239,7 +239,7 @@ internal sealed class InputExchanges(ClientCore client)
         var first = Math.Max(_signedTick, _sentTick - ProtocolLimits.InputTicksMax) + 1;
         var peers = _all.FindAll(static exchange => exchange.IsOwedSignature);
         _signedTick = _sentTick;
-        if (peers.Count == 0 || first > _sentTick || !Crypto.CanSign)
+        if (peers.Count == 0 || !Crypto.CanSign)
             return;
         peers.ForEach(static exchange => exchange.IsOwedSignature = false);
         var inputs = new SignedInputs

@@ -40,7 +40,7 @@ internal sealed class InputStream(IMotion motion)
         {
             if (message.Tick <= NewestTick)
                 continue;
-            if (NewestTick != 0 && !message.Input.SequenceEqual(Slot(NewestTick)))
+            if (!message.Input.SequenceEqual(Slot(NewestTick)))
                 changedTick ??= message.Tick;
             NewestTick = _ticks[message.Tick % _ticks.Length] = message.Tick;
             message.Input.CopyTo(Slot(NewestTick));

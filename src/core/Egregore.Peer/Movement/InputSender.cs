@@ -84,9 +84,9 @@ internal sealed class InputSender(ClientCore client)
             return;
         for (_awaited = null; _doneTick < player.Tick; )
         {
-            var first = Math.Max(_doneTick + 1, player.OldestInputTick);
+            var first = _doneTick + 1;
             _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, player.Tick);
-            var checksum = _doneTick == player.Tick ? InputRuns.Checksum(player.Now) : 0;
+            var checksum = InputRuns.Checksum(player.Now);
             client.Server.Send(Kind.Inputs, (uint)_doneTick, player.WriteInputs(first, _doneTick, checksum, _payload));
         }
     }

@@ -62,9 +62,6 @@ public sealed class OwnMotion
     /// <summary>The tick of <see cref="Now"/>; see <see cref="MotionClock"/>.</summary>
     public long Tick { get; private set; }
 
-    /// <summary>The oldest tick that <see cref="InputAt"/> has.</summary>
-    internal long OldestInputTick => Tick - _inputTicks + 1;
-
     internal Lead Lead { get; } = new();
 
     /// <summary>The newest tick in which the player held something down or moved.</summary>
@@ -123,7 +120,7 @@ public sealed class OwnMotion
         _client.Inputs.Flush();
         // No look into the future: peers get an input no sooner than the server would on a good connection.
         var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
-        _client.Exchanges.Send(Math.Min(Tick, _clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs))));
+        _client.Exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
@@ -187,7 +184,7 @@ public sealed class OwnMotion
             return false;
         }
 
-        if (!HasBegun || tick > Tick || tick < OldestInputTick)
+        if (!HasBegun || tick > Tick || tick <= Tick - _inputTicks)
             Skip(tick);
 
         // A correction of the newest tick leaves the state before it as it was.
