@@ -1,7 +1,10 @@
+using System.Runtime.InteropServices;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
+using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests;
 
@@ -138,6 +141,7 @@ public sealed class MovementAttackTests
         world.Advance(seconds: 3);
 
         Assert.Equal(6 * Step, eve.Position.RawX);
+        Assert.Contains(eve.Drain(), message => message.Kind == Kind.Motion);
     }
 
     [Theory]
@@ -211,15 +215,9 @@ public sealed class MovementAttackTests
 
         Assert.InRange(ada.Position.RawX, 399, 400);
         var received = ada.Drain();
-        Assert.Contains(received, message => message.Kind == Kind.Motion);
-        var timings = received
-            .Where(message => message.Kind == Kind.Snapshot)
-            .Select(snapshot =>
-                System
-                    .Runtime.InteropServices.MemoryMarshal.Read<World.Interest.SnapshotHeader>(snapshot.Payload)
-                    .EarlyMs
-            );
-        Assert.Equal(-3_000, timings.Last());
+        // Ten a second at most.
+        Assert.InRange(received.Count(message => message.Kind == Kind.Motion), 1, 201);
+        Assert.Equal(-3_000, HeaderOf(received.Last(message => message.Kind == Kind.Snapshot)).EarlyMs);
         Assert.Empty(world.Conduct().Incidents);
     }
 
@@ -229,10 +227,7 @@ public sealed class MovementAttackTests
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
         eve.Teleport(0);
-        world.StopServer();
-        world.Advance(seconds: 3);
-        world.StartServer();
-        eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
+        eve = eve.ResumeAfterOutage();
 
         // She would act at one place, and choose afterwards to have been at another.
         eve.Act(2, "mark-here", new SetMark().ToArray());
@@ -247,12 +242,10 @@ public sealed class MovementAttackTests
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        world.StopServer();
-        world.Advance(seconds: 3);
-        world.StartServer();
-        eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
+        eve = eve.ResumeAfterOutage();
 
         world.Advance(seconds: 3.5);
+        Assert.Contains(eve.Drain(), message => message.Kind == Kind.Motion);
         eve.SendInputs(eve.Tick, Right, ticks: 130);
         world.Advance(seconds: 3);
 
@@ -276,6 +269,13 @@ public sealed class MovementAttackTests
         var steps = Assert.Single(world.Conduct().Incidents).Steps;
         Assert.Contains("sees it (more movement than time)", steps[0].Text);
         Assert.Equal(IncidentType.Penalty, steps[1].Type);
+
+        // The count starts again.
+        world.Advance(seconds: 3);
+        var penalty = world.Conduct().PenaltyOf(eve.Id, world.NowMs);
+        eve.SendInputs(eve.Tick + 100, Right);
+        world.Advance(seconds: 1);
+        Assert.Equal(penalty, world.Conduct().PenaltyOf(eve.Id, world.NowMs));
     }
 
     [Fact]
@@ -383,5 +383,147 @@ public sealed class MovementAttackTests
         var last = eve.Tick;
         world.Advance(seconds: 4);
         Assert.InRange(eve.Position.RawX, (last - first - 2) * Step, (last - first) * Step);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(19 + 40, 41)]
+    public void Catching_up_ends_at_the_present(int ticks, int steps)
+    {
+        var (world, eve) = ResumeAfterOutage();
+
+        eve.SendInputs(eve.Tick + 19, Right, ticks);
+        world.NextTick();
+
+        Assert.Equal(steps * Step, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void A_player_who_is_owed_ticks_takes_no_other_step_and_gets_no_correction()
+    {
+        var (world, eve) = ResumeAfterOutage();
+
+        eve.SendInputs(eve.Tick - 1, Right);
+        eve.SendInputs(eve.Tick + 100, Right);
+        world.Advance(seconds: 1);
+
+        Assert.Equal(Step, eve.Position.RawX);
+        Assert.DoesNotContain(eve.Drain(), message => message.Kind == Kind.Motion);
+    }
+
+    [Fact]
+    public void A_player_who_is_owed_ticks_is_shown_as_soon_as_it_has_caught_up()
+    {
+        var (world, eve) = ResumeAfterOutage();
+        var (ada, _) = (RawClient.Join(world), RawClient.Join(world));
+        world.Advance(seconds: 0.5);
+        Assert.False(IsIntroduced());
+
+        eve.SendInputs(eve.Tick + 1, default);
+        world.Advance(seconds: 0.3);
+        Assert.True(IsIntroduced());
+
+        bool IsIntroduced() =>
+            ada.Drain()
+                .Any(told =>
+                    told.Kind == Kind.Neighbours && told.As<Neighbours>().Peers.Any(one => one.Peer == eve.Id)
+                );
+    }
+
+    [Fact]
+    public void A_state_from_a_node_whose_clock_is_ahead_blocks_no_inputs()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+
+        world.World(null).Crowd!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs + 5_000, null, world.NowMs);
+        eve.Walk(Right);
+
+        Assert.Equal(Step, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void A_player_who_is_being_handed_off_takes_no_step_here()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        var session = world.Sessions().Find(eve.Id)!;
+
+        session.IsMoving = true;
+        world.World(null).Crowd!.Hide(session);
+        eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [1] });
+        eve.Walk(Right);
+
+        Assert.Equal(0, eve.Position.RawX);
+    }
+
+    [Fact]
+    public void A_loop_that_runs_missed_ticks_backdates_neither_inputs_nor_calls()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        var (ticks, session) = (world.World(null).Crowd!.Ticks, world.Sessions().Find(eve.Id)!);
+        var call = new ActionRequest
+        {
+            Request = 1,
+            Reducer = "mark-here",
+            Arguments = new SetMark().ToArray(),
+            Tick = (uint)eve.Tick + 2,
+        };
+
+        // They have arrived half a second after the newest tick that has run.
+        ticks.ReceiveInputs(session, call.Tick, LineGame.Inputs(Right), world.NowMs + 500);
+        ticks.ReceiveCall(session, call.ToArray(), isExcess: false, world.NowMs + 500);
+
+        world.Advance(seconds: 0.45);
+        Assert.Equal((0, 0), (eve.Position.RawX, world.Rows<Mark>().Count));
+        world.Advance(seconds: 1);
+        Assert.Equal((6 * Step, 1), (eve.Position.RawX, world.Rows<Mark>().Count));
+    }
+
+    [Fact]
+    public void The_waiting_calls_of_a_replaced_connection_do_not_run()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        eve.Act(1, "mark-here", new SetMark().ToArray(), eve.Tick + 15);
+        world.NextTick();
+
+        RawClient.Join(world, eve.Key, eve.Welcome.Session);
+        world.Advance(seconds: 2);
+
+        Assert.Empty(world.Rows<Mark>());
+    }
+
+    [Fact]
+    public void An_input_that_is_most_of_a_minute_late_is_not_reported_as_early()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 45);
+
+        eve.SendInputs(eve.Tick - 800, Right);
+
+        Assert.Equal(short.MinValue, HeaderOf(eve.Receive(Kind.Snapshot)).EarlyMs);
+    }
+
+    [Fact]
+    public void Inputs_in_a_game_without_motion_are_ignored()
+    {
+        var world = LineWorld.Start(game: () => new Lounge { Side = 0 });
+        var eve = RawClient.Join(world);
+
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 1, 1], sequence: (uint)eve.Tick + 1);
+        world.Advance(seconds: 3);
+
+        Assert.False(world.World(null).Crowd!.IsBusy);
+    }
+
+    private static SnapshotHeader HeaderOf(Received snapshot) => MemoryMarshal.Read<SnapshotHeader>(snapshot.Payload);
+
+    private static (TestWorld World, RawClient Eve) ResumeAfterOutage()
+    {
+        var world = LineWorld.Start();
+        return (world, RawClient.Join(world).ResumeAfterOutage());
     }
 }

@@ -83,6 +83,19 @@ public sealed class ProofTests
         Assert.Empty(_world.Conduct().Incidents);
     }
 
+    [Fact]
+    public void A_lie_that_reaches_far_into_the_future_does_not_cover_later_ones()
+    {
+        Show(Sign(_honest with { LastTick = _honest.LastTick + 250, Inputs = LineGame.Inputs(Decoy, 255) }, _dora.Key));
+        _world.Advance(seconds: 3);
+        _dora.Walk(Walked);
+
+        var later = Sign(_honest with { LastTick = _dora.Tick - 1, Inputs = LineGame.Inputs(Decoy) }, _dora.Key);
+        Show(later);
+
+        Assert.Equal(later, _world.Conduct().EvidenceOf(Assert.Single(_world.Conduct().Incidents).Id));
+    }
+
     private static byte[] Sign(SignedInputs inputs, EcdsaP256 key) =>
         (inputs with { Signature = key.Sign(InputProof.SigningBytes(inputs)) }).ToArray();
 

@@ -139,6 +139,45 @@ public sealed partial class RowRewindTests
         Assert.Contains(text, world.Logger.LastException!.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, -30_000, 0, 100, 200)]
+    [InlineData(0, 0, 100_000_000, 400, 400)]
+    [InlineData(7, 30_000, 0, 190, 340)]
+    [InlineData(null, 30_000, 0, 190, 340)]
+    public void A_forged_delay_is_clamped_and_a_missing_one_is_taken_from_the_pings(
+        int? handle,
+        short agoMs,
+        uint backdatedTicks,
+        int ageMsMin,
+        int ageMsMax
+    )
+    {
+        var world = Start(rewindMs: 400);
+        var mallory = world.Join("Mallory");
+        world.Advance(seconds: 6);
+        SeenPlayer[] seen = [new(0, short.MaxValue)];
+        mallory.Client.Filter = (_, message, send) =>
+        {
+            if (Received.Of(message) is { Kind: Kind.Action } sent && sent.As<ActionRequest>() is var call)
+            {
+                message = Envelopes.Write(
+                    Kind.Action,
+                    0,
+                    (call with { Seen = [.. seen], Tick = call.Tick - backdatedTicks }).ToArray()
+                );
+            }
+
+            send(message);
+        };
+
+        // An earlier call must leave nothing behind.
+        mallory.Call(Range.Calls.Shoot());
+        seen = handle is null ? [] : [new((ushort)handle, agoMs)];
+        mallory.Call(Range.Calls.Shoot());
+
+        Assert.InRange(world.Rows<Range.Shot>()[1].AgeMs, ageMsMin - 1, ageMsMax + 1);
+    }
+
     private static TestWorld Start(int rewindMs, bool hasLinks = true) =>
         new(() => new Range { RewindMs = rewindMs }, options: new() { Server = new() { DirectLinks = hasLinks } });
 

@@ -204,6 +204,45 @@ public sealed class VoteTests
         Assert.Equal(RefusalCode.Removed, bob.ReceiveUntilClosed().Code);
     }
 
+    [Fact]
+    public void Votes_against_oneself_from_afar_or_for_an_unknown_offence_count_for_nothing()
+    {
+        var world = LineWorld.Start(LineWorld.Linked);
+        var (ada, eve, far) = (RawClient.Join(world), RawClient.Join(world), RawClient.Join(world));
+        far.Teleport(5_000 * Block);
+        world.Advance(seconds: 7);
+
+        eve.Send(Kind.Vote, new Vote { Peer = eve.Id });
+        eve.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = 200 });
+        far.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = (byte)Offence.Reported });
+        world.Advance(seconds: 1);
+
+        Assert.Empty(world.Conduct().Incidents);
+        // A refusal would name her.
+        Assert.DoesNotContain(far.Drain(), message => message.Kind == Kind.Refusal);
+    }
+
+    [Fact]
+    public void Only_a_player_who_moves_and_has_no_sanction_earns_trust()
+    {
+        var world = LineWorld.Start();
+        var (ada, idler, cheater) = (world.Join("Ada"), world.Join("Idler"), world.Join("Cheater"));
+        Convict(world, cheater.Id, times: 1);
+        ada.Move(new LineInput(1));
+        cheater.Move(new LineInput(1));
+        world.Advance(seconds: 3);
+        var before = Array.ConvertAll([ada, idler, cheater], CreditedMs);
+
+        world.Advance(seconds: 70);
+
+        Assert.Equal(
+            [true, false, false],
+            new[] { ada, idler, cheater }.Zip(before, (one, ms) => CreditedMs(one) > ms)
+        );
+
+        long CreditedMs(TestPlayer player) => world.Sessions().Find(player.Id)!.CreditedMs;
+    }
+
     private static void Convict(TestWorld world, PeerId peer, int times)
     {
         var session = world.Sessions().Find(peer)!;

@@ -96,6 +96,25 @@ public sealed class ZoneTests
             viewer.ClientCore.FindNeighbour(other.Id)?.Handle ?? 0;
     }
 
+    [Fact]
+    public void A_player_who_stalls_at_a_border_keeps_three_seconds_of_its_movement()
+    {
+        Start(false);
+        var ada = _world.Join("Ada");
+        Walk(ada, 235);
+        ada.Move(new TopDownInput(10, 0));
+        _world.AdvanceUntil(() => ada.ClientCore.TruthMoved is not null);
+        var from = ada.Position.X;
+        ada.IsOffline = true;
+        _world.Advance(seconds: 6);
+        var unitsPerSecond = (ada.Position.X - from) / 6;
+        ada.Stop();
+        ada.IsOffline = false;
+        _world.Advance(seconds: 3);
+
+        Assert.InRange((ada.Position.X - from) / unitsPerSecond, 2.5, 3.2);
+    }
+
     private static int[] Flags(TestPlayer player) => [.. player.Rows<Frontier.Flag>().Select(flag => flag.Id)];
 
     private static int Coins(TestPlayer player) => player.Sees<Frontier.Purse>(player.Id)?.Coins ?? 0;

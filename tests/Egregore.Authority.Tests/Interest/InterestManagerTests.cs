@@ -287,6 +287,26 @@ public sealed class InterestManagerTests
         return bodies;
     }
 
+    [Fact]
+    public void A_lost_state_is_repeated_as_soon_as_a_later_snapshot_is_acknowledged()
+    {
+        var broadcaster = new InterestManager(new InterestOptions());
+        broadcaster.TryJoin(out var viewer);
+        broadcaster.TryJoin(out var walker);
+        broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
+        broadcaster.Place(walker, 1, 0, 0, new byte[6]);
+        broadcaster.LookAround(viewer);
+
+        Assert.Equal([true, false, true], [Sends(default), Sends(default), Sends(new(2, 1))]);
+
+        bool Sends(SnapshotSet acked)
+        {
+            var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
+            broadcaster.EndSnapshots();
+            return written > 0;
+        }
+    }
+
     /// <summary>Bodies that walk in circles; each is a viewer.</summary>
     private sealed class Crowd
     {

@@ -2,6 +2,7 @@ using Egregore.Authority.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World;
 using static Egregore.Authority.Tests.Movement.TickTests;
 using static Egregore.Authority.Tests.Movement.YardWorld;
 
@@ -211,6 +212,151 @@ public sealed class DatagramTests
 
         Assert.Equal(Routing.CloseStatus.Policy, connection.Status);
         Assert.False(connection.Datagrams!.IsOpen);
+    }
+
+    [Fact]
+    public void A_datagram_does_not_overtake_snapshots_on_the_socket()
+    {
+        var (bob, ada) = (_world.Join("Bob"), _world.Join("Ada"));
+        Walk(ada, seconds: 3);
+        bob.ClientCore.LinkClosed(default, 1, bob.Client.NowMs);
+        var connection = bob.Client.Connection!;
+        bob.Client.Arriving = (_, message) => connection.IsStalled |= Received.Of(message).Kind == Kind.Signal;
+        _world.AdvanceUntil(() => connection.IsStalled);
+
+        // The new channel opens in between.
+        _world.Call(Yard.Calls.Send(ada.Id, 50, 60, fails: false));
+        _world.Advance(seconds: 0.3);
+        Walk(ada, seconds: 0.5);
+        connection.IsStalled = false;
+
+        AssertSeenAtRest(bob, ada);
+    }
+
+    [Fact]
+    public void The_server_stops_sending_datagrams_when_the_client_closes_the_channel()
+    {
+        var ada = _world.Join("Ada");
+        _world.Advance(seconds: 3);
+
+        ada.ClientCore.LinkClosed(default, 1, ada.Client.NowMs);
+        _world.Advance(seconds: 0.1);
+
+        Assert.False(ada.Client.Connection!.Datagrams!.IsOpen);
+    }
+
+    [Fact]
+    public void A_lost_report_on_inputs_does_not_close_the_channel()
+    {
+        var ada = _world.Join("Ada");
+        Walk(ada, seconds: 3);
+        ada.Stop();
+        _world.Advance(seconds: 1);
+        ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
+        ada.Client.Connection!.SendDatagram(
+            Envelopes.Write(Kind.Inputs, (uint)ada.ClientCore.Player.Tick + 2, [0, 0, 0, 0, 1, 0, 0])
+        );
+
+        for (var tenth = 0; tenth < 40; tenth++, _world.Advance(seconds: 0.1))
+            Assert.True(ada.ClientCore.UsesDatagrams);
+    }
+
+    [Fact]
+    public void Snapshots_that_still_arrive_do_not_hide_that_inputs_are_lost()
+    {
+        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        bob.Move(new TopDownInput(20, 0));
+        Walk(ada, seconds: 3);
+
+        ada.Client.Filter = (_, message, send) =>
+        {
+            if (Received.Of(message).Kind != Kind.Inputs)
+                send(message);
+        };
+        Walk(ada, seconds: 1);
+
+        Assert.False(ada.ClientCore.UsesDatagrams);
+    }
+
+    [Fact]
+    public void A_channel_that_fails_at_once_is_tried_ever_less_often_and_one_that_has_worked_soon()
+    {
+        var ada = _world.Join("Ada");
+        _world.AdvanceUntil(() => ada.ClientCore.UsesDatagrams);
+        var attempt = 0u;
+
+        int[] pauses = [.. Enumerable.Repeat(0, 7).Append(70).Select(PauseAfter)];
+
+        Assert.Equal([2, 4, 8, 16, 32, 64, 64, 2], pauses);
+
+        int PauseAfter(int openSeconds)
+        {
+            _world.Advance(openSeconds);
+            var closedMs = _world.NowMs;
+            ada.ClientCore.LinkClosed(default, ++attempt, ada.Client.NowMs);
+            _world.AdvanceUntil(() => ada.ClientCore.UsesDatagrams, secondsMax: 200);
+            return (int)(_world.NowMs - closedMs) / 1_000;
+        }
+    }
+
+    [Fact]
+    public void Inputs_that_were_never_acknowledged_do_not_overfill_a_datagram()
+    {
+        var ada = _world.Join("Ada");
+        var refusals = 0;
+        ada.ClientCore.RefusedByTruth += _ => refusals++;
+        ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
+
+        Walk(ada, seconds: 40);
+
+        Assert.Equal(0, refusals);
+    }
+
+    [Fact]
+    public void The_socket_carries_each_input_once()
+    {
+        var ada = _world.Join("Ada", network: new() { LatencyMs = 100, Datagrams = false });
+        var ticks = 0;
+        Walk(ada, seconds: 3);
+        ada.Client.Filter = (_, message, send) =>
+        {
+            if (Received.Of(message) is { Kind: Kind.Inputs } sent)
+                ticks += InputRuns.CountTicks(sent.Payload, 2);
+            send(message);
+        };
+
+        Walk(ada, seconds: 5);
+
+        Assert.Equal(100, ticks);
+    }
+
+    [Fact]
+    public void An_old_acknowledgement_is_ignored_and_a_long_snapshot_takes_the_socket()
+    {
+        var ada = _world.Join("Ada");
+        Walk(ada, seconds: 3);
+        var path = ada.Client.Connection!.Datagrams!;
+        var acked = path.BeginSnapshot(0, _world.NowMs);
+
+        path.OnAck(new(1, 1));
+
+        Assert.Equal(acked, path.BeginSnapshot(0, _world.NowMs));
+        Assert.True(path.TrySendSnapshot(0, 0, new byte[500], acked));
+        Assert.False(path.TrySendSnapshot(0, 0, new byte[ProtocolLimits.DatagramBytesMax], acked));
+    }
+
+    [Fact]
+    public void The_loop_does_not_rest_while_a_snapshot_is_unacknowledged()
+    {
+        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob", network: new() { LatencyMs = 200 }));
+        Walk(ada, seconds: 4);
+        AssertSeenAtRest(bob, ada);
+
+        bob.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
+        _world.Call(Yard.Calls.Send(ada.Id, 50, 60, fails: false));
+        _world.Advance(seconds: 1.3);
+
+        Assert.True(_world.World(null).Crowd!.IsBusy);
     }
 
     private void Walk(TestPlayer player, double seconds)

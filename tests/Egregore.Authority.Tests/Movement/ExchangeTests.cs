@@ -90,11 +90,13 @@ public sealed class ExchangeTests
     {
         Intercept(Kind.Inputs, (_, _) => { });
         var before = _ada.PositionOf(_mallory)!.Value.Y;
+        var told = Record(_ada, Kind.LinkedPlayers);
 
         _mallory.Move(new TopDownInput(0, 127));
         _world.Advance(seconds: 0.3);
 
         Assert.Equal(0, Seen.Faults);
+        Assert.Empty(Assert.Single(told).As<LinkedPlayers>().Handles);
         Assert.NotEqual(before, _ada.PositionOf(_mallory)!.Value.Y);
     }
 
@@ -109,10 +111,7 @@ public sealed class ExchangeTests
 
         Intercept(Kind.Inputs, (_, _) => { });
         for (var second = 0; second < 90; second++, Play(seconds: 1))
-        {
-            var offer = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick, []);
-            _ada.ClientCore.ReceiveLink(_mallory.Id, offer, _ada.Client.NowMs);
-        }
+            Claim([]);
 
         Assert.Equal((ExchangeState.Closed, 0), (Seen.Exchange, _ada.ClientCore.Stats.Votes));
     }
@@ -315,9 +314,8 @@ public sealed class ExchangeTests
     {
         var state = _mallory.ClientCore.Player.Now.ToArray();
         Array.Clear(state, 0, 2 * sizeof(int));
-        var claim = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick, state);
 
-        _ada.ClientCore.ReceiveLink(_mallory.Id, claim, _ada.Client.NowMs);
+        Claim(state);
 
         Assert.Equal(50, _ada.PositionOf(_mallory)!.Value.Y);
     }
@@ -350,6 +348,8 @@ public sealed class ExchangeTests
         Play(seconds: 3);
 
         Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, CountInputsForMallory(seconds: 2)));
+        Claim([]);
+        Assert.Equal((ExchangeState.Offering, 0), (Seen.Exchange, Seen.Faults));
     }
 
     [Fact]
@@ -382,6 +382,226 @@ public sealed class ExchangeTests
         AssertDrawnTruly();
     }
 
+    [Fact]
+    public void A_decoy_with_which_a_new_stream_begins_is_found_without_any_snapshot()
+    {
+        _mallory.Stop();
+        _world.Advance(seconds: 4);
+        _mallory.Client.BreakLink(_ada.Id);
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone || Received.Of(message).Kind != Kind.Inputs)
+                send(message);
+        };
+        _mallory.Move(new TopDownInput(0, 20));
+        _world.AdvanceUntil(() => Seen.Path == NeighbourPath.Server);
+        _world.AdvanceUntil(() => Seen.Path == NeighbourPath.Direct);
+
+        _world.Advance(seconds: 2.6);
+
+        Assert.Equal(_world.OnServer(_mallory), _ada.PositionOf(_mallory));
+    }
+
+    [Fact]
+    public void A_link_that_closes_is_no_fault()
+    {
+        _mallory.Client.BreakLink(_ada.Id);
+        _world.Advance(seconds: 0.03);
+        _world.Path = (_, _) => null;
+        Play(seconds: 1);
+
+        Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, Seen.Faults));
+    }
+
+    [Fact]
+    public void Next_to_the_server_a_link_may_be_slower_by_a_frame()
+    {
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = 25 };
+        var eve = _world.Join("Eve", network: new() { LatencyMs = 1 });
+        var bob = _world.Join("Bob", network: new() { LatencyMs = 1 });
+        eve.FrameMs = bob.FrameMs = 10;
+        Play(seconds: 8);
+
+        Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(eve.Id)!.Path);
+    }
+
+    [Fact]
+    public void Without_the_server_a_slow_link_is_drawn_from_and_neither_lateness_nor_silence_is_a_fault()
+    {
+        _mallory.Move(new TopDownInput(0, 127));
+        _world.Advance(seconds: 0.07);
+        _world.StopServer(kill: true);
+        _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
+        Play(seconds: 4);
+
+        Intercept(Kind.Inputs, (_, _) => { });
+        Play(seconds: 0.7);
+        _mallory.Client.Filter = null;
+        Play(seconds: 3);
+
+        Assert.Equal((NeighbourPath.Direct, 0), (Seen.Path, Seen.Faults));
+    }
+
+    [Fact]
+    public void After_a_restart_a_stream_is_drawn_for_five_seconds_unless_the_server_shows_its_player()
+    {
+        _mallory.IsOffline = true;
+        _world.StopServer(kill: true);
+        Play(seconds: 1);
+        var told = Record(_ada, Kind.LinkedPlayers);
+        _world.StartServer();
+        _world.AdvanceUntil(() => _ada.IsConnected);
+
+        Play(seconds: 4);
+        Assert.Equal(NeighbourPath.Direct, Seen.Path);
+        // Her old handle may be another player's now.
+        Assert.Empty(told);
+        Play(seconds: 2);
+        Assert.NotEqual(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(_mallory.Id)?.Path);
+    }
+
+    [Fact]
+    public void A_new_connection_gets_its_own_signatures_and_the_list_of_linked_players()
+    {
+        var (signed, told) = (Record(_mallory, Kind.SignedInputs), Record(_ada, Kind.LinkedPlayers));
+        _world.AdvanceUntil(() => signed.Count > 0);
+        Play(seconds: 0.5);
+        _ada.Client.Connection!.Break();
+        _mallory.Client.Connection!.Break();
+        Play(seconds: 12);
+
+        var (old, next) = (signed[1].As<SignedInputs>(), signed[2].As<SignedInputs>());
+        Assert.Equal(signed[0].As<SignedInputs>().WelcomeTick, old.WelcomeTick);
+        Assert.NotEqual(old.WelcomeTick, next.WelcomeTick);
+        Assert.Single(told[^1].As<LinkedPlayers>().Handles);
+    }
+
+    [Fact]
+    public void A_closed_exchange_carries_nothing_even_while_the_server_is_down()
+    {
+        Claim([], aheadTicks: 100);
+        var offers = Record(_ada, Kind.Motion);
+        Play(seconds: 1);
+        _world.StopServer(kill: true);
+        Play(seconds: 2);
+
+        Claim(new byte[_mallory.ClientCore.Player.Now.Length]);
+
+        Assert.Equal(50, _ada.PositionOf(_mallory)!.Value.Y);
+        Assert.Empty(offers);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public void A_claimed_state_of_the_wrong_size_is_ignored(int bytes)
+    {
+        _world.StopServer(kill: true);
+        Play(seconds: 1);
+
+        Claim(new byte[bytes]);
+
+        Assert.Equal(50, _ada.PositionOf(_mallory)!.Value.Y);
+    }
+
+    [Fact]
+    public void A_game_without_motion_has_no_exchange()
+    {
+        var world = new TestWorld(() => new Lounge { Side = 0, Asks = true });
+        var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
+        world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id));
+
+        var inputs = Envelopes.Write(Kind.Inputs, (uint)eve.ClientCore.Player.Tick, [0, 0, 0, 0, 1, 1]);
+        ada.ClientCore.ReceiveLink(eve.Id, inputs, ada.Client.NowMs);
+
+        Assert.Equal(ExchangeState.Offering, ada.ClientCore.FindNeighbour(eve.Id)!.Exchange);
+    }
+
+    [Fact]
+    public void A_turn_that_waits_for_a_viewer_that_stalls_is_not_late()
+    {
+        _ada.FrameMs = 600;
+        _world.Advance(seconds: 0.02);
+        var untilMs = _world.NowMs + 550;
+        Intercept(Kind.Inputs, (message, send) =>
+            _world.Clock.After(Math.Max(0, untilMs - _world.NowMs), () => send(Write(message)))
+        );
+        _mallory.Move(new TopDownInput(0, 127));
+        _ada.FrameMs = 10;
+        _world.Advance(seconds: 1);
+
+        Assert.Equal(0, Seen.Faults);
+    }
+
+    [Fact]
+    public void A_player_whose_clock_has_jumped_signs_and_streams_again()
+    {
+        var signed = Record(_mallory, Kind.SignedInputs);
+        Play(seconds: 0.5);
+        _mallory.Client.ClockAheadMs += 13_000;
+        Play(seconds: 3);
+        var bob = Join("Bob");
+        Play(seconds: 4);
+
+        Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(_mallory.Id)!.Path);
+        Assert.Equal(
+            ProtocolLimits.InputTicksMax,
+            signed.Max(one => InputRuns.CountTicks(one.As<SignedInputs>().Inputs.Span, 2))
+        );
+    }
+
+    [Fact]
+    public void A_teleport_of_a_linked_player_is_sent_with_its_tick()
+    {
+        _mallory.Stop();
+        for (var y = 40; y < 44; y++)
+        {
+            _world.Advance(seconds: 1);
+            _mallory.BeginCall(Yard.Calls.Send(_mallory.Id, 50, y, fails: false));
+            _world.AdvanceUntil(() => _world.OnServer(_mallory).Y == y);
+            _world.Advance((ServerMs + 10) / 1_000.0);
+            Assert.Equal(y, _ada.PositionOf(_mallory)!.Value.Y);
+        }
+    }
+
+    [Fact]
+    public void A_linked_player_who_mispredicts_is_sent_with_each_correction()
+    {
+        _mallory.Client.Filter = (to, message, send) =>
+            send(
+                Received.Of(message) is { Kind: Kind.Inputs } sent && to.IsNone
+                    ? Envelopes.Write(Kind.Inputs, sent.Sequence, [2, .. sent.Payload[1..]])
+                    : message
+            );
+        var snapshots = 0;
+        _ada.Client.Arriving = (_, message) => snapshots += Received.Of(message).HasRecords ? 1 : 0;
+
+        Play(seconds: 5);
+
+        Assert.InRange(snapshots, 40, 100);
+    }
+
+    [Fact]
+    public void A_burst_of_loss_leaves_no_gap_in_a_stream()
+    {
+        _mallory.Stop();
+        _world.Advance(seconds: 2);
+        _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
+        var lost = 3;
+        Intercept(Kind.Inputs, (message, send) =>
+        {
+            if (lost-- <= 0)
+                send(Write(message));
+        });
+
+        _mallory.Move(Right);
+        _world.Advance(seconds: 0.4);
+        _mallory.Stop();
+        _world.Advance(seconds: 0.2);
+
+        Assert.Equal(_mallory.Position, _ada.PositionOf(_mallory));
+    }
+
     private static byte[] Write(Received message) => Envelopes.Write(message.Kind, message.Sequence, message.Payload);
 
     /// <summary>The same ticks with another input, and without a checksum.</summary>
@@ -397,6 +617,26 @@ public sealed class ExchangeTests
         var player = _world.Join(name);
         player.FrameMs = 10;
         return player;
+    }
+
+    /// <summary>Mallory offers Ada the exchange, with a state or without.</summary>
+    private void Claim(byte[] state, uint aheadTicks = 0)
+    {
+        var claim = Envelopes.Write(Kind.Motion, (uint)_mallory.ClientCore.Player.Tick + aheadTicks, state);
+        _ada.ClientCore.ReceiveLink(_mallory.Id, claim, _ada.Client.NowMs);
+    }
+
+    /// <summary>Collects the messages of one kind that a player sends from now on.</summary>
+    private static List<Received> Record(TestPlayer player, Kind kind)
+    {
+        List<Received> sent = [];
+        player.Client.Filter = (_, message, send) =>
+        {
+            if (Received.Of(message) is var one && one.Kind == kind)
+                sent.Add(one);
+            send(message);
+        };
+        return sent;
     }
 
     /// <summary>Replaces Mallory's sending of one kind of message to her peers.</summary>

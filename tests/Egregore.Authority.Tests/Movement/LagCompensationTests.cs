@@ -1,3 +1,4 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using static Egregore.Authority.Tests.Movement.YardWorld;
@@ -113,4 +114,102 @@ public sealed class LagCompensationTests
         Assert.ThrowsAny<Exception>(() => ada.Call(Yard.Calls.Shoot(ada.Id)));
         Assert.Contains("needs RewindMs", world.Logger.LastException!.Message);
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.1)]
+    public void A_player_is_not_rewound_to_before_a_teleport(double secondsSince)
+    {
+        var (world, eve, bob) = StartRaw();
+        world.Advance(seconds: 1);
+
+        Call(eve, 1, Yard.Calls.Send(bob.Id, 70, 50, fails: false));
+        world.Advance(secondsSince);
+        Call(eve, 2, Yard.Calls.Shoot(bob.Id), new SeenPlayer(bob.Handle, 250));
+        world.Advance(seconds: 1);
+
+        Assert.Equal(("shot", bob.Position), (world.Texts()[^1], world.LastNote()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_player_is_not_rewound_to_before_it_joined(bool hasNoTickYet)
+    {
+        var (world, eve, bob) = StartRaw();
+
+        Call(eve, 1, Yard.Calls.Shoot(bob.Id), new SeenPlayer(bob.Handle, 250));
+        // Her call then runs at once.
+        if (hasNoTickYet)
+            eve.Send(Kind.PeerLeave, new PeerLeave { Peer = eve.Id });
+        world.Advance(seconds: 1);
+
+        Assert.Equal(bob.Position, world.LastNote());
+    }
+
+    [Fact]
+    public void A_view_counts_only_for_its_own_call()
+    {
+        var (world, eve, _) = StartRaw(new Area("mirror", Position.At(4, 0), Position.At(9, 100)));
+        world.Call(Yard.Calls.Send(eve.Id, 1, 50, fails: false));
+        Call(eve, 1, Yard.Calls.Shoot(eve.Id), new SeenPlayer(eve.Handle, 250));
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0], sequence: (uint)eve.Tick + 15);
+        world.Advance(seconds: 2);
+
+        var notes = world.Rows<Yard.Note>();
+        Assert.Equal(("mirror", notes[^2].X), (notes[^1].Text, notes[^1].X));
+    }
+
+    [Fact]
+    public void A_call_without_a_view_does_not_inherit_one()
+    {
+        var (world, eve, bob) = StartRaw();
+        bob.Send(Kind.Inputs, [0, 0, 0, 0, 15, 127, 0], sequence: (uint)bob.Tick + 15);
+        world.Advance(seconds: 0.5);
+
+        Call(eve, 1, Yard.Calls.Shoot(bob.Id), new SeenPlayer(bob.Handle, 250));
+        Call(eve, 2, Yard.Calls.Shoot(bob.Id));
+        world.Advance(seconds: 1);
+
+        Assert.True(world.Rows<Yard.Note>() is [var rewound, var newest] && rewound.X < newest.X);
+    }
+
+    [Fact]
+    public void A_malformed_call_and_a_view_of_too_many_players_do_no_harm()
+    {
+        var (world, eve, bob) = StartRaw();
+
+        eve.Send(Kind.Action, [1, 2, 3]);
+        Call(eve, 1, Yard.Calls.Shoot(bob.Id), [.. Enumerable.Repeat(new SeenPlayer(bob.Handle, 0), 100)]);
+        world.Advance(seconds: 1);
+
+        Assert.Equal(["shot"], world.Texts());
+    }
+
+    private static (TestWorld World, RawClient Eve, RawClient Bob) StartRaw(params Area[] areas)
+    {
+        var world = LineWorld.Start(game: () =>
+            new Yard
+            {
+                Moves = new() { RewindMs = 250 },
+                Triggers = areas,
+            }
+        );
+        var eve = RawClient.Join(world);
+        world.NextTick();
+        return (world, eve, RawClient.Join(world));
+    }
+
+    private static void Call(RawClient player, uint request, ReducerCall call, params SeenPlayer[] seen) =>
+        player.Send(
+            Kind.Action,
+            new ActionRequest
+            {
+                Request = request,
+                Reducer = call.Reducer,
+                Arguments = call.Arguments,
+                Tick = (uint)player.Tick + 1,
+                Seen = [.. seen],
+            }
+        );
 }

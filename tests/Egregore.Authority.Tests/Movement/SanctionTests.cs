@@ -1,3 +1,4 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 
@@ -85,5 +86,15 @@ public sealed class SanctionTests
         _world.AdvanceUntil(() => mallory.Refusal is not null);
         Assert.Equal(["sanction 1"], _world.Texts());
         Assert.Equal("You are banned for 5 min: acting on what it cannot see", mallory.Refusal);
+    }
+
+    [Fact]
+    public void The_game_hears_of_each_sanction_once()
+    {
+        var world = Yard.Start(() => new() { BansCheaters = false });
+        var mallory = world.Join("Mallory");
+        world.Conduct().Convict(world.Sessions().Find(mallory.Id)!, Immunity.Offence.Pace, world.NowMs);
+        world.Advance(seconds: 10);
+        Assert.Equal(["sanction 1"], world.Texts());
     }
 }

@@ -175,6 +175,43 @@ public sealed partial class TickTests
         Assert.Equal(["100", "150", "150"], world.Rows<Mark>().Select(mark => mark.Text));
     }
 
+    [Fact]
+    public void After_a_long_stall_only_two_seconds_of_ticks_run()
+    {
+        var world = new TestWorld(() => new Hopper { TickRateHz = 20 });
+        world.Join("Ada");
+        var before = world.Rows<Hopper.Tally>()[0].Ticks;
+
+        world.World(null).Crowd!.Ticks.RunUntil(world.NowMs + 60_000, isSlow: false);
+
+        Assert.Equal(before + 40, world.Rows<Hopper.Tally>()[0].Ticks);
+    }
+
+    [Fact]
+    public void In_a_fight_a_linked_runner_is_audited_every_300_ms()
+    {
+        var world = Yard.Start(() =>
+            new()
+            {
+                Moves = new() { RewindMs = 200 },
+                Spawn = Position.At(10, 50),
+            }
+        );
+        var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
+        mallory.Move(new TopDownInput(20, 0));
+        world.Advance(seconds: 5);
+        List<long> audits = [];
+        ada.Client.Arriving = (_, message) =>
+        {
+            if (Received.Of(message).HasRecords)
+                audits.Add(world.NowMs);
+        };
+
+        world.Advance(seconds: 5);
+
+        Assert.InRange(audits.Zip(audits.Skip(1), (one, next) => next - one).Max(), 100, 350);
+    }
+
     internal readonly record struct HopState(int X, short Jumps, short WasDown);
 
     internal readonly record struct HopInput(sbyte X, byte Jump);

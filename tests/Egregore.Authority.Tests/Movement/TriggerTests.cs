@@ -1,3 +1,4 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
@@ -114,6 +115,42 @@ public sealed class TriggerTests
 
         static string Problem(params Area[] areas) =>
             Assert.Throws<ArgumentException>(() => WorldDefinition.Of(new Yard { Triggers = areas })).Message;
+    }
+
+    [Fact]
+    public void A_player_who_resumes_inside_an_area_does_not_enter_it_again()
+    {
+        var world = LineWorld.Start(game: () => new Yard { Triggers = [Line], Spawn = Position.At(50, 50) });
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 1);
+
+        eve.ResumeAfterOutage();
+        world.Advance(seconds: 4);
+
+        Assert.Equal(["enter line"], world.Texts());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_trap_or_a_reducer_that_moves_a_player_ends_its_catching_up(bool isTrap)
+    {
+        var world = LineWorld.Start(game: () =>
+            new Yard { Triggers = [Line with { Name = "lava" }], Spawn = Position.At(45, 50) }
+        );
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 2);
+        // As after a handoff.
+        world.World(null).Crowd!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs - 1_500, null, world.NowMs);
+        if (!isTrap)
+            world.Call(Yard.Calls.Send(eve.Id, 1, 50, fails: false));
+        world.NextTick();
+
+        // She has run through the trap in the owed ticks.
+        eve.Send(Kind.Inputs, [0, 0, 0, 0, 25, 127, 0, 1, 0, 0], sequence: (uint)eve.Tick - 2);
+        world.Advance(seconds: 3);
+
+        Assert.Equal(Position.At(1, 50), eve.Position);
     }
 
     /// <summary>The idler could cross the area at any moment, so crossings wait for its inputs.</summary>

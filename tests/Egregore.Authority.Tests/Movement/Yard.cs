@@ -62,6 +62,8 @@ internal sealed partial class Yard : Game
         Record(ctx, "enter " + area.Name, ctx.Here);
         if (area.Name == "lava")
             ctx.Teleport(ctx.Sender, Position.At(1, 50));
+        if (area.Name == "mirror")
+            Record(ctx, "mirror", ctx.SeenBySender(ctx.Sender)!.Value);
     }
 
     protected override void OnExit(ReducerContext ctx, Area area) => Record(ctx, "exit " + area.Name, ctx.Here);

@@ -118,4 +118,19 @@ public sealed class SpectatorTests : ParlourTest
         Assert.EndsWith("Nobody may watch.", Refusal(() => World.Spectate("Sam", "red")));
         Assert.Empty(World.Rows<KeptSpectator>("red"));
     }
+
+    [Fact]
+    public void It_can_neither_be_accused_nor_dilute_a_vote()
+    {
+        var (sam, bob) = (World.Spectate("Sam", Room), World.Join("Bob", Room));
+        sam.LookAt(_ada.Position);
+        World.Advance(seconds: 7);
+
+        foreach (var accused in (PeerId[])[sam.Id, bob.Id])
+            _ada.Client.Batch(Envelopes.Write(Kind.Vote, 0, new Vote { Peer = accused }.ToArray()));
+        World.Advance(seconds: 1);
+
+        var incident = Assert.Single(World.Conduct().Incidents);
+        Assert.Contains("1 of 1 who are near", incident.Steps[0].Text, StringComparison.Ordinal);
+    }
 }

@@ -72,6 +72,15 @@ internal sealed class RawClient : IVirtualClient
         return client;
     }
 
+    /// <summary>Stops the server for three seconds, and resumes on a new connection. Ticks are then owed.</summary>
+    public RawClient ResumeAfterOutage()
+    {
+        _world.StopServer();
+        _world.Advance(seconds: 3);
+        _world.StartServer();
+        return Join(_world, Key, Welcome.Session);
+    }
+
     public string Ticket() => _world.Server!.Services.Tickets.IssueFor(Id);
 
     public void Send<T>(Kind kind, T value, PeerId target = default, ulong time = 0)
