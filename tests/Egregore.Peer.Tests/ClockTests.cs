@@ -64,6 +64,38 @@ public sealed class ClockTests
         AssertWalksUndisturbed(world, ada, bob);
     }
 
+    [Fact]
+    public void After_a_long_frame_only_the_newest_ticks_get_the_input()
+    {
+        var world = new TestWorld<Field>();
+        var (ada, _) = Meet(world);
+        var start = ada.Position;
+
+        ada.ClientCore.Player.Advance(ada.Client.NowMs + 1_500, [127, 0]);
+
+        Assert.Equal(6 * Field.StepLength, ada.Position.RawX - start.RawX);
+    }
+
+    [Fact]
+    public void After_a_sleep_only_two_seconds_are_predicted_and_sent()
+    {
+        var world = new TestWorld<Field>();
+        var (ada, _) = Meet(world);
+        ada.Move(Field.Right);
+        world.Advance(seconds: 1);
+        var ticks = 0;
+        ada.Client.Filter = (to, message, _) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (to.IsNone && envelope.Header.Kind == Kind.Inputs)
+                ticks += World.InputRuns.CountTicks(envelope.Payload, 2);
+        };
+
+        ada.ClientCore.Player.Advance(ada.Client.NowMs + 60_000, [127, 0]);
+
+        Assert.InRange(ticks, 1, 40);
+    }
+
     private static (TestPlayer Ada, TestPlayer Bob) Meet(TestWorld world)
     {
         var players = (world.Join("Ada"), world.Join("Bob"));

@@ -35,4 +35,12 @@ public sealed class InputSenderTests
         _arena.Run(10_000, _walker.Stand);
         Assert.Empty(_ada.InputsSent);
     }
+
+    [Fact]
+    public void A_report_on_a_tick_before_the_epoch_is_ignored()
+    {
+        var marginMs = _ada.ClientCore.Player.Lead.MarginMs;
+        _ada.ClientCore.Inputs.OnReport(0, new(0, TimedTicks: -1, EarlyMs: 0));
+        Assert.Equal(marginMs, _ada.ClientCore.Player.Lead.MarginMs);
+    }
 }

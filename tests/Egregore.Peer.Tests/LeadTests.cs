@@ -2,6 +2,7 @@ using Egregore.Peer.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Interest;
 
 namespace Egregore.Peer.Tests;
 
@@ -75,6 +76,66 @@ public sealed class LeadTests
 
         // Without holding back, it would be half a frame.
         Assert.InRange(heldMs.Average(), 15, 90);
+    }
+
+    [Theory]
+    [InlineData(100, 100, 123)]
+    [InlineData(3_000, 100, 74)]
+    [InlineData(3_000, 0, 72.8)]
+    [InlineData(3_000, 400, 423)]
+    [InlineData(3_000, 5_000, 600)]
+    [InlineData(100, -5_000, 0)]
+    public void Once_settled_it_glides_to_a_near_target_and_it_stays_within_its_bounds(
+        int nowMs,
+        int sampleMs,
+        double leadMs
+    )
+    {
+        var lead = new Lead();
+        lead.Restart(50, serverOffsetMs: 0, nowMs: 0);
+
+        lead.AddSample(sampleMs);
+        lead.Advance(passedMs: 10, serverOffsetMs: 0, nowMs);
+
+        Assert.Equal(leadMs, lead.OffsetMs, tolerance: 0.01);
+    }
+
+    [Fact]
+    public void Four_slow_samples_in_a_row_are_a_slower_connection()
+    {
+        var lead = new Lead();
+        foreach (var sampleMs in (int[])[20, 20, 300, 300, 300, 300])
+            lead.AddSample(sampleMs);
+
+        lead.Advance(passedMs: 10, serverOffsetMs: 0, nowMs: 0);
+
+        Assert.Equal(323, lead.OffsetMs);
+    }
+
+    [Fact]
+    public void An_empty_frame_does_not_count_and_a_very_long_one_counts_as_250_ms()
+    {
+        var lead = new Lead();
+        foreach (var frameMs in (int[])[0, 10, 60_000])
+            lead.AddFrame(frameMs);
+
+        Assert.Equal(130, lead.FrameMs);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reports_on_ticks_that_were_sampled_offline_or_long_ago_do_not_move_it(bool isOffline)
+    {
+        var ada = Join(new());
+        ada.IsOffline = isOffline;
+        _world.Advance(seconds: 1);
+        var (core, marginMs) = (ada.ClientCore, ada.ClientCore.Player.Lead.MarginMs);
+
+        for (var i = 0; i < 4; i++)
+            core.Inputs.OnReport(core.Player.Tick - (isOffline ? 1 : 100), new SnapshotHeader(0, EarlyMs: -500));
+
+        Assert.Equal(marginMs, core.Player.Lead.MarginMs);
     }
 
     private TestPlayer Join(TestNetwork network)

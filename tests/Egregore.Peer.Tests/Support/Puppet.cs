@@ -53,6 +53,9 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>How often it has signed something.</summary>
     public int Signatures { get; private set; }
 
+    /// <summary>How often it has closed a link.</summary>
+    public int HangUps { get; private set; }
+
     /// <summary>Its messages for the server itself.</summary>
     public List<(Kind Kind, byte[] Payload)> Told { get; } = [];
 
@@ -108,7 +111,11 @@ internal sealed class Puppet : IClientCoreHost
         Client.RemoteSignal(peer, connection, type, data, mid);
     }
 
-    public void HangUp(PeerId peer) => Client.HangUp(peer);
+    public void HangUp(PeerId peer)
+    {
+        HangUps++;
+        Client.HangUp(peer);
+    }
 
     public void Sign(uint request, ReadOnlySpan<byte> bytes)
     {
