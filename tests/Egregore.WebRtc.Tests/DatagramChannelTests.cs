@@ -87,26 +87,14 @@ public sealed class DatagramChannelTests : IDisposable
     {
         await ConnectAsync();
         using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        var check = new byte[200];
-        var length = WriteCheck(check);
 
-        stranger.Send(check.AsSpan(0, length), _server.EndPoints[0]);
+        stranger.Send(Check(), _server.EndPoints[0]);
         // The server handles datagrams in order.
         var inbox = _channel.Inbox();
         _channel.Send([1]);
         await inbox.NextAsync();
 
         Assert.Equal(0, stranger.Available);
-
-        int WriteCheck(Span<byte> buffer)
-        {
-            var writer = new StunWriter(buffer, StunClass.Request, StunMethod.Binding, default);
-            writer.AddText(StunAttribute.Username, Regex.Match(_served.Answer, "ufrag:(.+)\r").Groups[1] + ":name");
-            writer.AddIntegrity(
-                System.Text.Encoding.ASCII.GetBytes(Regex.Match(_served.Answer, "pwd:(.+)\r").Groups[1].Value)
-            );
-            return writer.Length;
-        }
     }
 
     [Fact]
@@ -125,7 +113,8 @@ public sealed class DatagramChannelTests : IDisposable
             return _server.ConnectionCount == 0;
         });
 
-        Assert.Equal(0, _server.EntryCount);
+        _served.Dispose();
+        Assert.Equal((0, 0), (_server.EntryCount, _server.ConnectionCount));
     }
 
     [Fact]
@@ -192,7 +181,7 @@ public sealed class DatagramChannelTests : IDisposable
 
             var (packet, before) = (buffer[..random.Next(i % 5 == 0 ? 0 : writer.Length, writer.Length + 1)], replies);
 
-            association.Receive(packet, nowUs: i);
+            association.Receive(packet, nowUs: i * 1_000_000L);
             DatagramAssociation.Deliver(packet, _ => messages++);
 
             Assert.InRange(replies - before, 0, 1);
@@ -201,11 +190,171 @@ public sealed class DatagramChannelTests : IDisposable
         Assert.NotEqual(0, messages);
     }
 
+    [Fact]
+    public async Task A_check_with_a_wrong_password_does_not_take_the_channel()
+    {
+        using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+
+        stranger.Send(Check(password: "a guess"), _server.EndPoints[0]);
+        using var owner = await ClaimAsync();
+
+        Assert.Equal(0, stranger.Available);
+    }
+
+    [Fact]
+    public async Task An_address_has_one_channel_which_answers_only_requests()
+    {
+        using var second = new RtcDatagramChannel(
+            _server,
+            RtcCertificate.Generate(),
+            _client.LocalDescription!.Sdp,
+            [IPAddress.Loopback],
+            Echo
+        );
+        using var owner = await ClaimAsync();
+        using var other = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+
+        owner.Send(Check(type: StunClass.Indication));
+        owner.Send(Check(second.Answer));
+        // The server handles datagrams in order.
+        other.Send(Check(second.Answer), _server.EndPoints[0]);
+        await other.ReceiveAsync().WaitAsync(Peers.Patience);
+
+        Assert.Equal(0, owner.Available);
+    }
+
+    [Fact]
+    public async Task A_flood_of_checks_closes_the_channel()
+    {
+        using var owner = await ClaimAsync();
+        var check = Check();
+
+        await UntilAsync(() =>
+        {
+            for (var i = 0; i < 200; i++)
+                owner.Send(check);
+            return _server.ConnectionCount == 0;
+        });
+    }
+
+    [Fact]
+    public async Task A_handshake_that_does_not_end_closes_the_channel()
+    {
+        using var owner = await ClaimAsync();
+
+        await UntilAsync(() => owner.Send([22, 254, 253]) > 0 && _server.ConnectionCount == 0);
+    }
+
+    [Fact]
+    public void Fragments_and_overlong_messages_are_not_delivered()
+    {
+        List<int> sizes = [];
+
+        foreach (var (flags, size) in (ReadOnlySpan<(byte, int)>)[(1, 5), (2, 6), (3, 7), (3, 1_101)])
+        {
+            DatagramAssociation.Deliver(Packet(ChunkType.Data, new byte[12 + size], flags), message =>
+                sizes.Add(message.Length)
+            );
+        }
+
+        Assert.Equal([7], sizes);
+    }
+
+    [Fact]
+    public void Nothing_is_sent_before_the_handshake_or_beyond_the_size_limit()
+    {
+        var sent = 0;
+        var association = new DatagramAssociation(_ => sent++);
+
+        association.Send([1]);
+        association.Receive(Packet(ChunkType.CookieEcho, []), nowUs: 0);
+        association.Send(new byte[DatagramAssociation.MessageBytesMax + 1]);
+
+        // The answer to the cookie.
+        Assert.Equal(1, sent);
+    }
+
+    [Fact]
+    public void The_highest_number_is_acknowledged_and_a_client_with_gaps_is_told_to_skip_them()
+    {
+        byte[] last = [];
+        var association = new DatagramAssociation(packet => last = packet.ToArray());
+        association.Receive(Packet(ChunkType.CookieEcho, []), nowUs: 0);
+
+        association.Receive(Packet(ChunkType.Data, [0, 0, 0, 9]), nowUs: 0);
+        association.Receive(Packet(ChunkType.Data, [0, 0, 0, 8]), nowUs: 0);
+        association.Receive(Packet(ChunkType.Sack, [0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0]), nowUs: 0);
+        association.Send([]);
+
+        var chunks = new ChunkReader(last.AsSpan(PacketWriter.HeaderBytes));
+        Assert.True(chunks.Next() && chunks is { Type: ChunkType.Sack, Value: [0, 0, 0, 9, ..] });
+        Assert.True(chunks.Next() && chunks.Type == ChunkType.ForwardTsn);
+    }
+
+    [Fact]
+    public async Task Packets_of_different_seconds_are_no_flood()
+    {
+        using var owner = await ClaimAsync();
+        var check = Check();
+
+        for (var sent = 1; sent < 1_200; sent++)
+        {
+            owner.Send(check);
+            await owner.ReceiveAsync().WaitAsync(Peers.Patience);
+            if (sent == 600)
+                await Task.Delay(1_100);
+        }
+    }
+
+    [Fact]
+    public async Task The_last_flight_of_the_handshake_is_repeated_if_it_is_lost()
+    {
+        const byte ChangeCipherSpec = 20;
+        var flights = 0;
+        _server.SendHook = (_, _, datagram) =>
+            datagram[0] == ChangeCipherSpec && Interlocked.Increment(ref flights) == 1;
+
+        await ConnectAsync();
+
+        Assert.InRange(flights, 2, int.MaxValue);
+    }
+
+    private static byte[] Packet(byte type, byte[] value, byte flags = 0)
+    {
+        var buffer = new byte[2_000];
+        var writer = new PacketWriter(buffer);
+        value.CopyTo(writer.Chunk(type, flags, value.Length));
+        return buffer[..writer.Length];
+    }
+
     private static async Task UntilAsync(Func<bool> isSo)
     {
         using var patience = new CancellationTokenSource(Peers.Patience);
         while (!isSo())
             await Task.Delay(10, patience.Token);
+    }
+
+    /// <summary>A connectivity check; by default for the served channel, and with its password.</summary>
+    private byte[] Check(string? answer = null, string? password = null, StunClass type = StunClass.Request)
+    {
+        answer ??= _served.Answer;
+        var check = new byte[200];
+        var writer = new StunWriter(check, type, StunMethod.Binding, default);
+        writer.AddText(StunAttribute.Username, Regex.Match(answer, "ufrag:(.+)\r").Groups[1] + ":name");
+        writer.AddIntegrity(
+            System.Text.Encoding.ASCII.GetBytes(password ?? Regex.Match(answer, "pwd:(.+)\r").Groups[1].Value)
+        );
+        return check[..writer.Length];
+    }
+
+    /// <summary>A socket whose address the channel has accepted.</summary>
+    private async Task<UdpClient> ClaimAsync()
+    {
+        var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        socket.Connect(_server.EndPoints[0]);
+        socket.Send(Check());
+        await socket.ReceiveAsync().WaitAsync(Peers.Patience);
+        return socket;
     }
 
     private Task ConnectAsync()
