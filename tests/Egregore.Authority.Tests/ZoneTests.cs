@@ -115,6 +115,89 @@ public sealed class ZoneTests
         Assert.InRange((ada.Position.X - from) / unitsPerSecond, 2.5, 3.2);
     }
 
+    [Fact]
+    public void A_player_of_another_zone_is_rewound()
+    {
+        var (ada, bob) = FaceEachOther();
+        bob.Move(new TopDownInput(20, 0));
+        _world.Advance(seconds: 1);
+        var aimed = ada.Draws(bob)!.Value;
+        ada.Call(Frontier.Calls.Aim(bob.Id));
+        _world.Advance(seconds: 0.2);
+
+        var sight = ada.Sees<Frontier.Sight>(ada.Id)!;
+        Assert.False(sight.IsLocal);
+        Assert.Equal(aimed.X, sight.RawX / 256.0, tolerance: 0.05);
+    }
+
+    [Fact]
+    public void A_teleport_of_a_player_of_another_zone_runs_in_that_zone()
+    {
+        var (ada, bob) = FaceEachOther();
+        ada.Call(Frontier.Calls.Send(bob.Id, 280));
+        _world.Advance(seconds: 2);
+
+        Assert.Equal(280, bob.Position.X);
+        Assert.Equal(280, ada.PositionOf(bob)?.X);
+    }
+
+    [Fact]
+    public void A_player_can_swap_places_with_one_of_another_zone()
+    {
+        var (ada, bob) = FaceEachOther();
+        var before = ((int)ada.Position.X, (int)bob.Position.X);
+        ada.Call(Frontier.Calls.Swap(bob.Id));
+        _world.Advance(seconds: 2);
+
+        Assert.Equal(before, ((int)bob.Position.X, (int)ada.Position.X));
+    }
+
+    /// <summary>After ten seconds, the zone has taken the stalled player out of the world.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public void A_player_who_stalls_in_a_handoff_cannot_dodge_a_teleport(int stalledSeconds)
+    {
+        var (mallory, bob) = FaceEachOther();
+        mallory.Move(new TopDownInput(60, 0));
+        _world.AdvanceUntil(() => mallory.ClientCore.TruthMoved is not null);
+        mallory.IsOffline = true;
+        mallory.Stop();
+        bob.Call(Frontier.Calls.Send(mallory.Id, 320));
+        _world.Advance(stalledSeconds);
+        mallory.IsOffline = false;
+        _world.Advance(seconds: 10);
+
+        Assert.Equal(320, mallory.Position.X, tolerance: 2);
+    }
+
+    [Fact]
+    public void A_player_is_in_the_next_zone_before_it_connects()
+    {
+        var (mallory, bob) = FaceEachOther();
+        Walk(mallory, 20);
+        _world.AdvanceUntil(() => bob.PositionOf(mallory) is null);
+        mallory.BeginCall(Frontier.Calls.Send(mallory.Id, 300));
+        _world.AdvanceUntil(() => mallory.ClientCore.TruthMoved is not null);
+        mallory.IsOffline = true;
+        _world.Advance(seconds: 2);
+
+        Assert.Equal(300, bob.PositionOf(mallory)?.X);
+    }
+
+    private (TestPlayer Left, TestPlayer Right) FaceEachOther()
+    {
+        Start(false);
+        var (left, right) = (_world.Join("Ada"), _world.Join("Bob"));
+        Walk(left, 232);
+        Walk(right, 285);
+        _world.Advance(seconds: 3);
+        Assert.True(Sees(left, right) && Sees(right, left));
+        Assert.Null(_world.World("z-1-0").Sessions.Find(left.Id));
+        Assert.NotNull(_world.World("z-1-0").Sessions.Find(right.Id));
+        return (left, right);
+    }
+
     private static int[] Flags(TestPlayer player) => [.. player.Rows<Frontier.Flag>().Select(flag => flag.Id)];
 
     private static int Coins(TestPlayer player) => player.Sees<Frontier.Purse>(player.Id)?.Coins ?? 0;

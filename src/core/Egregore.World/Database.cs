@@ -34,6 +34,9 @@ public sealed partial class Database
     /// <summary>Told of each row that a reducer writes or replaces; throws where it may not.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
+    /// <summary>Told of each player that a reducer moves; throws where it may not.</summary>
+    internal Action<PeerId>? GuardPlayer { get; set; }
+
     /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>
     internal Func<Table, object, bool>? IsLocal { get; set; }
 

@@ -143,9 +143,16 @@ public sealed partial class ReducerContext
     }
 
     /// <summary>
+    /// Whether a player belongs to the zone in which the reducer runs. Moving any other player is a write across the
+    /// border. Always true in a game without zones, and in a prediction.
+    /// </summary>
+    public bool IsLocal(PeerId player) =>
+        Db.Definition.Moved is not { } moved || Db.Table(moved).Find(player) is not { Zone.Length: > 0 };
+
+    /// <summary>
     /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
-    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left,
-    /// is in another zone, or has not connected since a handoff or a restart.
+    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left
+    /// or has not connected since a restart. For a player of another zone, see <see cref="IsLocal"/>.
     /// </summary>
     /// <exception cref="NotSupportedException">The game's motion does not override <c>Teleport</c>.</exception>
     public void Teleport(PeerId player, Position destination)
@@ -225,6 +232,7 @@ public sealed partial class ReducerContext
         {
             return begun;
         }
+        Db.GuardPlayer?.Invoke(player);
         var state = State(player);
         var isAbsent = state.IsEmpty;
         // The reducer cannot read this state, so a replay does not need it.

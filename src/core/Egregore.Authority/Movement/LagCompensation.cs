@@ -9,7 +9,7 @@ namespace Egregore.Authority.Movement;
 /// only those moments. The positions are the server's own, and at most the motion's <c>RewindMs</c> older than the
 /// positions that the call finds, however late it is.
 /// </summary>
-internal sealed class LagCompensation(IMotion motion, SessionTable sessions, Simulation simulation) : IRewind
+internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simulation simulation) : IRewind
 {
     private readonly MotionClock _clock = new(motion.TickRateHz);
     private readonly SeenPlayer[] _seen = new SeenPlayer[ProtocolLimits.SeenPlayersMax];
@@ -35,11 +35,12 @@ internal sealed class LagCompensation(IMotion motion, SessionTable sessions, Sim
 
     public Position? SeenBy(PeerId sender, PeerId target)
     {
+        var other = world.Sessions.FindBody(target) ?? world.Zone?.Ghosts.Find(target);
         // An earlier call of this tick may have teleported the target.
         if (
             _caller?.Peer != sender
             || _count == 0
-            || sessions.FindBody(target) is not { History: { } history, Handle: not 0 } other
+            || other is not { History: { } history, Handle: not 0 }
             || other.Avatar!.Changes.HasFlag(AvatarChanges.Teleported)
         )
         {
@@ -63,7 +64,7 @@ internal sealed class LagCompensation(IMotion motion, SessionTable sessions, Sim
                     0,
                     motion.RewindMs
                 )
-            : sessions.Find(player)?.ViewDelayMs;
+            : world.Sessions.Find(player)?.ViewDelayMs;
 }
 
 /// <summary>An avatar's positions in the newest ticks, back to its last teleport.</summary>

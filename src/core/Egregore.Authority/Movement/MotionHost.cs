@@ -118,7 +118,12 @@ internal sealed partial class MotionHost
         if (handle == 0 && !_crowd.TryJoin(out handle))
             return;
 
-        before?.Handle = 0;
+        if (before is not null)
+        {
+            (before.Handle, session.History) = (0, before.History);
+            Ticks.Remove(before);
+        }
+
         _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
@@ -130,10 +135,12 @@ internal sealed partial class MotionHost
             SendOwnState(session);
     }
 
-    /// <summary>Shows a player of another zone, who has no connection here.</summary>
-    public void Show(Session ghost, ReadOnlySpan<byte> state)
+    /// <inheritdoc cref="Zones.ZoneGhosts.Show"/>
+    public void Show(Session ghost, ReadOnlySpan<byte> state, byte? teleports)
     {
         SetState(ghost, state);
+        ghost.Avatar!.Teleports = teleports ?? ghost.Avatar.Teleports;
+        Ticks.Add(ghost, inputs: null);
         ghost.Reputation = AvatarMarks.ServerOnly;
         if (ghost.Handle == 0)
             Join(ghost);
@@ -192,6 +199,22 @@ internal sealed partial class MotionHost
             ? _crowd.TryPosition(handle, out x, out z, out y)
             : _crowd.TryPosition(handle, out x, out y, out z);
 
+    /// <summary>The stored state of a player who has arrived from another zone; empty if the motion fails.</summary>
+    public ReadOnlySpan<byte> Restore(PeerId player)
+    {
+        try
+        {
+            using var scope = _world.Transactor.Db.Meter.Begin();
+            _rules.Restore(player, _world.Transactor.Db, _state);
+            return _state;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _world.Log.RuleFailed("the motion's Start", e);
+            return [];
+        }
+    }
+
     /// <summary>
     /// Gives reducers the state of a player who is about to join, so that <c>OnJoin</c> can read and change it.
     /// </summary>
@@ -200,6 +223,9 @@ internal sealed partial class MotionHost
     /// <returns>The time of the stored state; 0 if there is none.</returns>
     public long Prepare(PeerId player, Session? old)
     {
+        // A reducer may have moved its ghost since the last tick.
+        if (old is null && _simulation.Avatars.Get(player) is { Changes: not AvatarChanges.None })
+            Ticks.CollectChanges(hasStepped: false);
         using var scope = _world.Transactor.Db.Meter.Begin();
         var storedMs = old?.Avatar is null ? _rules.Restore(player, _world.Transactor.Db, _state) : 0;
         _world.Transactor.Simulation.Avatars.Set(player, old?.Avatar?.State ?? _state);
@@ -246,6 +272,11 @@ internal sealed partial class MotionHost
     {
         if (session.Inputs is null || (!session.MovedSinceKept && session.Avatar!.Changes == AvatarChanges.None))
             return;
+        Keep(session);
+    }
+
+    private void Keep(Session session)
+    {
         session.MovedSinceKept = session.NeedsStoring = false;
         _rules.Keep(
             _world.Transactor,
@@ -484,6 +515,9 @@ internal sealed partial class MotionHost
         session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
         session.Edits += isEdited ? (byte)1 : (byte)0;
         session.Npc?.WasChanged |= isEdited;
+        // A ghost's session will start from the stored state.
+        if (isEdited && session is { Inputs: null, Npc: null })
+            Keep(session);
         _mustCheckVisibility |= isEdited && HidesPlayers;
         Place(session);
 

@@ -60,7 +60,7 @@ internal sealed class TickRunner
         (_world, _motion, _simulation, _changed) = (world, motion, world.Transactor.Simulation, changed);
         _clock = new MotionClock(motion.TickRateHz);
         _simulation.Tick = _clock.TickAt(world.NowMs);
-        _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world.Sessions, _simulation);
+        _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
         _runCalls = tick => TakeCalls(only: null, runsThem: true, tick);
     }
@@ -107,8 +107,8 @@ internal sealed class TickRunner
         Add(session, session.Inputs);
     }
 
-    /// <summary>Steps a session's avatar from now on, with the inputs of a source.</summary>
-    public void Add(Session session, IInputSource inputs)
+    /// <summary>Steps a session's avatar from now on, with the inputs of a source. A ghost has none.</summary>
+    public void Add(Session session, IInputSource? inputs)
     {
         session.Avatar!.Inputs = inputs;
         session.History ??= _rewind.NewHistory();
@@ -311,7 +311,8 @@ internal sealed class TickRunner
         _changed(session, AvatarChanges.Stepped);
     }
 
-    private void CollectChanges(bool hasStepped)
+    /// <summary>Reports the avatars that have changed, and records their positions for lag compensation.</summary>
+    public void CollectChanges(bool hasStepped)
     {
         foreach (var session in _stepped)
         {
@@ -326,7 +327,9 @@ internal sealed class TickRunner
 
             if (hasStepped)
                 session.Inputs?.Verify(_simulation.Tick, avatar.State, changes != 0);
-            session.History?.Record(_simulation.Tick, avatar);
+            // A ghost's state that has arrived since the last tick belongs to the next snapshot.
+            if (hasStepped || changes != AvatarChanges.None)
+                session.History?.Record(_simulation.Tick, avatar);
             if (changes != AvatarChanges.None)
                 _changed(session, changes);
         }

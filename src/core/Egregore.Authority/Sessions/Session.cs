@@ -94,7 +94,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Those of its newest connection. Null for a spectator, an NPC and a player of another zone.</summary>
     public PlayerInputs? Inputs { get; set; }
 
-    /// <summary>Null in a game without lag compensation, and for a player of another zone.</summary>
+    /// <summary>Null in a game without lag compensation.</summary>
     public PositionHistory? History { get; set; }
 
     /// <summary>Whether other players should exchange inputs with it.</summary>

@@ -7,10 +7,10 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 /// <summary>
-/// Players of neighbouring zones who can be seen here, and what players here say to them. Any thread may ask for
-/// somebody and add messages; the rest belongs to the world's loop.
+/// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or have
+/// arrived and not connected yet. Any thread may relay messages to them; the rest belongs to the world's loop.
 /// </summary>
-internal sealed class ZoneGhosts(int stateBytes)
+internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
 {
     private const int RelaysMax = 1_000;
 
@@ -70,65 +70,52 @@ internal sealed class ZoneGhosts(int stateBytes)
     /// <summary>Whether somebody waits for what was said.</summary>
     public bool HasRelays => !_relays.IsEmpty;
 
-    /// <summary>A zone names all players who can be seen from here.</summary>
-    public void Take(ZoneId zone, IEnumerable<ZoneBody> bodies, MotionHost crowd, SessionTable sessions, long nowMs)
+    public Session? Find(PeerId peer) => _ghosts.GetValueOrDefault(peer)?.Body;
+
+    /// <summary>Adds a ghost, or updates it. A state of another version of the game is ignored.</summary>
+    /// <param name="peer">The player.</param>
+    /// <param name="name">Its name.</param>
+    /// <param name="zone">The zone that it belongs to.</param>
+    /// <param name="state">Its motion state.</param>
+    /// <param name="teleports">Its zone's count of its teleports; null to keep the count.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    public void Show(PeerId peer, string name, ZoneId zone, ReadOnlySpan<byte> state, byte? teleports, long nowMs)
     {
-        foreach (var body in bodies)
-        {
-            var peer = new PeerId(body.Peer.High, body.Peer.Low);
-            // Who has just come is still on the list of the zone it came from.
-            if (body.State.Length == stateBytes && sessions.Find(peer) is null)
-                See(peer, body.Name, zone, body.State.Span, crowd, nowMs);
-        }
+        if (state.Length != stateBytes)
+            return;
+        var ghost = _ghosts.GetValueOrDefault(peer) ?? Add(peer, name, nowMs);
+        (ghost.Zone, ghost.SeenMs) = (zone, nowMs);
+        crowd.Show(ghost.Body, state, teleports);
     }
 
-    /// <summary>A player of this zone becomes a ghost: others go on seeing the same body.</summary>
-    public void SeeOff(Session session, ZoneId zone, MotionHost crowd, long nowMs)
+    /// <summary>A player that is handed off becomes a ghost, and its viewers keep seeing the same body.</summary>
+    public void Replace(Session session, ZoneId zone, long nowMs)
     {
         if (session.Handle == 0 || session.LastState.Length == 0)
             return;
-        var ghost = NewGhost(session.Peer, session.Name, nowMs);
-        crowd.Join(ghost.Body, session);
-        See(session.Peer, session.Name, zone, session.LastState, crowd, nowMs);
+        crowd.Join(Add(session.Peer, session.Name, nowMs).Body, session);
+        Show(session.Peer, session.Name, zone, session.LastState, teleports: null, nowMs);
     }
 
-    private Ghost NewGhost(PeerId peer, string name, long nowMs) =>
-        _ghosts[peer] = new Ghost(new Session(0, peer, name, nowMs) { Address = "" });
-
-    /// <summary>Shows a player who is in another zone.</summary>
-    private void See(PeerId peer, string name, ZoneId zone, ReadOnlySpan<byte> state, MotionHost crowd, long nowMs)
-    {
-        var ghost = _ghosts.GetValueOrDefault(peer) ?? NewGhost(peer, name, nowMs);
-        ghost.Zone = zone;
-        ghost.SeenMs = nowMs;
-        crowd.Show(ghost.Body, state);
-    }
-
-    /// <summary>
-    /// A ghost has entered this zone: its viewers keep seeing the same body. Null: the player was no ghost.
-    /// </summary>
+    /// <summary>A ghost's client has connected. Returns the body for its session to take over, if any.</summary>
     public Session? Release(PeerId peer) => _ghosts.TryRemove(peer, out var ghost) ? ghost.Body : null;
 
     /// <summary>A zone says that one of its players has left, or walked out of sight.</summary>
-    public void Forget(ZoneId zone, PeerId peer, MotionHost crowd)
+    public void Forget(ZoneId zone, PeerId peer)
     {
         if (_ghosts.GetValueOrDefault(peer)?.Zone == zone)
-            Forget(peer, crowd);
-    }
-
-    /// <summary>Takes somebody out of sight.</summary>
-    private void Forget(PeerId peer, MotionHost crowd)
-    {
-        if (_ghosts.TryRemove(peer, out var ghost))
-            crowd.Remove(ghost.Body);
+            crowd.Remove(Release(peer)!);
     }
 
     /// <summary>Forgets ghosts that no zone has reported for some time.</summary>
-    public void Sweep(MotionHost crowd, long nowMs)
+    public void Sweep(long nowMs)
     {
-        foreach (var (peer, _) in _ghosts.Where(ghost => nowMs - ghost.Value.SeenMs > ForgottenMs))
-            Forget(peer, crowd);
+        foreach (var (peer, ghost) in _ghosts.Where(ghost => nowMs - ghost.Value.SeenMs > ForgottenMs))
+            Forget(ghost.Zone, peer);
     }
+
+    private Ghost Add(PeerId peer, string name, long nowMs) =>
+        _ghosts[peer] = new Ghost(new Session(0, peer, name, nowMs) { Address = "" });
 
     private sealed class Ghost(Session body)
     {

@@ -39,10 +39,16 @@ internal sealed partial class ZoneHost
             Ask(from, nowMs);
         if (message.News is { } news)
             _partition.Borders.Apply(Read(news), from, nowMs);
-        if (message.Crowd is { } crowd)
-            Ghosts.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
+        foreach (var body in message.Crowd?.Bodies ?? [])
+        {
+            // A player who has just arrived may still be on its old zone's list.
+            var peer = Read(body.Peer);
+            if (_sessions.Find(peer) is null && _partition.Players.WhereIs(peer) is not { Zone: "" })
+                Ghosts.Show(peer, body.Name, from, body.State.Span, body.Teleports, nowMs);
+        }
+
         foreach (var peer in message.Gone)
-            Ghosts.Forget(from, Read(peer), _crowd);
+            Ghosts.Forget(from, Read(peer));
         foreach (var relay in message.Relays)
             Relay(relay.Envelope.Span);
     }
@@ -159,6 +165,7 @@ internal sealed partial class ZoneHost
             Peer = Write(session.Peer),
             Name = session.Name,
             State = session.LastState,
+            Teleports = session.Avatar?.Teleports ?? 0,
         };
 
     private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);

@@ -90,7 +90,7 @@ internal sealed partial class ZoneHost
         _wake = world.Loop.Wake;
         _moved = world.Departures.HandOff;
         _log = log;
-        Ghosts = new ZoneGhosts(world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
+        Ghosts = new ZoneGhosts(_crowd, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
         _mail = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
         _land = new ZoneRegions(_transactor, _partition, _mail, _sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
@@ -237,7 +237,7 @@ internal sealed partial class ZoneHost
         _sweptMs = nowMs;
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
-        Ghosts.Sweep(_crowd, nowMs);
+        Ghosts.Sweep(nowMs);
         _land.Tidy(nowMs);
         Look(nowMs);
     }
@@ -384,6 +384,7 @@ internal sealed partial class ZoneHost
             Number = place.Number,
             Bytes = place.Handoff,
             Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
+            Name = departure.Session is { Handle: not 0 } session ? session.Name : "",
         };
         _mail.Post(
             next,
@@ -430,8 +431,7 @@ internal sealed partial class ZoneHost
             _departures.Remove(peer);
         if (departure.Session is not { } session)
             return;
-        if (next != _map.Here)
-            Ghosts.SeeOff(session, next, _crowd, nowMs);
+        Ghosts.Replace(session, next, nowMs);
         var handoff = new Handoff { Path = PathOf(next.ToString()) };
         _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
     }
@@ -476,13 +476,17 @@ internal sealed partial class ZoneHost
     {
         var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
         // A handoff that was taken before is never refused: its player would be in both zones.
+        var isRepeated = _partition.Players.WhereIs(peer)?.Number >= handoff.Number;
         var outcome =
-            (fits && _sessions.Count < _sessionsMax) || _partition.Players.WhereIs(peer)?.Number >= handoff.Number
+            (fits && _sessions.Count < _sessionsMax) || isRepeated
                 ? _partition.Players.Arrive(handoff.Bytes, handoff.Number, nowMs)
             : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
             : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
         var isTaken = outcome.Code == RefusalCode.None;
         var transaction = isTaken ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
+        // A client must not keep its player out of reach by connecting late.
+        if (isTaken && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
+            Ghosts.Show(peer, handoff.Name, _map.Here, _crowd.Restore(peer), teleports: null, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer

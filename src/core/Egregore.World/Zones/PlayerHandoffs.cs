@@ -166,7 +166,7 @@ public sealed class PlayerHandoffs
             if (table.FindBytes(changes.Key) is not null)
             {
                 throw new ReducerRejectedException(
-                    $"{table.Definition.Name}: what {player} brings along has a key that is taken there"
+                    $"{table.Definition.Name}: a row of player {player} has a key that is taken in the next zone"
                 );
             }
             table.Put(row);

@@ -37,6 +37,7 @@ public sealed class ZonePartition
         Borders = new BorderMirror(transactor, Map, Players);
         Regions = new RegionTransfers(transactor, Map, splits);
         (_db.Guard, _db.IsLocal) = (Guard, IsLocal);
+        _db.GuardPlayer = player => Guard(HomeOf(player), isGivenAway: false);
         Borders.RemoveGhosts(nowMs);
     }
 
@@ -103,10 +104,12 @@ public sealed class ZonePartition
         return known < end && vtable[known..end].ContainsAnyExcept((byte)0);
     }
 
-    private void Guard(Table table, object row)
+    private void Guard(Table table, object row) =>
+        Guard(HomeOf(table, row), table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0);
+
+    private void Guard(ZoneId home, bool isGivenAway)
     {
-        var home = HomeOf(table, row);
-        _isBeyondGivenAway = table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0;
+        _isBeyondGivenAway = isGivenAway;
         if (home == Map.Here)
             return;
         Beyond = home;
@@ -122,6 +125,9 @@ public sealed class ZonePartition
 
     private ZoneId HomeOf(Table table, object row) =>
         table.CellOf(row) is { } cell ? Map.Of(cell)
-        : table.OwnerOf(row) is { } owner && ZoneId.TryParse(Players.WhereIs(owner)?.Zone ?? "", out var there) ? there
+        : table.OwnerOf(row) is { } owner ? HomeOf(owner)
         : Map.Here;
+
+    private ZoneId HomeOf(PeerId player) =>
+        ZoneId.TryParse(Players.WhereIs(player)?.Zone ?? "", out var there) ? there : Map.Here;
 }

@@ -132,7 +132,7 @@ internal sealed class ClusterNodes(
 
     public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
 
-    // The database knows of a start only when it is over, and whoever joins a search starts nothing.
+    // The database lists a room only after it has started. A request that joins a pending lookup starts no room.
     public async Task<bool> IsAwakeAsync(string room, CancellationToken cancel) =>
         await rooms.IsAwakeAsync(room, cancel) || _searches.ContainsKey(room);
 
