@@ -85,11 +85,12 @@ public sealed class JourneyTests(BrowserFixture browser)
         await using var dora = await browser.VisitAsync(server.Address + "/?name=Dora", ImmunityTests.SpeedHack);
         await ada.UntilAsync($"(await {World}).players.some((p) => p.name === 'Dora' && p.way === 'direct')");
 
+        // The page sets its input from the keys in every frame, and an idle player sends no inputs.
         await dora.Page.EvaluateAsync(
-            $$"""
-            async () => {
+            """
+            () => {
               window.speed = 2;
-              (await {{World}}).move(() => ({ x: Date.now() % 2000 < 1000 ? 127 : -127 }));
+              dispatchEvent(new KeyboardEvent('keydown', { code: 'KeyD' }));
             }
             """
         );
