@@ -11,6 +11,7 @@ const TEMPLATES = new Map([
   ['', 'egregore'],
   ['--template coinrush', 'egregore'],
   ['--template skirmish', 'egregore-skirmish'],
+  ['--template football', 'egregore-football'],
   ['--template eights', 'egregore-eights'],
 ]);
 
@@ -29,7 +30,7 @@ export function newGame(name = '', ...options) {
   if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
   const template =
     TEMPLATES.get(options.join(' ')) ??
-    fail('after the name, write --template coinrush (the default), --template skirmish or --template eights');
+    fail('after the name, write --template and one of coinrush (the default), eights, football and skirmish');
   const folder = resolve(name);
   if (existsSync(folder)) fail(`${name} exists already`);
   buildPackages(VERSION, { hasTool: false });

@@ -25,6 +25,8 @@
       href: guides/shared-tables.md
     - name: Make an action game
       href: guides/action-games.md
+    - name: Choose your netcode
+      href: guides/netcode.md
     - name: Write a client
       href: guides/client.md
     - name: Use React and Vite
@@ -109,6 +111,8 @@
       href: concepts/world.md
     - name: Authoritative movement
       href: concepts/movement.md
+    - name: Rollback with a referee
+      href: concepts/rollback.md
     - name: The mesh
       href: concepts/mesh.md
     - name: Anti-cheat

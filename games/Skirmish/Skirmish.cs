@@ -111,12 +111,17 @@ public sealed partial class Skirmish : Game
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
+    /// <summary>Whether every client simulates the players' moves. Default false.</summary>
+    public bool UsesRollback { get; init; }
+
     public override int PlayersMax => 16;
 
     public override int? RoomKeepMinutes => 0;
 
     public override IReadOnlyList<Module> Modules =>
         [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level)), Maps, Weapons];
+
+    protected override Netcode Netcode => UsesRollback ? Netcode.Rollback : Netcode.Replicated;
 
     protected override IMotion Motion =>
         new TopDown

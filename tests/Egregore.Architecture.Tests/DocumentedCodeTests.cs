@@ -77,6 +77,7 @@ public sealed partial class DocumentedCodeTests
     [InlineData("docs/guides/action-games.md")]
     [InlineData("docs/guides/dialogs.md")]
     [InlineData("docs/guides/hidden-information.md")]
+    [InlineData("docs/guides/netcode.md")]
     [InlineData("docs/guides/physics.md")]
     [InlineData("docs/guides/rooms.md")]
     [InlineData("docs/guides/server-side.md")]

@@ -184,6 +184,7 @@ public sealed class ReferenceTests
         ["CoinRush"] = [],
         ["CoinRush.Desktop"] = ["CoinRush"],
         ["Eights"] = [],
+        ["Football"] = [],
         ["FourInARow"] = [],
         ["Labyrinth"] = [],
         ["Orchard"] = [],

@@ -76,7 +76,8 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
         var folder = Path.Combine(maker.Folder, "browser");
         using (var command = maker.Start("run", "--no-build", "--", "browser", "--out", folder))
             await command.EndsAsync();
-        Assert.Equal(["Egregore.Npcs.dll", "MyGame.dll"], Directory.GetFiles(folder).Select(Path.GetFileName).Order());
+        var assemblies = Directory.GetFiles(folder, "*.dll").Select(Path.GetFileName).Order();
+        Assert.Equal(["Egregore.Npcs.dll", "MyGame.dll"], assemblies);
         var game = await File.ReadAllBytesAsync(Path.Combine(folder, "MyGame.dll"));
         Assert.Equal(-1, game.AsSpan().IndexOf("serve thieves"u8));
         Assert.Equal(-1, game.AsSpan().IndexOf(Encoding.Unicode.GetBytes("cannot afford")));

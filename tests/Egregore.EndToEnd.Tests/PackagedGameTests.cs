@@ -88,7 +88,7 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
     public async Task A_page_gets_typed_events_and_draws_smoothed_rows_between_two_runs_of_the_loop()
     {
         Assert.Contains(
-            "onBatWoke(listener: (event: Game.BatWoke) => void): () => void;",
+            "onBatWoke(listener: (event: Game.BatWoke, confirmed: Promise<boolean>) => void): () => void;",
             await File.ReadAllTextAsync(Path.Combine(game.Maker.Game, "new/folder/game.d.ts")),
             Ordinal
         );

@@ -38,6 +38,38 @@ public sealed class BrowserWarningTests
         );
     }
 
+    [Theory]
+    [InlineData("", "_ = |ctx.Random;", "use ctx.PredictableRandom")]
+    [InlineData("void H(ReducerContext c) => |c.Schedule(default, 0);", "H(ctx);", "H runs on every client")]
+    [InlineData("[Table(Private = true)] public partial record Coin([Key] int Id);", "_ = |Coins;", "no table Coins")]
+    [InlineData("[Table(Scope = Scope.Game)] public partial record Coin([Key] int Id);", "_ = |Coins;", "OnServer")]
+    [InlineData("[Table] public partial record Coin([Key] int Id, [Owner] PeerId Of);", "_ = |Coins;", "OnServer")]
+    [InlineData(
+        "[Table] public partial record Coin([Key] int Id); [Visibility] bool V(PeerId p, Coin c) => true;",
+        "_ = |Coins;",
+        "OnServer"
+    )]
+    public async Task The_tick_of_a_rollback_game_may_not_use_a_secret(string members, string tick, string advice)
+    {
+        var code = InGame($"{members} protected override void OnTick(ReducerContext ctx) {{ {tick} }} // netcode\n");
+        var plain = code.Replace("|", "", StringComparison.Ordinal);
+        var error = Assert.Single(await AnalyzeAsync(With("Rollback")));
+
+        Assert.Equal(
+            ("EGGAME206", DiagnosticSeverity.Error, code.IndexOf('|', StringComparison.Ordinal)),
+            (error.Id, error.Severity, error.Location.SourceSpan.Start)
+        );
+        Assert.Contains(advice, error.GetMessage(CultureInfo.InvariantCulture), StringComparison.Ordinal);
+        Assert.Empty(await AnalyzeAsync(With("Replicated")));
+
+        string With(string netcode) =>
+            plain.Replace(
+                "// netcode",
+                $"protected override Netcode Netcode => Netcode.{netcode};",
+                StringComparison.Ordinal
+            );
+    }
+
     [Fact]
     public async Task A_grid_for_tasks_in_a_field_of_the_game_gets_a_warning_that_says_where_to_put_it()
     {

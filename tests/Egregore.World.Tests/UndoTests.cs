@@ -12,6 +12,7 @@ public sealed class UndoTests
         [
             typeof(CoinRush),
             typeof(Eights),
+            typeof(Football),
             typeof(FourInARow),
             typeof(Labyrinth),
             typeof(Orchard),

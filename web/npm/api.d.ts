@@ -16,6 +16,7 @@ export type ErrorCode =
   | 'no-match'
   | 'cancelled'
   | 'bad-save'
+  | 'bad-replay'
   | 'bad-room-name'
   | 'room-unavailable'
   | 'too-many-rooms'
@@ -262,6 +263,35 @@ export interface Account {
   onChange(listener: () => void): () => void;
 }
 
+/** A recorded match. It has the world's public tables and events, so the same code can draw it. */
+export interface Replay extends Playback, Omit<Tables, keyof Playback | 'then'>, Omit<Events, keyof Playback> {}
+
+/** The members that every replay has. Its times are the server's, in milliseconds since the Unix epoch. */
+export interface Playback {
+  readonly startMs: number;
+  readonly endMs: number;
+  /** The time that it shows. */
+  readonly timeMs: number;
+  /** False after `pause`, and at the end. */
+  readonly isPlaying: boolean;
+  /** True after `close`, after the next `world.replay`, and if the rules have changed since it was recorded. */
+  readonly isClosed: boolean;
+  /** Above 0 and at most 16; 1 by default. */
+  speed: number;
+  readonly players: readonly Player[];
+  readonly tables: Tables;
+  readonly events: Events;
+  /** For a download, for `world.replay({ file })`, and for `TestWorld.LoadReplay`. */
+  readonly file: Blob;
+  /** Goes on, or starts again at the end. */
+  play(): void;
+  pause(): void;
+  /** Jumps to a time, without the events on the way. */
+  seek(timeMs: number): void;
+  nameOf(id: string): string;
+  close(): void;
+}
+
 /** The world as a page sees it. The game's tables, reducers, queries and events are members, too. */
 export interface World
   extends
@@ -294,6 +324,11 @@ export interface Members {
    * game goes on without .NET.
    */
   loadRuntime(): Promise<void>;
+  /**
+   * Opens a replay of a rollback game, and starts to play it: the room's match as far as it is kept, only its last
+   * `seconds`, or a `file`. It closes the replay before. The live game goes on meanwhile.
+   */
+  replay(options?: { seconds?: number | undefined; file?: Blob }): Promise<Replay>;
   /** Whether this page only watches. */
   readonly isSpectator: boolean;
   /** The spectators of this world. `onChange` reports changes. */

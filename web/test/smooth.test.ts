@@ -30,6 +30,17 @@ describe('smoothed fields', () => {
     expect([10_100, 10_500, 20_000, 20_001].map(draw)).toEqual([50, 50, 50, 50]);
   });
 
+  it('glide over the correction of a rollback, and keep their speed', () => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(10_000, 30);
+    put(10_050, 40);
+    put(-10_050, 140);
+    put(10_100, 150);
+    put(10_150, 160);
+    expect([10_025, 10_050, 10_100, 10_150].map(draw)).toEqual([35, 40, 100, 160]);
+  });
+
   it("can be parts of a struct, such as a body's pose, whose other parts are current", () => {
     const smoother = new Smoother(['body.at']);
     const table = new Table('id', smoother);

@@ -11,6 +11,7 @@ using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Rollback;
 using Egregore.World.Zones;
 
 namespace Egregore.Authority;
@@ -55,6 +56,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             TickRateHz = motion?.TickRateHz ?? setup.Options.TickRateHz,
             ResumeSeconds = Game.GraceSeconds ?? setup.Options.ResumeSeconds,
+            SessionsMax = setup.Definition.IsRollback
+                ? Math.Min(setup.Options.SessionsMax, Game.PlayersMax > 0 ? Game.PlayersMax : InputDigest.SlotsMax)
+                : setup.Options.SessionsMax,
         };
         SendRateHz = Math.Min(setup.Options.TickRateHz, options.TickRateHz);
         SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : Game.SpectatorsMax;
@@ -67,7 +71,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _queue = new CommandQueue(options.CommandsMax, services.Budgets);
         Transactor = Recover(setup, out _shared);
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
-        Transactor.Journal.BeforeGroup = () => Modules.BeforeCommit(NowMs);
+        Transactor.Journal.BeforeGroup = () =>
+        {
+            Modules.BeforeCommit(NowMs);
+            Crowd?.Ticks.Rollback?.Store();
+        };
         var zone = ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
         Chat = new ChatHost(options, Sessions, Transactor, Game.FiltersChat, _time);
@@ -266,6 +274,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Effects?.Settle(nowMs);
         RunTicks(nowMs);
         StorePositions();
+        Crowd?.Ticks.Rollback?.Store();
     }
 
     void ILoopWork.Tick(long tick, long nowMs)
@@ -303,6 +312,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Statistics?.TickDone(elapsed);
         if (!IsDue(_options.TickRateHz))
             return;
+        Crowd?.Ticks.Rollback?.Store();
         _relays.Tick(Log.Logger, nowMs);
         Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
         _pace?.Update(Loop.TakeLoadPercent(), nowMs);
@@ -388,6 +398,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
         Admission.RebuildRows(nowMs);
+        Crowd?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);
         Seats?.Update(nowMs);
@@ -398,6 +409,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
         var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
+        Crowd?.Ticks.Rollback?.Send(nowMs);
         if (sends)
         {
             Transactor.Replicator.Flush();

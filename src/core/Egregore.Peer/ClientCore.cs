@@ -79,11 +79,21 @@ public sealed class ClientCore
         Player = new OwnMotion(this);
         Inputs = new InputSender(this);
         Exchanges = new InputExchanges(this);
+        Rollback = world.IsRollback && !options.IsSpectator ? new RollbackClient(this) : null;
         Chat = new Chat(this, options);
         Modules = new ClientModules(this, seed);
         _serverMessages = new ServerMessages(this);
         _meshOutput = new MeshOutput(this);
-        Mesh = new MeshNode(Self, name, options.Mesh, seed, _meshOutput, nowMs);
+        // In a rollback room, everybody needs everybody's inputs.
+        var mesh = world.IsRollback
+            ? options.Mesh with
+            {
+                LinksMax = 20,
+                NearLinksMax = 16,
+                NearLinksWanted = 15,
+            }
+            : options.Mesh;
+        Mesh = new MeshNode(Self, name, mesh, seed, _meshOutput, nowMs);
     }
 
     /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
@@ -106,6 +116,11 @@ public sealed class ClientCore
 
     /// <summary>Raised when any player has changed a key of the shared map. <see cref="Shared"/> reads it.</summary>
     public event Action<string>? SharedChanged;
+
+    /// <summary>
+    /// Raised with the answer to <see cref="RequestReplay"/>: a file, or no bytes if the room has none.
+    /// </summary>
+    public event Action<byte[]>? ReplayReceived;
 
     /// <summary>The player's id.</summary>
     public PeerId Self { get; }
@@ -175,6 +190,9 @@ public sealed class ClientCore
 
     /// <summary>The player's own movement. The host advances it once per frame.</summary>
     public OwnMotion Player { get; }
+
+    /// <summary>The simulation of a rollback room. Null in a replicated game, and for a spectator.</summary>
+    public RollbackClient? Rollback { get; }
 
     internal IClientCoreHost Host { get; }
 
@@ -287,6 +305,8 @@ public sealed class ClientCore
         NowMs = nowMs;
         Server.OnClosed();
         Datagrams.Restart(null);
+        _serverMessages.OnClosed();
+        Rollback?.Replica.Disconnect();
         Interest.LoseSight(nowMs);
         Relay.CloseAll(nowMs);
     }
@@ -334,6 +354,16 @@ public sealed class ClientCore
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
     public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
 
+    /// <summary>Asks for at least the last seconds of the match. It replaces a request that still waits.</summary>
+    /// <returns>False if there is no session, or the game has no rollback.</returns>
+    public bool RequestReplay(uint seconds)
+    {
+        if (!Server.IsLive || !World.IsRollback)
+            return false;
+        Server.Send(Kind.Replay, BitConverter.GetBytes(seconds));
+        return true;
+    }
+
     /// <summary>The neighbour with that id, or null.</summary>
     public Neighbour? FindNeighbour(PeerId peer) => Nearby.Find(peer);
 
@@ -349,7 +379,8 @@ public sealed class ClientCore
         state = default;
         if (neighbour.Track.IsEmpty)
             return false;
-        place = neighbour.Track.Show(nowMs, TruthOffsetMs - DrawDelayMs(neighbour), out state);
+        var offsetMs = Rollback?.DrawnOffsetMs(nowMs) ?? TruthOffsetMs - DrawDelayMs(neighbour);
+        place = neighbour.Track.Show(nowMs, offsetMs, out state);
         return true;
     }
 
@@ -537,6 +568,8 @@ public sealed class ClientCore
 
     internal void RaiseIceServers(IceServers servers) => IceServersTold?.Invoke(servers);
 
+    internal void RaiseReplayReceived(byte[] file) => ReplayReceived?.Invoke(file);
+
     internal void RaiseRefused(Refusal refusal) => RefusedByTruth?.Invoke(refusal);
 
     internal void RaiseHeard(PeerId player, string text) => Heard?.Invoke(player, text);
@@ -574,7 +607,7 @@ public sealed class ClientCore
     private ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
     {
         const int FrameMsMax = 100;
-        if (Rules.RewindMs == 0)
+        if (Rules.RewindMs == 0 || Rollback is not null)
             return [];
         var seen = new List<(double Distance, SeenPlayer Player)>();
         foreach (var neighbour in Nearby.All)

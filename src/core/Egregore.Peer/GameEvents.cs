@@ -1,31 +1,64 @@
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
 /// <summary>Receives the events that the game's reducers emit.</summary>
-public sealed class GameEvents
+public sealed class GameEvents : IPredictedEventListener
 {
     private readonly WorldDefinition _world;
+    private uint _lastPrediction;
 
     internal GameEvents(WorldDefinition world) => _world = world;
 
     /// <summary>Raised with an event's index in the game's definition, its record and its bytes.</summary>
     public event Action<int, object, byte[]>? Received;
 
+    /// <summary>
+    /// Raised once for each <see cref="Prediction"/>: with true if the server has confirmed the event, and with false
+    /// if a rollback has cancelled it.
+    /// </summary>
+    public event Action<uint, bool>? Settled;
+
+    /// <summary>
+    /// During <see cref="Received"/>: the number of an event that a rollback room's client has emitted itself. It is 0
+    /// for an event from the server.
+    /// </summary>
+    public uint Prediction { get; private set; }
+
+    bool IPredictedEventListener.IsHeldBack(ReadOnlySpan<byte> message) =>
+        ModuleMessageView.TryRead(message, out var view) == VerifyError.None
+        && IndexOf(view.Name) is >= 0 and var index
+        && _world.Events[index].IsHeldBack;
+
+    uint IPredictedEventListener.Play(ReadOnlySpan<byte> message)
+    {
+        Prediction = ++_lastPrediction;
+        if (ModuleMessageView.TryRead(message, out var view) == VerifyError.None)
+            Receive(view);
+        Prediction = 0;
+        return _lastPrediction;
+    }
+
+    void IPredictedEventListener.Settle(uint number, bool isConfirmed) => Settled?.Invoke(number, isConfirmed);
+
     /// <summary>Returns false if the event is malformed. One that only a newer game has is ignored.</summary>
     internal bool Receive(in ModuleMessageView message)
     {
-        var name = message.Name;
-        for (var i = 0; i < _world.Events.Length; i++)
-        {
-            if (_world.Events[i].Name != name)
-                continue;
-            if (_world.Events[i].Read(message.Body) is not { } value)
-                return false;
-            Received?.Invoke(i, value, message.Body.ToArray());
-        }
-
+        if (IndexOf(message.Name) is not (>= 0 and var index))
+            return true;
+        if (_world.Events[index].Read(message.Body) is not { } value)
+            return false;
+        Received?.Invoke(index, value, message.Body.ToArray());
         return true;
+    }
+
+    private int IndexOf(string name)
+    {
+        var index = _world.Events.Length - 1;
+        while (index >= 0 && _world.Events[index].Name != name)
+            index--;
+        return index;
     }
 }

@@ -29,7 +29,7 @@ public sealed class RelevantRows
         core.RefusedByTruth += Refused;
         for (var i = 0; i < _tables.Length; i++)
         {
-            if (!_tables[i].HasCells)
+            if (!_tables[i].HasCells && !IsSimulated(i))
                 core.Subscribe(new Subscribe { Id = IdOf(i), TableName = _tables[i].Name });
         }
     }
@@ -41,7 +41,7 @@ public sealed class RelevantRows
         {
             for (var i = 0; i < _tables.Length; i++)
             {
-                if (!_core.Cache.IsComplete(IdOf(i)))
+                if (IsSimulated(i) ? _core.Rollback!.Replica.Tick == 0 : !_core.Cache.IsComplete(IdOf(i)))
                     return false;
             }
 
@@ -60,7 +60,7 @@ public sealed class RelevantRows
         (_middle, _radius) = (here, radius);
         for (var i = 0; i < _tables.Length; i++)
         {
-            if (!_tables[i].HasCells)
+            if (!_tables[i].HasCells || IsSimulated(i))
                 continue;
             _core.Subscribe(
                 new Subscribe
@@ -75,6 +75,26 @@ public sealed class RelevantRows
             );
         }
     }
+
+    /// <summary>After a takeover: ends the thin client's subscriptions to the tables that this one simulates.</summary>
+    public void CancelSimulated()
+    {
+        for (var i = 0; i < _tables.Length; i++)
+        {
+            if (!IsSimulated(i))
+                continue;
+            _core.Subscribe(
+                new Subscribe
+                {
+                    Id = IdOf(i),
+                    TableName = _tables[i].Name,
+                    Cancel = true,
+                }
+            );
+        }
+    }
+
+    private bool IsSimulated(int table) => _core.Rollback is not null && _tables[table].IsSimulated;
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>
     private void Refused(Refusal refusal)

@@ -19,13 +19,15 @@ public sealed class ServerClock(ClientCore core, int delayMs)
     private bool _isSet;
 
     /// <summary>The interpolation delay, in milliseconds.</summary>
-    public int DelayMs => delayMs;
+    public int DelayMs => core.Rollback is null ? delayMs : (int)core.Clock.TimeOf(1);
 
     /// <summary>The server's time, in milliseconds since the Unix epoch.</summary>
-    public double TimeMs => _nowMs + _offsetMs;
+    /// <remarks>In a rollback room, it is the time that the simulation shows.</remarks>
+    public double TimeMs => core.Rollback is { Replica.Tick: > 0 } ? SmoothTimeMs : _nowMs + _offsetMs;
 
     /// <summary>The server time at which smoothed fields are drawn: <c>TimeMs - RTT / 2 - DelayMs</c>.</summary>
-    public double SmoothTimeMs => _nowMs + _smoothOffsetMs;
+    /// <remarks>In a rollback room, it lies between the two newest simulated ticks.</remarks>
+    public double SmoothTimeMs => _nowMs + (core.Rollback?.DrawnOffsetMs(_nowMs) ?? _smoothOffsetMs);
 
     /// <summary>Call it once per frame, with the host's clock.</summary>
     public void Advance(double nowMs)

@@ -61,6 +61,9 @@ public sealed partial class Database
     private Table Resolve(Table table)
     {
         HasOpenedHiddenRows |= table.Definition.IsPrivate;
+        // Ties in a ranking depend on rows that only the server has.
+        if (!table.Definition.IsSimulated || table.Definition.Rankings.Count > 0)
+            UsedSecret ??= table.Definition.Name;
         if (!table.Definition.IsShared || Shared is null)
             return table;
         if (Reads is not null)

@@ -54,6 +54,11 @@ public sealed partial class Database
     /// </summary>
     internal bool HasOpenedHiddenRows { get; set; }
 
+    /// <summary>
+    /// The first thing that the open transaction has used which clients of a rollback room lack; null if there is none.
+    /// </summary>
+    internal string? UsedSecret { get; set; }
+
     /// <summary>Null in a game without rigid bodies.</summary>
     internal IObstacles? Obstacles { get; }
 
@@ -118,6 +123,7 @@ public sealed partial class Database
     {
         var table = Definition.Tables.FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow))
             ?? throw new ArgumentException($"{Definition.Name} has no table of {typeof(TRow).Name}.");
+        UsedSecret ??= table.IsSimulated ? null : table.Name;
         return
         [
             .. (table.IsShared && Shared is not null ? Shared.Rows(table) : _byName[table.Name].Objects).Cast<TRow>(),
@@ -129,7 +135,11 @@ public sealed partial class Database
     /// hash, regardless of history. The cost is linear in the number of rows.
     /// </summary>
     /// <returns>32 bytes.</returns>
-    public byte[] StateHash() => StateHash(publicOnly: false);
+    public byte[] StateHash()
+    {
+        UsedSecret ??= nameof(StateHash);
+        return StateHash(publicOnly: false);
+    }
 
     internal byte[] StateHash(bool publicOnly)
     {

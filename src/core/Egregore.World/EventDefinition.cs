@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -11,6 +13,9 @@ public abstract class EventDefinition
 
     /// <summary>The event's name on the wire.</summary>
     public string Name { get; }
+
+    /// <summary>Whether clients of a rollback room play it only once its tick is confirmed.</summary>
+    public bool IsHeldBack { get; internal init; }
 
     /// <summary>The schema of its fields.</summary>
     public abstract TableSchema Schema { get; }
@@ -30,13 +35,45 @@ internal sealed class EventDefinition<TEvent>(string name) : EventDefinition(nam
 
 /// <summary>An event on its way to the players.</summary>
 /// <param name="message">The payload of a <see cref="Kind.Event"/>.</param>
-/// <param name="player">Its only receiver, or null.</param>
-/// <param name="centre">The centre of the area that receives it, or null.</param>
-/// <param name="radius">That area's radius, in 1/256 unit.</param>
-internal readonly struct EmittedEvent(byte[] message, PeerId? player, Position? centre, int radius)
+/// <param name="audience">Who receives it.</param>
+internal readonly struct EmittedEvent(byte[] message, EventAudience audience)
 {
     public byte[] Message => message;
 
+    /// <summary>Whether the clients of a rollback room emit it themselves.</summary>
+    public bool IsSimulated { get; init; }
+
+    public static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
+        new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), MemoryMarshal.Read<EventAudience>(bytes));
+
+    public void Write(Journal.PartWriter to)
+    {
+        to.Raw(MemoryMarshal.AsBytes([audience]));
+        to.Raw(message);
+    }
+
     public bool Reaches(PeerId viewer, Position? position) =>
-        centre is { } at ? position?.IsWithinRaw(radius, at) == true : player is not { } only || only == viewer;
+        audience.Radius switch
+        {
+            EventAudience.Everybody => true,
+            EventAudience.OnePlayer => audience.Player == viewer,
+            var radius => position?.IsWithinRaw(radius, audience.Centre) == true,
+        };
+}
+
+/// <summary>Who receives an event.</summary>
+/// <param name="radius">That of an area, in 1/256 unit, or one of the constants.</param>
+/// <param name="player">The one player.</param>
+/// <param name="centre">The area's centre.</param>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal readonly struct EventAudience(int radius, PeerId player = default, Position centre = default)
+{
+    public const int Everybody = -1;
+    public const int OnePlayer = -2;
+
+    public PeerId Player { get; } = player;
+
+    public Position Centre { get; } = centre;
+
+    public int Radius { get; } = radius;
 }

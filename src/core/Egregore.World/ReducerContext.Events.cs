@@ -16,20 +16,20 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Sends an event to all connected players of this world, room or zone, if the transaction commits. It arrives
-    /// after the transaction's rows, and is not stored. Does nothing in a prediction.
+    /// after the transaction's rows, and is not stored. A prediction emits it only in a rollback room.
     /// </summary>
     /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
     /// <exception cref="ReducerRejectedException">The events of this call take more than 32 KiB.</exception>
     /// <exception cref="InvalidOperationException">The record is not an event of the game or its modules.</exception>
     public void Emit<TEvent>(TEvent value)
-        where TEvent : class, IFlatTable<TEvent> => Emit(value, player: null, centre: null, 0);
+        where TEvent : class, IFlatTable<TEvent> => Emit(value, new EventAudience(EventAudience.Everybody));
 
     /// <summary>Sends an event to one player, if the transaction commits and the player is connected here.</summary>
     /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
     /// <param name="to">The player.</param>
     /// <inheritdoc cref="Emit{TEvent}(TEvent)" path="/exception"/>
     public void Emit<TEvent>(TEvent value, PeerId to)
-        where TEvent : class, IFlatTable<TEvent> => Emit(value, to, centre: null, 0);
+        where TEvent : class, IFlatTable<TEvent> => Emit(value, new EventAudience(EventAudience.OnePlayer, to));
 
     /// <summary>
     /// Sends an event to the players in an area, if the transaction commits. The server's positions count.
@@ -40,7 +40,8 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
     /// <inheritdoc cref="Emit{TEvent}(TEvent)" path="/exception"/>
     public void Emit<TEvent>(TEvent value, Position near, double radius)
-        where TEvent : class, IFlatTable<TEvent> => Emit(value, player: null, near, Position.RawRadius(radius));
+        where TEvent : class, IFlatTable<TEvent> =>
+        Emit(value, new EventAudience(Position.RawRadius(radius), centre: near));
 
     internal void BeginEvents()
     {
@@ -48,7 +49,7 @@ public sealed partial class ReducerContext
         EventBytes = 0;
     }
 
-    private void Emit<TEvent>(TEvent value, PeerId? player, Position? centre, int radius)
+    private void Emit<TEvent>(TEvent value, EventAudience audience)
         where TEvent : class, IFlatTable<TEvent>
     {
         var name = Db.Definition.EventOf<TEvent>()?.Name
@@ -65,6 +66,6 @@ public sealed partial class ReducerContext
             throw new ReducerRejectedException($"more than {EventBytesMax} bytes of events in one transaction");
         }
         EventBytes += message.Length;
-        Events.Add(new EmittedEvent(message, player, centre, radius));
+        Events.Add(new EmittedEvent(message, audience));
     }
 }

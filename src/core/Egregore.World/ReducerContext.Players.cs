@@ -62,6 +62,24 @@ public sealed partial class ReducerContext
         : null;
 
     /// <summary>
+    /// Every player and NPC in the world, with the input of its last step, in the order in which they joined.
+    /// </summary>
+    /// <inheritdoc cref="Input{TInput}(PeerId)"/>
+    public IReadOnlyList<(PeerId Player, TInput Input)> Inputs<TInput>()
+        where TInput : unmanaged
+    {
+        AskedForStates = true;
+        var players = _states.All.FindAll(static avatar => avatar.IsPresent);
+        List<Avatar> byId = [.. players];
+        byId.Sort(static (left, right) => left.Id.CompareTo(right.Id));
+        // A replay does not know the server's order, so the journal stores it.
+        var inputs = new (PeerId, TInput)[players.Count];
+        foreach (var avatar in byId)
+            inputs[Db.Recall(players.IndexOf(avatar))] = (avatar.Id, Input<TInput>(avatar.Id)!.Value);
+        return inputs;
+    }
+
+    /// <summary>
     /// The bytes of a player's motion state; empty if the player is not in the world. Reading more players' states
     /// than the limit per transaction rejects the call.
     /// </summary>
@@ -152,7 +170,8 @@ public sealed partial class ReducerContext
     /// <summary>
     /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
     /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left
-    /// or has not connected since a restart. For a player of another zone, see <see cref="IsLocal"/>.
+    /// or has not connected since a restart. For a player who is in another zone, or has left from one, see
+    /// <see cref="IsLocal"/>.
     /// </summary>
     /// <exception cref="NotSupportedException">The game's motion does not override <c>Teleport</c>.</exception>
     public void Teleport(PeerId player, Position destination)

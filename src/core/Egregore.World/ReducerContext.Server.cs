@@ -21,18 +21,34 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentException">The call is not that of an effect.</exception>
     public void Start(ReducerCall effect)
     {
-        if (IsPrediction)
+        // A client gets the same public result without it.
+        var usedSecret = Db.UsedSecret;
+        if (!IsPrediction)
         {
-            return;
-        }
-        if (Db.Definition.FindReducer(effect.Reducer) is not { Effect: not null })
-        {
-            throw new ArgumentException(
-                $"{effect.Reducer} is not an [Effect]. To run a reducer later, use ctx.Schedule.",
-                nameof(effect)
+            Run(
+                Db.Definition.FindReducer(effect.Reducer) is { Effect: not null }
+                    ? effect
+                    : throw new ArgumentException(
+                        $"{effect.Reducer} is not an [Effect]. To run a reducer later, use ctx.Schedule.",
+                        nameof(effect)
+                    )
             );
         }
-        Run(effect);
+        Db.UsedSecret = usedSecret;
+    }
+
+    /// <summary>
+    /// Runs a reducer on the server alone, right after this transaction and without a sender. It is how simulated code
+    /// in a rollback room reaches private tables, shared tables and <see cref="Random"/>. It runs once, however often
+    /// clients repeat the tick, and not at all for a tick that they have mispredicted.
+    /// </summary>
+    /// <param name="call">As in <c>Calls.PayWinners(team)</c>.</param>
+    /// <exception cref="ReducerRejectedException">The world has reached its limit of scheduled calls.</exception>
+    public void OnServer(ReducerCall call)
+    {
+        var usedSecret = Db.UsedSecret;
+        Schedule(call, WorldTimeMs);
+        Db.UsedSecret = usedSecret;
     }
 
     /// <summary>Runs another reducer within this transaction, and returns its encoded result.</summary>

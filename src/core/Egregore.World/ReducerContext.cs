@@ -23,6 +23,7 @@ public sealed partial class ReducerContext
     private readonly DeterministicRandom _random = new(0);
     private ulong _seed;
     private bool _seeded;
+    private bool _isPredictableSeeded;
     private int _scheduled;
     private int _scheduledMax;
 
@@ -62,12 +63,21 @@ public sealed partial class ReducerContext
     public long CrossedAtMs { get; internal set; }
 
     /// <summary>The transaction's number, from 1; 0 in a prediction.</summary>
-    public ulong Transaction { get; private set; }
+    public ulong Transaction
+    {
+        get => Secret(field, "ctx.Transaction");
+        private set;
+    }
 
     /// <summary>
     /// Whether this is a client-side prediction, which runs on the client's cache ahead of the server.
     /// </summary>
-    public bool IsPrediction { get; private set; }
+    /// <remarks>In a rollback room, a reducer that reads it runs on the server alone.</remarks>
+    public bool IsPrediction
+    {
+        get => Secret(field, "ctx.IsPrediction");
+        private set;
+    }
 
     /// <summary>
     /// Whether <c>OnCreate</c>, <c>OnJoin</c> or <c>OnSpectatorJoin</c> is running again, to refill the non-durable
@@ -92,7 +102,23 @@ public sealed partial class ReducerContext
                 _random.Reset(_seed);
                 _random.Source = RandomSource;
             }
-            return _random;
+            return Secret(_random, "ctx.Random");
+        }
+    }
+
+    /// <summary>
+    /// Random numbers that depend only on the world's seed and time, so that simulated code in a rollback room can use
+    /// them. Players can compute them in advance, and all calls of one tick draw the same ones.
+    /// </summary>
+    public DeterministicRandom PredictableRandom
+    {
+        get
+        {
+            field ??= new(0);
+            if (!_isPredictableSeeded)
+                field.Reset(Db.Definition.Options.Seed ^ (ulong)WorldTimeMs);
+            _isPredictableSeeded = true;
+            return field;
         }
     }
 
@@ -202,6 +228,13 @@ public sealed partial class ReducerContext
         return before;
     }
 
+    /// <summary>Marks the transaction as one that clients of a rollback room cannot compute.</summary>
+    private T Secret<T>(T value, string name)
+    {
+        Db.UsedSecret ??= name;
+        return value;
+    }
+
     internal void Begin(
         PeerId sender,
         long worldTimeMs,
@@ -221,7 +254,7 @@ public sealed partial class ReducerContext
         Transaction = transaction;
         IsPrediction = prediction;
         _seed = seed;
-        _seeded = false;
+        _seeded = _isPredictableSeeded = false;
         _scheduled = 0;
         _scheduledMax = scheduledMax;
     }

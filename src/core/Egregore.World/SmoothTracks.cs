@@ -17,13 +17,33 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
     /// <summary>How much longer than the delay a row's versions are kept: the largest <c>RewindMs</c>.</summary>
     private const int SlackMs = 1_000;
 
+    /// <summary>A row glides over a rollback's correction for this long.</summary>
+    private const int GlideMs = 100;
+
+    private readonly Dictionary<TKey, (long AtMs, TRow Shown, TRow Corrected)> _errors = [];
+
     // Each list is oldest first.
     private readonly Dictionary<TKey, List<(long AtMs, TRow Row)>> _tracks = [];
 
     /// <summary>
     /// Returns the row with its smoothed fields as of a server time, or the same object if they have not changed since.
     /// </summary>
-    public TRow At(TRow row, double timeMs)
+    public TRow At(TRow row, double timeMs) => WithError(Interpolate(row, timeMs), timeMs);
+
+    private TRow WithError(TRow row, double timeMs) =>
+        _errors.TryGetValue(table.Key(row), out var error) && timeMs < error.AtMs + GlideMs
+            ? table.Blend!(
+                row,
+                Shift(row, error.Corrected, error.Shown),
+                Math.Min(1, 1 - ((timeMs - error.AtMs) / GlideMs)),
+                row
+            )
+            : row;
+
+    /// <summary>Adds <c>to - from</c> to the smoothed fields.</summary>
+    private TRow Shift(TRow row, TRow from, TRow to) => table.Blend!(from, table.Blend(row, to, 0.5, row), 2, row);
+
+    private TRow Interpolate(TRow row, double timeMs)
     {
         if (!_tracks.TryGetValue(table.Key(row), out var track) || timeMs >= track[^1].AtMs)
         {
@@ -42,7 +62,8 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
     /// <summary>Records an insert, an update or a delete.</summary>
     /// <param name="before">Null for an insert.</param>
     /// <param name="after">Null for a delete.</param>
-    /// <param name="atMs">The server time of the new values; with 0, they apply at once.</param>
+    /// <param name="atMs">The server time of the new values; with 0, they apply at once. See
+    /// <see cref="Client.ClientCache.SmoothTimeMs"/> for a negative one.</param>
     public void Change(TRow? before, TRow? after, long atMs)
     {
         if (before is null || (after is not null && !table.DiffersSmoothly(before, after)))
@@ -53,6 +74,16 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         if (after is null || atMs == 0)
         {
             _tracks.Remove(key);
+            _errors.Remove(key);
+            return;
+        }
+        if (atMs < 0)
+        {
+            _errors[key] = (-atMs, WithError(before, -atMs), after);
+            if (_tracks.TryGetValue(key, out var wrong))
+            {
+                _tracks[key] = wrong.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));
+            }
             return;
         }
         if (!_tracks.TryGetValue(key, out var track))

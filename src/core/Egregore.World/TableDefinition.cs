@@ -49,6 +49,9 @@ public abstract class TableDefinition
     /// <summary>Whether the server fills the table in each world and zone, so that its rows never travel.</summary>
     internal bool IsDerived { get; set; }
 
+    /// <summary>Whether it is a public table of a rollback game, whose rows clients compute themselves.</summary>
+    public bool IsSimulated { get; internal set; }
+
     internal abstract Mirroring Mirroring { get; }
 
     /// <summary>Null unless the rows are rigid bodies.</summary>

@@ -52,6 +52,8 @@ public sealed class WorldBuilder
     /// <summary>Whether this defines the journal of the shared tables, and not a world.</summary>
     internal bool IsSharedJournal { get; set; }
 
+    internal bool IsRollback { get; set; }
+
     internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
 
     /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Table(handle)</c>).</summary>
@@ -137,11 +139,12 @@ public sealed class WorldBuilder
 
     /// <summary>Registers an event, which reducers can then emit.</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
-    public void Event<TEvent>(string name)
+    /// <param name="isHeldBack">Whether clients of a rollback room play it only once its tick is confirmed.</param>
+    public void Event<TEvent>(string name, bool isHeldBack = false)
         where TEvent : class, IFlatTable<TEvent>
     {
         Claim(name, "event");
-        _events.Add(new EventDefinition<TEvent>(name));
+        _events.Add(new EventDefinition<TEvent>(name) { IsHeldBack = isHeldBack });
     }
 
     /// <summary>Registers a reducer of the engine. Its name begins with <c>$</c>, so no game has it.</summary>
@@ -251,12 +254,17 @@ public sealed class WorldBuilder
         foreach (var table in _tables)
         {
             table.Frozen = true;
+            table.IsSimulated =
+                IsRollback
+                && table is { IsPrivate: false, IsShared: false, IsDerived: false }
+                && (!table.IsSystem || table is TableDefinition<KeyCounter, uint>);
         }
         return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
             Queries = [.. _queries],
             Events = [.. _events],
             ZoneCells = _zoneCells,
+            IsRollback = IsRollback,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
             Triggers = Triggers,

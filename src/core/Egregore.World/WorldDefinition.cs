@@ -71,6 +71,9 @@ public sealed class WorldDefinition
     /// <summary>Cells along one side of a zone; 0: the world is not cut.</summary>
     public int ZoneCells { get; internal init; }
 
+    /// <summary>Whether clients simulate the whole public world.</summary>
+    public bool IsRollback { get; internal init; }
+
     /// <summary>What the game was told of the world.</summary>
     public WorldOptions Options { get; }
 

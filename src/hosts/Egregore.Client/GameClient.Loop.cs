@@ -8,9 +8,10 @@ public sealed partial class GameClient
 {
     private readonly ServerClock _clock;
     private readonly SmoothRows _smooth;
-    private readonly Queue<object> _events = new();
+    private readonly Queue<(object Value, bool IsCancelled)> _events = new();
+    private readonly Dictionary<uint, object> _predictedEvents = [];
 
-    private event Action<object>? Emitted;
+    private event Action<object, bool>? Emitted;
 
     /// <summary>The estimated time of the server, in milliseconds since the Unix epoch.</summary>
     public double TimeMs => _clock.TimeMs;
@@ -28,9 +29,11 @@ public sealed partial class GameClient
     /// Calls a listener with each later event of one type, in <see cref="Update"/>, after the rows of its transaction
     /// have arrived.
     /// </summary>
+    /// <param name="listener">Gets each event once. In a rollback room, it may be a predicted one.</param>
+    /// <param name="cancelled">Gets a predicted event again if a rollback takes it back.</param>
     /// <returns>An action that removes the listener.</returns>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
-    public Action On<TEvent>(Action<TEvent> listener)
+    public Action On<TEvent>(Action<TEvent> listener, Action<TEvent>? cancelled = null)
         where TEvent : class, IFlatTable<TEvent>
     {
         if (ClientCore.World.EventOf<TEvent>() is null)
@@ -38,16 +41,29 @@ public sealed partial class GameClient
         Emitted += Filter;
         return () => Emitted -= Filter;
 
-        void Filter(object value)
+        void Filter(object value, bool isCancelled)
         {
             if (value is TEvent typed)
-                listener(typed);
+                (isCancelled ? cancelled : listener)?.Invoke(typed);
         }
+    }
+
+    private void OnEvent(int index, object value, byte[] bytes)
+    {
+        _events.Enqueue((value, false));
+        if (ClientCore.Events.Prediction is not 0 and var number)
+            _predictedEvents[number] = value;
+    }
+
+    private void OnEventSettled(uint number, bool isConfirmed)
+    {
+        if (_predictedEvents.Remove(number, out var value) && !isConfirmed)
+            _events.Enqueue((value, true));
     }
 
     private void RaiseEvents()
     {
-        while (_events.TryDequeue(out var value))
-            Emitted?.Invoke(value);
+        while (_events.TryDequeue(out var next))
+            Emitted?.Invoke(next.Value, next.IsCancelled);
     }
 }

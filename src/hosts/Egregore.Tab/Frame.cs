@@ -58,6 +58,15 @@ internal static partial class Frame
     [JSExport]
     internal static byte[] Ask(string query, byte[] arguments) => Tab.Ask(query, arguments);
 
+    [JSExport]
+    internal static bool RequestReplay(int seconds) => Tab.RequestReplay((uint)seconds);
+
+    [JSExport]
+    internal static double[] OpenReplay(byte[] file) => Tab.OpenReplay(file);
+
+    [JSExport]
+    internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.MoveReplay(timeMs, isSeek);
+
     /// <summary>How far rows are watched, in cells around the player's own.</summary>
     [JSExport]
     internal static void View(int cells) => Tab.View = cells;

@@ -55,12 +55,30 @@ internal enum RecordType : byte
 
     /// <summary>A <see cref="ClockHead"/>, in every frame.</summary>
     Clock,
+
+    /// <summary>A <see cref="PredictionHead"/>: the next event is predicted, and will be settled.</summary>
+    Predicted,
+
+    /// <summary>A <see cref="PredictionHead"/>: the outcome of such an event.</summary>
+    Settled,
+
+    /// <summary>The replay file that the page has asked for; empty if the room has none.</summary>
+    Replay,
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct PredictionHead
+{
+    public uint Number;
+    public bool IsConfirmed;
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct RowTimeHead
 {
-    /// <summary>The server time of the rows' smoothed fields; 0 if they apply at once.</summary>
+    /// <summary>
+    /// The server time of the rows' smoothed fields; 0 if they apply at once, and negated for a correction.
+    /// </summary>
     public double AtMs;
 }
 

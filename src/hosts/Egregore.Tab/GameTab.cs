@@ -5,6 +5,7 @@ using Egregore.Peer;
 using Egregore.Tab.Format;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Tab;
 
@@ -19,14 +20,15 @@ internal sealed class GameTab
     private readonly FrameRecords _records = new();
     private readonly OwnMotion _own;
     private readonly PlayerFeed _players;
+    private readonly RowFeed _rowFeed;
     private readonly RelevantRows _rows;
+    private readonly string[] _tables;
     private readonly Game _game;
     private readonly string[] _modules;
     private readonly ServerClock _clock;
     private StateTrace? _trace;
-    private long _rowTimeMs;
+    private ReplayFeed? _replay;
     private long _nowMs;
-    private bool _isTakingOver;
 
     public GameTab(
         Game game,
@@ -40,7 +42,7 @@ internal sealed class GameTab
     )
     {
         _game = game;
-        _modules = modules;
+        (_modules, _tables) = (modules, tables);
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         _nowMs = nowMs;
         _host = new TabHost();
@@ -74,9 +76,14 @@ internal sealed class GameTab
         _core.Modules.Failed += (module, exception) =>
             _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
         _core.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
-        _core.Events.Received += (index, _, bytes) => bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
+        _core.Events.Received += OnEvent;
+        _core.Events.Settled += (number, isConfirmed) =>
+            _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
+        _core.Rollback?.Replica.Differed = difference => _records.AddText(RecordType.GameError, $"{difference}");
         _clock = new ServerClock(_core, game.SmoothDelayMs);
-        _rows = new RelevantRows(_core, tables.Select((table, i) => Watch(world, table, i)).ToArray());
+        _core.ReplayReceived += file => file.CopyTo(_records.Add(RecordType.Replay, 0, file.Length));
+        _rowFeed = new RowFeed(_core.Cache, tables, _records);
+        _rows = new RelevantRows(_core, _rowFeed.Tables);
     }
 
     /// <summary>An upper bound of the player's speed in its current state, in units a second.</summary>
@@ -96,10 +103,12 @@ internal sealed class GameTab
             throw new ArgumentException($"The page's session is malformed: {error}.", nameof(takeover));
         _nowMs = nowMs;
         _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
-        _isTakingOver = true;
+        _rowFeed.IsMuted = true;
         _core.TakeOver(session, known, nowMs);
-        _isTakingOver = false;
-        if (!_rows.AreHere)
+        _rowFeed.IsMuted = false;
+        _rows.CancelSimulated();
+        // The keyframe of a rollback room is still on its way.
+        if (!_rows.AreHere && _core.Rollback is null)
             throw new ArgumentException("The page's rows do not fit the game.", nameof(known));
         _host.Flush();
     }
@@ -143,6 +152,32 @@ internal sealed class GameTab
             _core.World.FindQuery(query)
             ?? throw new ArgumentException($"{_core.World.Name} has no query {query}.", nameof(query))
         ).Ask(_core.Cache.Db, arguments);
+
+    /// <summary>See <see cref="ClientCore.RequestReplay"/>.</summary>
+    public bool RequestReplay(uint seconds)
+    {
+        var isSent = _core.RequestReplay(seconds);
+        _host.Flush();
+        return isSent;
+    }
+
+    /// <summary>Replaces the open replay, and returns the times of its start and its end.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, or of another game or version.</exception>
+    public double[] OpenReplay(byte[] bytes)
+    {
+        if (!_core.World.IsRollback)
+            throw new InvalidDataException("Only a game with Netcode.Rollback has replays.");
+        var file = new ReplayFile(bytes);
+        // The rules may depend on the room in which the match was played.
+        var game = (Game)Activator.CreateInstance(_game.GetType(), nonPublic: true)!;
+        game.AreModulesDeferred = _game.AreModulesDeferred;
+        var viewer = new ReplayViewer(WorldDefinition.Of(game, file.Options), file, _core.Self);
+        _replay = new ReplayFeed(viewer, _tables);
+        return [viewer.StartMs, viewer.EndMs];
+    }
+
+    /// <inheritdoc cref="ReplayViewer.MoveTo"/>
+    public byte[] MoveReplay(double timeMs, bool isSeek) => _replay!.MoveTo(timeMs, isSeek);
 
     /// <summary>See <see cref="OwnMotion.LookAt"/>.</summary>
     public void LookAt(Position position) => _own.LookAt(position);
@@ -234,26 +269,6 @@ internal sealed class GameTab
             body.Span.CopyTo(_records.Add(type, index, body.Length));
     }
 
-    private TableDefinition Watch(WorldDefinition world, string name, int index)
-    {
-        var table = world.Tables.FirstOrDefault(table => table.Name == name)
-            ?? throw new ArgumentException($"{world.Name} has no table {name}.", nameof(name));
-        _core.Cache.Watch(table, (row, isThere) =>
-        {
-            // These rows come from the page.
-            if (_isTakingOver)
-                return;
-            if (_rowTimeMs != _core.Cache.SmoothTimeMs)
-            {
-                _rowTimeMs = _core.Cache.SmoothTimeMs;
-                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _rowTimeMs }, "");
-            }
-
-            row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
-        });
-        return table;
-    }
-
     private void TellClock(double nowMs)
     {
         _clock.Advance(nowMs);
@@ -264,6 +279,13 @@ internal sealed class GameTab
             DelayMs = _clock.DelayMs,
         };
         _records.Add(RecordType.Clock, head, "");
+    }
+
+    private void OnEvent(int index, object value, byte[] bytes)
+    {
+        if (_core.Events.Prediction is not 0 and var number)
+            _records.Add(RecordType.Predicted, new PredictionHead { Number = number }, "");
+        bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
     }
 
     private void OnSettled(ActionResult result)

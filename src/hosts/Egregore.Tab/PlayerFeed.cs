@@ -43,7 +43,7 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
         }
     }
 
-    private static void Write(Span<byte> to, PlayerHead head, ShownPosition place, ReadOnlySpan<byte> state)
+    public static void Write(Span<byte> to, PlayerHead head, ShownPosition place, ReadOnlySpan<byte> state)
     {
         (head.X, head.Y, head.Z) = (place.X / Unit, place.Y / Unit, place.Z / Unit);
         MemoryMarshal.Write(to, head);

@@ -70,8 +70,13 @@ internal sealed class TrackedBody(Table table, object row)
     /// How far the body, as it was at a server time, lets a box move. The rows carry their own times, so all machines
     /// that have them agree.
     /// </summary>
-    public int Sweep(long timeMs, in Extent box, int axis, int distance) =>
-        distance == 0 || timeMs < _solidSinceMs ? distance : ColliderAt(timeMs).Sweep(box, axis, distance);
+    public int Sweep(long timeMs, in Extent box, int axis, int distance)
+    {
+        // Clients of a rollback room have the current pose, but a keyframe has none of the earlier ones.
+        if (table.Definition.IsSimulated)
+            return Body.IsAsleep || Body.MovedAtMs > 0 ? new Collider(Body).Sweep(box, axis, distance) : distance;
+        return distance == 0 || timeMs < _solidSinceMs ? distance : ColliderAt(timeMs).Sweep(box, axis, distance);
+    }
 
     private Collider ColliderAt(long timeMs)
     {

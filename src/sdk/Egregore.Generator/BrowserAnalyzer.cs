@@ -49,6 +49,13 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             + "its OnSuccess method"
     );
 
+    private static readonly DiagnosticDescriptor SecretInTick = Describe(
+        "EGGAME206",
+        "OnTick of a rollback game uses what only the server has",
+        "{0} runs on every client, which has no {1}: {2}",
+        DiagnosticSeverity.Error
+    );
+
     private static readonly Regex SecretName = new(
         "(secret|password|(api|secret|private)_?key|webhook(_?url)?|(access|auth|api|bot)_?token)$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
@@ -61,7 +68,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics =>
-        [ServerOnlyUsed, InternalReducer, Secret, Initializer, TableInEffect];
+        [ServerOnlyUsed, InternalReducer, Secret, Initializer, TableInEffect, SecretInTick];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -193,6 +200,24 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
         }
 
+        var simulated = Reach(nodes.Where(node => node.Name == "OnTick" && IsSimulated(node)), node =>
+            node is not ITypeSymbol
+        );
+        foreach (var body in all.Where(body => simulated.Contains(body.Node)))
+        {
+            foreach (var (used, location) in body.Uses.Where(use => IsServerState(use.Member)))
+            {
+                var remedy = used.Name == "Random" ? "use ctx.PredictableRandom, or move this code" : "move this code";
+                Warn(
+                    SecretInTick,
+                    location,
+                    body.Owner.Name,
+                    IsTable(used) ? $"table {used.Name}" : $"ctx.{used.Name}",
+                    $"{remedy} into a [Reducer(Internal = true)], and call that with ctx.OnServer"
+                );
+            }
+        }
+
         bool IsSecret(ISymbol node) => IsServerOnly(node) || SymbolEqualityComparer.Default.Equals(node, entry);
 
         void Warn(DiagnosticDescriptor rule, Location location, params object[] arguments) =>
@@ -245,7 +270,53 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         symbol is IMethodSymbol method
         && GameReader.IsGameOrModule(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
-        && !HasFlag(method, "Predicted");
+        && !HasFlag(method, "Predicted")
+        && !IsSimulated(method);
+
+    /// <summary>Whether it is a hook that clients run, because its game's netcode may be rollback.</summary>
+    private static bool IsSimulated(ISymbol symbol) =>
+        symbol is IMethodSymbol { IsOverride: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+        && symbol
+            .ContainingType.GetMembers("Netcode")
+            .SelectMany(member => member.DeclaringSyntaxReferences)
+            .Any(reference => !Regex.IsMatch(reference.GetSyntax().ToString(), @"=>\s*[\w.]*\bReplicated;$"));
+
+    /// <summary>Whether it is a table whose rows are hidden or shared, or a secret of the context.</summary>
+    private static bool IsServerState(ISymbol symbol)
+    {
+        if (!IsTable(symbol))
+        {
+            return symbol
+                is { ContainingType.Name: "ReducerContext" }
+                    and {
+                        Name: "Random"
+                            or "Schedule"
+                            or "Cancel"
+                            or "Account"
+                            or "AccountOf"
+                            or "IsPrediction"
+                            or "Transaction"
+                    };
+        }
+        var type = (INamedTypeSymbol)((symbol as IPropertySymbol)?.Type ?? ((IMethodSymbol)symbol).ReturnType);
+        var row = (INamedTypeSymbol)type.TypeArguments[type.Name == "Table" ? 0 : 1];
+        var fields = row
+            .Constructors.SelectMany(constructor => constructor.Parameters)
+            .Concat<ISymbol>(row.GetMembers());
+        return GameReader
+                .Find(row, "Table")
+                ?.NamedArguments.Any(one =>
+                    one is { Key: "Private", Value.Value: true } or { Key: "Scope", Value.Value: not 0 }
+                ) == true
+            || fields.Any(field => (GameReader.Find(field, "Owner") ?? GameReader.Find(field, "Ranked")) is not null)
+            || symbol
+                .ContainingType.GetMembers()
+                .OfType<IMethodSymbol>()
+                .Any(rule =>
+                    GameReader.Find(rule, "Visibility") is not null
+                    && rule.Parameters.Any(one => SymbolEqualityComparer.Default.Equals(one.Type, row))
+                );
+    }
 
     private static bool IsTable(ISymbol symbol) =>
         GameReader.IsGameOrModule(symbol.ContainingType)
@@ -253,7 +324,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
-        HasFlag(symbol, "Predicted") || GameReader.Find(symbol, "Query") is not null;
+        HasFlag(symbol, "Predicted") || IsSimulated(symbol) || GameReader.Find(symbol, "Query") is not null;
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 
@@ -261,13 +332,18 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         GameReader.Find(reducer, "Reducer")?.NamedArguments.Any(one => one.Key == flag && one.Value.Value is true)
         == true;
 
-    private static DiagnosticDescriptor Describe(string id, string title, string message) =>
+    private static DiagnosticDescriptor Describe(
+        string id,
+        string title,
+        string message,
+        DiagnosticSeverity severity = DiagnosticSeverity.Warning
+    ) =>
         new(
             id,
             title,
             message,
             "Egregore",
-            DiagnosticSeverity.Warning,
+            severity,
             isEnabledByDefault: true,
             customTags: WellKnownDiagnosticTags.CompilationEnd
         );
@@ -283,7 +359,12 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         public ISymbol Node =>
             (HasInitializer && Owner is not IFieldSymbol { IsConst: true })
             || Owner is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor }
-            || ((Owner.IsOverride || Owner.IsVirtual) && !IsServerRule(Owner) && !IsServerOnly(Owner))
+            || (
+                (Owner.IsOverride || Owner.IsVirtual)
+                && !IsServerRule(Owner)
+                && !IsSimulated(Owner)
+                && !IsServerOnly(Owner)
+            )
                 ? Owner.ContainingType
                 : Owner;
 

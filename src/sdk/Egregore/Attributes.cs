@@ -217,7 +217,14 @@ public sealed class ReducerAttribute : Attribute
 /// <c>Bang</c> with <c>world.onBang(listener)</c>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
-public sealed class EventAttribute : Attribute;
+public sealed class EventAttribute : Attribute
+{
+    /// <summary>
+    /// In a rollback room, whether clients hold the event back until the server has confirmed its tick. Set it for what
+    /// no late input may take back, such as a goal. Default false: the event plays as soon as it is predicted.
+    /// </summary>
+    public bool Confirmed { get; init; }
+}
 
 /// <summary>
 /// Marks a field of a table that clients interpolate linearly, so that it changes in every frame. They draw it

@@ -1,5 +1,6 @@
 using System.Text;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore;
 
@@ -19,9 +20,10 @@ public abstract partial class Game
     public virtual int Version => 1;
 
     /// <summary>
-    /// The maximum number of players in one room, 1 to 1,000, or 0 for a game without rooms. Default 64.
+    /// The maximum number of players in one room, 1 to 1,000, or 0 for a game without rooms. Default 64. With
+    /// <see cref="Netcode.Rollback"/>, 16 is both the default and the limit, and the main world has as many seats.
     /// </summary>
-    public virtual int PlayersMax => 64;
+    public virtual int PlayersMax => Netcode == Netcode.Rollback ? InputDigest.SlotsMax : 64;
 
     /// <summary>
     /// The maximum number of players whose last position a world stores for their return, 1 to 1,000,000. The least
@@ -77,6 +79,19 @@ public abstract partial class Game
     /// </summary>
     protected WorldOptions Options { get; private set; } = new();
 
+    /// <summary>How clients follow the server. Default: <see cref="Netcode.Replicated"/>.</summary>
+    /// <remarks>
+    /// With <see cref="Netcode.Rollback"/>, browsers get the code of <see cref="OnTick"/>, <see cref="OnEnter"/> and
+    /// <see cref="OnExit"/>, and run it as they run predicted reducers.
+    /// </remarks>
+    protected virtual Netcode Netcode => Netcode.Replicated;
+
+    /// <summary>
+    /// How much of its match a rollback room keeps for replays, 0 to 86,400 seconds, but never more than 1 MiB. Every
+    /// player and spectator of the room can fetch it. Default 0: no replays.
+    /// </summary>
+    public virtual int ReplaySeconds => 0;
+
     /// <summary>How players move. Default: they do not.</summary>
     protected virtual IMotion Motion => new Still();
 
@@ -131,9 +146,10 @@ public abstract partial class Game
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     /// <summary>
-    /// Runs as a reducer on the server once in each tick of the <see cref="Motion"/>, after every player has taken its
+    /// Runs as a reducer once in each tick of the <see cref="Motion"/>, after every player has taken its
     /// step. <c>ctx.PositionOf</c>, <c>ctx.State</c> and <c>ctx.Input</c> show all players at that tick, so a hit box
-    /// that lasts two ticks is tested exactly twice. It has no sender.
+    /// that lasts two ticks is tested exactly twice. It has no sender. With <see cref="Netcode.Rollback"/>, clients
+    /// run it too.
     /// </summary>
     protected virtual void OnTick(ReducerContext ctx) { }
 
@@ -178,7 +194,11 @@ public abstract partial class Game
             else
                 OnEnter(ctx, area);
         });
-        if (!OperatingSystem.IsBrowser() && IsOverridden(OnTick))
+        if (Netcode == Netcode.Rollback)
+        {
+            DefineRollback(world);
+        }
+        else if (!OperatingSystem.IsBrowser() && IsOverridden(OnTick))
         {
             if ((_motion ??= Motion) is Still)
                 throw new InvalidOperationException("OnTick needs a Motion. Without one, use [Reducer(EveryMs = 50)].");
@@ -218,6 +238,24 @@ public abstract partial class Game
         world.Motion(_motion ??= Motion);
         world.CompleteBodies(AreModulesDeferred ? null : ActiveModules);
         (_motion as IValidatedMotion)?.Prepare(world.Budget);
+    }
+
+    private void DefineRollback(WorldBuilder world)
+    {
+        var problem =
+            (_motion ??= Motion) is Still ? "needs a Motion. For inputs alone, use new Controls<TInput>()"
+            : PlayersMax > InputDigest.SlotsMax
+                ? $"allows {InputDigest.SlotsMax} players, but PlayersMax is {PlayersMax}"
+            : ZoneCells > 0 ? "allows no zones, since every client simulates the whole world. Remove ZoneCells"
+            : Visibility is not null ? "allows no fog of war, since every client has all positions. Remove Visibility"
+            : ReplaySeconds is < 0 or > 86_400 ? $"needs ReplaySeconds of 0 to 86,400, not {ReplaySeconds}"
+            : null;
+        if (problem is not null)
+            throw new InvalidOperationException($"Netcode.Rollback {problem}.");
+        world.IsRollback = true;
+        world.Lifecycle(Simulation.TickName, OnTick);
+        if (!OperatingSystem.IsBrowser())
+            world.SystemTable(MatchJournal.TableName, static (MatchPart part) => part.Index);
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>

@@ -1,5 +1,6 @@
 using Egregore.Peer;
 using Egregore.Wire;
+using Egregore.World.Rollback;
 
 namespace Egregore.Testing;
 
@@ -11,6 +12,8 @@ public sealed partial class TestPlayer
     private readonly ServerClock _clock;
     private readonly SmoothRows _smooth;
     private readonly Queue<object> _events = new();
+    private readonly Queue<object> _cancelledEvents = new();
+    private readonly Dictionary<uint, object> _predictedEvents = [];
 
     /// <summary>The events of one type among the last 10,000 that the player has received, oldest first.</summary>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
@@ -19,6 +22,27 @@ public sealed partial class TestPlayer
         ClientCore.World.EventOf<TEvent>() is null
             ? throw new ArgumentException($"{ClientCore.World.Name} has no event {typeof(TEvent).Name}.")
             : [.. _events.OfType<TEvent>()];
+
+    /// <summary>
+    /// Fetches a file with at least the last seconds of a rollback room's match, and advances time until it is here.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">It is not connected, or the room keeps no replay.</exception>
+    public byte[] FetchReplay(uint seconds = uint.MaxValue)
+    {
+        byte[]? file = ClientCore.RequestReplay(seconds) ? null : [];
+        ClientCore.ReplayReceived += Keep;
+        _world.AdvanceUntil(() => file is not null, secondsMax: 60);
+        ClientCore.ReplayReceived -= Keep;
+        return file!.Length > 0
+            ? file
+            : throw new InvalidOperationException("A replay needs a connection, Netcode.Rollback and ReplaySeconds.");
+
+        void Keep(byte[] bytes) => file = bytes;
+    }
+
+    /// <summary>Those of <see cref="Events{TEvent}"/> that a rollback has cancelled after they were played.</summary>
+    public IReadOnlyList<TEvent> CancelledEvents<TEvent>()
+        where TEvent : class, IFlatTable<TEvent> => [.. _cancelledEvents.OfType<TEvent>()];
 
     /// <summary>
     /// The rows of a table as the player draws them now, with interpolated <c>[Smooth]</c> fields. Interpolation starts
@@ -33,7 +57,32 @@ public sealed partial class TestPlayer
         return _smooth.Of<TRow, TKey>();
     }
 
-    private void OnEvent(int index, object value, byte[] bytes) => Keep(_events, value);
+    private void OnEvent(int index, object value, byte[] bytes)
+    {
+        Keep(_events, value);
+        if (ClientCore.Events.Prediction is not 0 and var number)
+            _predictedEvents[number] = value;
+    }
+
+    private void OnEventSettled(uint number, bool isConfirmed)
+    {
+        if (_predictedEvents.Remove(number, out var value) && !isConfirmed)
+            Keep(_cancelledEvents, value);
+    }
+
+    private void OnDiffered(StateDifference difference)
+    {
+        var (_, expected, actual) = difference;
+        var field =
+            expected?.GetType() == actual?.GetType() && expected is not string
+                ? expected
+                    ?.GetType()
+                    .GetProperties()
+                    .FirstOrDefault(one => !Equals(one.GetValue(expected), one.GetValue(actual)))
+                : null;
+        var what = field is null ? "The simulation" : $"{expected!.GetType().Name}.{field.Name}";
+        throw new InvalidOperationException($"{what} is not deterministic on the client of {Name}. {difference}");
+    }
 
     private static void Keep<T>(Queue<T> newest, T value)
     {

@@ -50,6 +50,9 @@ public sealed partial class TestPlayer
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
         ClientCore.Events.Received += OnEvent;
+        ClientCore.Events.Settled += OnEventSettled;
+        if (ClientCore.Rollback?.Replica is { } replica)
+            (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDiffered);
         ClientCore.Heard += (speaker, text) => Keep(_chat, (speaker, text));
         ClientCore.RefusedByTruth += refusal => Keep(_notices, refusal.Text);
         world.Clock.After(0, _frame = Frame);

@@ -172,6 +172,10 @@ public partial class TestWorld
     /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>
     public void Advance(double seconds) => Clock.Run(Deadline(seconds));
 
+    /// <summary>Opens a replay of this game, such as a file that a player has sent with a bug report.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, or of another game or version.</exception>
+    public TestReplay LoadReplay(byte[] file) => new(_newGame(), file);
+
     /// <summary>Lets virtual time pass until a condition holds. It is checked after every event.</summary>
     /// <exception cref="TimeoutException">It did not hold within the time.</exception>
     public void AdvanceUntil(Func<bool> condition, double secondsMax = PatienceSeconds)

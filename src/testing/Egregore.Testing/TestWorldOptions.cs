@@ -11,6 +11,13 @@ public sealed record TestWorldOptions
     /// <summary>The network of every player that has none of its own.</summary>
     public TestNetwork Network { get; init; } = new();
 
+    /// <summary>
+    /// In a rollback game, whether clients undo and repeat every tick that they predict. If the two runs differ,
+    /// advancing time throws an exception that names the field. A difference from the server always does. Default
+    /// false.
+    /// </summary>
+    public bool ChecksDeterminism { get; init; }
+
     /// <summary>Services for modules and effects, beside those that modules provide for tests. Default null.</summary>
     public IServiceProvider? Services { get; init; }
 }

@@ -24,11 +24,12 @@ export interface CoreHost {
   now(): number;
   /** Sends one envelope to the server. */
   send(message: Uint8Array): void;
-  /** `atMs` is the server time of the row's smoothed fields; with 0, they apply at once. */
+  /** `atMs` is the server time of the row's smoothed fields; see `Smoother.change`. */
   row(table: number, row: Row, isThere: boolean, atMs: number): void;
   /** `code` is a `RefusalCode`. A call that has succeeded is settled after its rows. */
   settle(request: number, code: number, text: string, value: Uint8Array): void;
-  event(event: number, body: Uint8Array): void;
+  /** A predicted event has an outcome: whether the server confirms it. */
+  event(event: number, body: Uint8Array, outcome?: Promise<boolean>): void;
   said(id: string, text: string): void;
   broadcast(id: string, json: string): void;
   shared(key: string, json: string | null): void;
@@ -43,6 +44,8 @@ export interface Frame {
   /** The estimated time of the server, and the earlier one at which smoothed fields are drawn. */
   timeMs: number;
   smoothTimeMs: number;
+  /** The interpolation delay, if it is not the game's: a rollback room interpolates over one tick. */
+  delayMs?: number;
   rttMs: number | null;
   /** Whether the player has a position, and all rows have arrived. */
   isReady: boolean;

@@ -3,12 +3,15 @@ import { RowFormat, type Row } from './rows';
 import { call } from './table';
 
 /** What a page calls to listen to an event. Returns a function that unsubscribes. */
-export type OnEvent = (listener: (event: Row) => void) => () => void;
+export type OnEvent = (listener: Listener) => () => void;
+
+/** `confirmed` resolves with false if a rollback cancels the event, and with true once the server has confirmed it. */
+type Listener = (event: Row, confirmed: Promise<boolean>) => void;
 
 /** One `[Event]` of the game, and its listeners. */
 export class GameEvent {
   readonly #format: RowFormat;
-  readonly #listeners = new Set<(event: Row) => void>();
+  readonly #listeners = new Set<Listener>();
 
   constructor(fields: readonly Field[]) {
     this.#format = new RowFormat(fields);
@@ -19,8 +22,8 @@ export class GameEvent {
     return () => this.#listeners.delete(listener);
   };
 
-  raise(bytes: Uint8Array): void {
+  raise(bytes: Uint8Array, confirmed = Promise.resolve(true)): void {
     const event = this.#format.read(bytes);
-    for (const listener of [...this.#listeners]) call(() => listener(event));
+    for (const listener of [...this.#listeners]) call(() => listener(event, confirmed));
   }
 }

@@ -2,12 +2,16 @@ import type { Row } from './rows';
 
 /** How much longer than the delay a row's versions are kept, in case the clock lags. */
 const SLACK_MS = 1000;
+/** A row glides over a rollback's correction for this long. */
+const GLIDE_MS = 100;
 
 interface Track {
   /** The row that the page has. Its smoothed fields hold the drawn values. */
   row: Row;
   /** The server's values of these fields, oldest first. */
   versions: { atMs: number; values: unknown[] }[];
+  /** What the drawn values were off by at the last correction. */
+  error?: { atMs: number; values: unknown[] } | undefined;
 }
 
 /** Interpolates the `[Smooth]` fields of one table, as SmoothRows.cs does for native clients. */
@@ -20,15 +24,23 @@ export class Smoother {
     this.#fields = fields.map((field) => field.split('.') as [string, string?]);
   }
 
-  /** `atMs` is the server time of the new values; with 0, they apply at once. */
+  /**
+   * `atMs` is the server time of the new values; with 0, they apply at once. If it is negated, a rollback has corrected
+   * the values of that time.
+   */
   change(key: unknown, before: Row | undefined, row: Row | undefined, atMs: number, delayMs: number): void {
     const track = this.#tracks.get(key);
     this.#tracks.delete(key);
     if (!before || !row) return;
     const versions = track?.versions ?? [{ atMs: atMs - delayMs, values: this.#valuesOf(before) }];
     const [last, values] = [versions.at(-1)!, this.#valuesOf(row)];
+    let error = track?.error;
     if (isSame(last.values, values)) {
       if (!track) return;
+    } else if (atMs < 0) {
+      const off = add(last.values, values, -1);
+      for (const version of versions) version.values = add(version.values, off, -1);
+      error = { atMs: -atMs, values: error ? add(off, error.values, leftOf(error, -atMs)) : off };
     } else {
       if (atMs === 0) return;
       // A row that has rested starts to move one delay before its new value.
@@ -36,20 +48,19 @@ export class Smoother {
       versions.push({ atMs: Math.max(atMs, last.atMs), values });
       while (versions[1]!.atMs < atMs - delayMs - SLACK_MS) versions.shift();
     }
-    this.#tracks.set(key, { row, versions });
+    this.#tracks.set(key, { row, versions, error });
   }
 
   /** Writes the values at a server time into the rows. */
   draw(timeMs: number): void {
-    for (const [key, { row, versions }] of this.#tracks) {
+    for (const [key, { row, versions, error }] of this.#tracks) {
       const next = versions.findIndex(({ atMs }) => atMs > timeMs);
       const to = versions.at(next)!;
       const from = next > 0 ? versions[next - 1]! : to;
       const fraction = (timeMs - from.atMs) / (to.atMs - from.atMs);
-      this.#fields.forEach(([field, part], i) => {
-        const holder = part ? (row[field] as Row) : row;
-        holder[part ?? field] = from === to ? to.values[i] : blend(from.values[i], to.values[i], fraction);
-      });
+      let values = from === to ? to.values : add(from.values, add(to.values, from.values, -1), fraction);
+      if (error) values = add(values, error.values, leftOf(error, timeMs));
+      this.#fields.forEach(([field, part], i) => ((part ? (row[field] as Row) : row)[part ?? field] = values[i]));
       if (to.atMs < timeMs - SLACK_MS) this.#tracks.delete(key);
     }
   }
@@ -59,12 +70,16 @@ export class Smoother {
   }
 }
 
-function blend(from: unknown, to: unknown, fraction: number): unknown {
-  if (typeof from === 'number') return from + ((to as number) - from) * fraction;
-  const mixed: Row = {};
-  for (const name in from as Row) mixed[name] = blend((from as Row)[name], (to as Row)[name], fraction);
-  return mixed;
+/** `base + other * factor`, for numbers, and for arrays and structs of them. */
+function add<Value>(base: Value, other: Value, factor: number): Value {
+  if (typeof base === 'number') return (base + (other as number) * factor) as Value;
+  const sum = (Array.isArray(base) ? [] : {}) as Value;
+  for (const name in base) sum[name] = add(base[name], other[name], factor);
+  return sum;
 }
+
+const leftOf = (error: { atMs: number }, timeMs: number) =>
+  Math.max(0, Math.min(1, 1 - (timeMs - error.atMs) / GLIDE_MS));
 
 function isSame(left: unknown, right: unknown): boolean {
   if (typeof left === 'number') return left === right;

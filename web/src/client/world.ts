@@ -5,6 +5,7 @@ import type { LinkStats } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
 import type { StateTrace, TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
+import type { Replay } from '../runtime/replay';
 import { showBanner } from './banner';
 import { Connection, type Login } from './connection';
 import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from './core';
@@ -164,6 +165,7 @@ export class World {
   #change: StatusChange = { status: 'connecting', text: '' };
   #rttMs: number | null = null;
   #timeMs = clockNow();
+  #delayMs: number | undefined;
   #failedSteps = 0;
   #view = VIEW_DEFAULT;
   #notices: string[] = [];
@@ -256,6 +258,12 @@ export class World {
   async loadRuntime(): Promise<void> {
     this.#throwIfEnded();
     await this.#cores.upgrade(this.#options.loadRuntime);
+  }
+
+  /** Watches the room's match again, or its last seconds, or a file. The live game goes on meanwhile. */
+  async replay({ seconds, file }: { seconds?: number; file?: Blob } = {}): Promise<Replay> {
+    await this.loadRuntime();
+    return this.#cores.runtime!.replay(seconds, file);
   }
 
   /** The own player, ahead of the server. */
@@ -494,10 +502,10 @@ export class World {
       send: (message) => this.#connection.socket.send(message),
       row: (table, row, isThere, atMs) => {
         this.#haveRowsChanged = true;
-        this.#reported.push(() => this.#live[table]!.change(row, isThere, atMs, smoothDelayMs));
+        this.#reported.push(() => this.#live[table]!.change(row, isThere, atMs, this.#delayMs ?? smoothDelayMs));
       },
       settle: (...result) => later(() => this.#settle(...result)),
-      event: (event, body) => later(() => this.#events[event]?.raise(body)),
+      event: (event, body, outcome) => later(() => this.#events[event]?.raise(body, outcome)),
       said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
       broadcast: (id, json) => {
         const value = parsed(json);
@@ -531,9 +539,9 @@ export class World {
   }
 
   /** All of a frame is applied before any listener hears of it. */
-  #show({ timeMs, smoothTimeMs, rttMs, isReady, players }: Frame): void {
+  #show({ timeMs, smoothTimeMs, delayMs, rttMs, isReady, players }: Frame): void {
     const haveRowsChanged = this.#haveRowsChanged;
-    [this.#timeMs, this.#rttMs, this.#haveRowsChanged] = [timeMs, rttMs, false];
+    [this.#timeMs, this.#delayMs, this.#rttMs, this.#haveRowsChanged] = [timeMs, delayMs, rttMs, false];
     const told = this.#reported.splice(0).map((apply) => apply());
     const { came, went } = this.#inSight.show(players);
     for (const smoother of this.#smoothers) smoother?.draw(smoothTimeMs);

@@ -1,6 +1,7 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import type { Point } from '../client/players';
 import { toUtf8 } from '../edge/bytes';
+import { EgregoreError } from '../edge/errors';
 import { onArrival, RecordQueue } from '../edge/queue';
 import { rtcLinks, rtcWaiting } from '../edge/rtc';
 import { nextTask } from '../edge/task';
@@ -9,6 +10,7 @@ import type { Booted } from './boot';
 import type { TabExports } from './frame';
 import { Glide } from './glide';
 import { FrameReader } from './records';
+import { Replay } from './replay';
 import { canTakeOver, writeTakeover } from './takeover';
 
 /** The types of the records that C# drains: `Socket` in Egregore.Browser. */
@@ -22,6 +24,9 @@ const QueueFlag = { Socket: 1, Links: 2 } as const;
 const RECEIVE_MS = 8;
 /** Creating the core blocks the page. It gets this long to catch up before the takeover blocks it again. */
 const RECOVER_MS = 250;
+/** The server paces long replays, so the next one can take half a minute. */
+const REPLAY_WAIT_MS = 45_000;
+const REPLAY_SECONDS_MAX = 86_400;
 
 /** The C# client core, which adds prediction, queries, the mesh and client modules. A page runs one at a time. */
 export class RuntimeCore implements Core {
@@ -46,6 +51,8 @@ export class RuntimeCore implements Core {
   #isReceiving = false;
   #receivedAtMs = 0;
   #receivingMs = 0;
+  #replay: Replay | undefined;
+  #fetching: Promise<unknown> = Promise.resolve();
 
   constructor(booted: Booted, identity: Identity, host: CoreHost) {
     const { game, name, room, isSpectator, roomOptions } = identity;
@@ -90,9 +97,43 @@ export class RuntimeCore implements Core {
     if (!this.#isStopped) this.#startModules();
   }
 
+  /** Opens the last seconds of a file, or of the room's match, and closes the replay before. */
+  async replay(seconds = REPLAY_SECONDS_MAX, file?: Blob): Promise<Replay> {
+    if (!(seconds > 0 && seconds <= REPLAY_SECONDS_MAX))
+      throw new EgregoreError('bad-arguments', `A replay has more than 0 and at most ${REPLAY_SECONDS_MAX} seconds.`);
+    // Answers do not name their request, so one waits at a time.
+    const fetch = () => this.#fetchReplay(Math.ceil(seconds));
+    const bytes = file
+      ? new Uint8Array(await file.arrayBuffer())
+      : await (this.#fetching = this.#fetching.then(fetch, fetch));
+    if (this.#isStopped) throw new EgregoreError('left', 'You have left.');
+    this.#replay?.close();
+    return (this.#replay = new Replay(this.tab, this.#identity, this.#host, bytes, seconds));
+  }
+
+  #fetchReplay(seconds: number): Promise<Uint8Array<ArrayBuffer>> {
+    return new Promise((resolve, reject) => {
+      if (this.#isStopped || !this.tab.requestReplay(seconds))
+        throw new EgregoreError('bad-replay', 'A replay needs a live connection to a game with Netcode.Rollback.');
+      const timer = setTimeout(
+        () => reject(new EgregoreError('timeout', 'The replay did not arrive.')),
+        REPLAY_WAIT_MS,
+      );
+      this.#reader.onReplay = (file) => {
+        clearTimeout(timer);
+        if (file.length > 0) resolve(file);
+        else
+          reject(
+            new EgregoreError('bad-replay', 'This room has no replay. A game keeps one if it sets ReplaySeconds.'),
+          );
+      };
+    });
+  }
+
   /** The world has ended. .NET may run another one from now on. */
   stop(): void {
     this.#isStopped = true;
+    this.#replay?.close();
     this.links.closeAll();
   }
 
@@ -118,6 +159,7 @@ export class RuntimeCore implements Core {
     this.stepMs = performance.now() - before + this.#receivingMs;
     this.#receivingMs = 0;
     const frame = this.#reader.read(records);
+    this.#replay?.step(nowMs);
     // A spectator's camera goes where the page puts it.
     if (this.#glides) this.#glide.apply(frame.players.slice(this.#identity.isSpectator ? 1 : 0), frame.timeMs);
     return frame;

@@ -25,6 +25,12 @@ export interface TabExports {
   act(reducer: string, args: Uint8Array): number;
   /** Answers a query; both are FlatBuffers. */
   ask(query: string, args: Uint8Array): Uint8Array;
+  /** False: there is no session, or the game has no rollback. A record brings the answer. */
+  requestReplay(seconds: number): boolean;
+  /** Replaces the open replay, and returns the times of its start and its end. Throws if it cannot be played. */
+  openReplay(file: Uint8Array): Float64Array;
+  /** Returns records, as `step` does. */
+  moveReplay(timeMs: number, isSeek: boolean): Uint8Array;
   /** How far rows are watched, in cells around the player's own. */
   view(cells: number): void;
   /** Moves a spectator's camera, in units. */

@@ -19,6 +19,9 @@ export const RecordType = {
   Event: 13,
   RowTime: 14,
   Clock: 15,
+  Predicted: 16,
+  Settled: 17,
+  Replay: 18,
 } as const;
 
 export const NeighbourPath = {
@@ -49,6 +52,12 @@ export const readPlayerHead = (view: DataView, at = 0) => ({
   path: view.getUint8(at + 32),
   isStale: view.getUint8(at + 33) !== 0,
   isCorrected: view.getUint8(at + 34) !== 0,
+});
+
+export const PREDICTION_HEAD_BYTES = 5;
+export const readPredictionHead = (view: DataView, at = 0) => ({
+  number: view.getUint32(at + 0, true),
+  isConfirmed: view.getUint8(at + 4) !== 0,
 });
 
 export const RESULT_HEAD_BYTES = 5;

@@ -13,12 +13,16 @@ const WAYS = {
 
 /** Reads the records that a step of .NET returns. */
 export class FrameReader {
+  onReplay: ((file: Uint8Array<ArrayBuffer>) => void) | undefined;
   readonly #host: CoreHost;
   readonly #formats: readonly RowFormat[];
   readonly #stateBytes: number;
   /** By handle; 0 is the local player. */
   #people: Map<number, { id: string; name: string }>;
   #rowTimeMs = 0;
+  /** Those of the predicted events that are not settled yet, by number, and that of the next event. */
+  readonly #settles = new Map<number, (isConfirmed: boolean) => void>();
+  #outcome: Promise<boolean> | undefined;
 
   constructor({ game, self, name }: Identity, host: CoreHost) {
     this.#host = host;
@@ -45,7 +49,19 @@ export class FrameReader {
       case RecordType.Clock:
         return Object.assign(frame, format.readClockHead(view));
       case RecordType.Event:
-        return host.event(source, body);
+        host.event(source, body, this.#outcome);
+        return (this.#outcome = undefined);
+      case RecordType.Predicted: {
+        const { number } = format.readPredictionHead(view);
+        return (this.#outcome = new Promise((resolve) => this.#settles.set(number, resolve)));
+      }
+      case RecordType.Settled: {
+        const { number, isConfirmed } = format.readPredictionHead(view);
+        this.#settles.get(number)?.(isConfirmed);
+        return this.#settles.delete(number);
+      }
+      case RecordType.Replay:
+        return this.onReplay?.(body.slice());
       case RecordType.Result: {
         const { request, code } = format.readResultHead(view);
         const rest = body.slice(format.RESULT_HEAD_BYTES);

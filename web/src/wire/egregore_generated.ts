@@ -68,7 +68,12 @@ export enum Kind {
   Reserved72 = 72,
   LinkedPlayers = 73,
   SignedInputs = 74,
-  SnapshotAck = 75
+  SnapshotAck = 75,
+  RollbackInputs = 76,
+  Confirmation = 77,
+  Keyframe = 78,
+  Part = 79,
+  Replay = 80
 }
 
 export enum LinkPolicy {

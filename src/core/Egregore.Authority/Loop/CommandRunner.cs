@@ -116,7 +116,12 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
                 MessageKinds.Find(command.Kind)!.OnLoop!(world, session, command.Payload, nowMs);
                 break;
             case CommandType.Inputs when command.Session?.Connection == command.Connection:
-                world.Crowd!.Ticks.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
+                var ticks = world.Crowd!.Ticks;
+                var inputs =
+                    command.Kind == Kind.Inputs
+                        ? command.Payload
+                        : ticks.Rollback!.ReceiveDigest(command.Session, command.Payload);
+                ticks.ReceiveInputs(command.Session, command.Sequence, inputs, _receivedMs);
                 break;
             case CommandType.Excess when command.Session?.Connection == command.Connection:
                 MessageKinds.Find(command.Kind)!.OnExcess!(world, command.Session, command.Payload, nowMs);

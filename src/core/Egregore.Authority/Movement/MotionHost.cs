@@ -69,6 +69,8 @@ internal sealed partial class MotionHost
         _visibility = game.ActiveVisibility;
         var rate = world.SendRateHz;
         _npcsMax = game.ActiveModules.OfType<Modules.INpcRules>().FirstOrDefault()?.NpcsMax ?? 0;
+        if (world.Definition.IsRollback)
+            _npcsMax = Math.Min(_npcsMax, RollbackHost.NpcsMax);
         _crowd = new InterestManager(
             options.Crowd with
             {
@@ -115,15 +117,14 @@ internal sealed partial class MotionHost
     {
         // A player who has lingered keeps its handle.
         var handle = session.Handle != 0 ? session.Handle : before?.Handle ?? 0;
-        if (handle == 0 && !_crowd.TryJoin(out handle))
-            return;
-
         if (before is not null)
         {
             (before.Handle, session.History) = (0, before.History);
             Ticks.Remove(before);
         }
 
+        if (handle == 0 && !_crowd.TryJoin(out handle))
+            return;
         _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
@@ -146,6 +147,8 @@ internal sealed partial class MotionHost
             Join(ghost);
         else
             Place(ghost);
+        // A ghost for which there is no room is not in the world.
+        ghost.Avatar.IsPresent = ghost.Handle != 0;
     }
 
     /// <summary>The session has lost its connection.</summary>
@@ -257,6 +260,7 @@ internal sealed partial class MotionHost
                 ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - (_options.Movement.OutageSeconds * 1_000L))
             : null;
         SetState(session, _simulation.Avatars.Find(session.Peer));
+        _world.Transactor.Sessions.Find(session.Id)!.Feed.Simulates = false;
         // OnJoin may have moved the player.
         session.MovedSinceKept |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
@@ -363,8 +367,8 @@ internal sealed partial class MotionHost
             UrgeNeighbours(session);
         if (session is { IsThin: true, IsOwedState: true })
             SendOwnState(session);
-        // All players have the same state, so the lists of neighbours say everything.
-        if (!Ticks.HasTicks)
+        // The lists of neighbours say everything if no player moves, or if the client computes all moves.
+        if (!Ticks.HasTicks || (Ticks.Rollback is not null && RollbackHost.Simulates(session)))
             return;
 
         var viewer = session.Handle;

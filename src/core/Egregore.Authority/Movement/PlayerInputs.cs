@@ -78,6 +78,9 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>The last tick in which the player's calls had to wait for its address's share of the loop.</summary>
     public long PostponedTick { get; set; }
 
+    /// <summary>In a rollback room, what the connection has been sent; null until it simulates.</summary>
+    public RollbackViewer? Viewer { get; set; }
+
     /// <summary>Whether inputs wait for their tick.</summary>
     public bool IsWaiting => _latchedTick < NewestTick;
 

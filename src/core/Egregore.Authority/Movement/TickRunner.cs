@@ -60,10 +60,18 @@ internal sealed class TickRunner
         (_world, _motion, _simulation, _changed) = (world, motion, world.Transactor.Simulation, changed);
         _clock = new MotionClock(motion.TickRateHz);
         _simulation.Tick = _clock.TickAt(world.NowMs);
-        _simulation.Avatars.Rewind = _rewind = new LagCompensation(motion, world, _simulation);
+        _rewind = new LagCompensation(motion, world, _simulation);
         _simulation.StepFailed = exception => world.Log.RuleFailed("the motion's step", exception);
         _runCalls = tick => TakeCalls(only: null, runsThem: true, tick);
+        // In a rollback room, a player acts in the tick that it sees, so there is nothing to rewind.
+        if (world.Definition.IsRollback)
+            Rollback = new RollbackHost(world, this, _runCalls);
+        else
+            _simulation.Avatars.Rewind = _rewind;
     }
+
+    /// <summary>Null in a replicated world.</summary>
+    public RollbackHost? Rollback { get; }
 
     /// <summary>Whether the world has ticks. Without them, calls run as they arrive.</summary>
     public bool HasTicks => _motion is not Still;
@@ -89,7 +97,10 @@ internal sealed class TickRunner
     /// <param name="nowMs">The server's clock.</param>
     public void Start(Session session, long? owedSinceMs, long? outageEndMs, long nowMs)
     {
-        var tick = owedSinceMs is { } ms && HasTicks ? Math.Min(_clock.TickAt(ms), _simulation.Tick) : _simulation.Tick;
+        var tick =
+            owedSinceMs is { } ms && HasTicks && Rollback is null
+                ? Math.Min(_clock.TickAt(ms), _simulation.Tick)
+                : _simulation.Tick;
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
         {
             CatchUp =
@@ -199,7 +210,10 @@ internal sealed class TickRunner
         while (_simulation.Tick < due)
         {
             _world.Transactor.Scheduler.SkipsLoops = isSlow && _simulation.Tick + 1 < due;
-            _simulation.Step(_simulation.Tick + 1, _world.Transactor.Scheduler, _runCalls);
+            if (Rollback is not null)
+                Rollback.Recorder.Step();
+            else
+                _simulation.Step(_simulation.Tick + 1, _world.Transactor.Scheduler, _runCalls);
             CollectChanges(hasStepped: true);
         }
     }
@@ -207,6 +221,8 @@ internal sealed class TickRunner
     /// <summary>Queues corrections. Call it last before the connections are flushed.</summary>
     public void Report(long nowMs)
     {
+        if (Rollback is not null)
+            return;
         foreach (var session in _stepped)
         {
             if (session is not { Connection: { } connection, Inputs: { } inputs })
@@ -353,6 +369,7 @@ internal sealed class TickRunner
                 _rewind.Begin(call.Session, call.Request);
                 _world.Commands.RunHeldCall(call.Session, call.Request, call.IsExcess);
                 _rewind.End();
+                RollbackHost.OnCall(call.Session);
             }
 
             ArrayPool<byte>.Shared.Return(call.Request.Array!);

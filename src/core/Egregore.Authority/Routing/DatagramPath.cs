@@ -85,10 +85,16 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
             _awaited = (number, host.NowMs);
         if (acked is null)
             FollowSocket(number);
-        if (!(acked?.Newest >= _socketUntil) || EnvelopeCodec.SizeMax(payload.Length) > ProtocolLimits.DatagramBytesMax)
+        return acked?.Newest >= _socketUntil && TrySend(Kind.Snapshot, tick, payload);
+    }
+
+    /// <summary>Returns false if the message is too long for a datagram.</summary>
+    public bool TrySend(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        if (EnvelopeCodec.SizeMax(payload.Length) > ProtocolLimits.DatagramBytesMax)
             return false;
         Span<byte> datagram = stackalloc byte[EnvelopeCodec.SizeMax(payload.Length)];
-        var length = EnvelopeCodec.Write(datagram, Kind.Snapshot, tick, payload);
+        var length = EnvelopeCodec.Write(datagram, kind, sequence, payload);
         BytesSent += HeaderBytes + length;
         Send(datagram[..length]);
         return true;

@@ -85,6 +85,7 @@ internal static class MessageKinds
     private static readonly MessageKind?[] ByKind = Index(
         new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch, IsForSpectators = true },
         new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
+        new(Kind.RollbackInputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
         new(Kind.SnapshotAck, "acknowledgement") { OnConnection = MessageRouter.OnSnapshotAck, IsForSpectators = true },
         new(Kind.Signal, "offer")
         {
@@ -154,6 +155,13 @@ internal static class MessageKinds
                 session.IsSpectator && CameraView.TryRead(payload, out _) == VerifyError.None,
             OnLoop = (world, session, payload, _) => world.Crowd?.MoveCamera(session, payload),
             Urgency = Urgency.NextTick,
+            IsForSpectators = true,
+        },
+        new(Kind.Replay, "replay request")
+        {
+            IsValid = (_, payload) => payload.Length == sizeof(uint),
+            Budget = Budget.Reports,
+            OnLoop = (_, session, payload, _) => session.WantedReplaySeconds = BitConverter.ToUInt32(payload),
             IsForSpectators = true,
         },
         new(Kind.Upgrade, "upgrade")

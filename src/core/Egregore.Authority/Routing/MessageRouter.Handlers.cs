@@ -5,6 +5,7 @@ using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
+using Egregore.World.Rollback;
 
 namespace Egregore.Authority.Routing;
 
@@ -41,8 +42,17 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        if (router._game.Motion is not IMotion motion || InputRuns.CountTicks(payload, motion.InputSizeBytes) == 0)
+        var digestBytes =
+            header.Kind == Kind.RollbackInputs && router._game.IsRollback ? InputDigest.SizeOf(payload) : 0;
+        if (
+            router._game.Motion is not IMotion motion
+            || (digestBytes == 0) != (header.Kind == Kind.Inputs)
+            || InputRuns.CountTicks(payload[digestBytes..], motion.InputSizeBytes) == 0
+        )
+        {
             return false;
+        }
+
         router.Queue(connection, session, header, payload, wakes: false, CommandType.Inputs);
         return true;
     }

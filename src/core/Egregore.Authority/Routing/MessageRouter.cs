@@ -97,7 +97,8 @@ internal sealed partial class MessageRouter(
         }
 
         if (
-            connection.IsInDatagram && (isRelayed || header.Kind is not (Kind.Batch or Kind.Inputs or Kind.SnapshotAck))
+            connection.IsInDatagram
+            && (isRelayed || header.Kind is not (Kind.Batch or Kind.Inputs or Kind.RollbackInputs or Kind.SnapshotAck))
         )
         {
             Refuse(

@@ -113,6 +113,12 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its snapshot next includes the players that it is linked to.</summary>
     public long AuditAtMs { get; set; }
 
+    /// <summary>How much of the match it has asked to watch; null if no request waits.</summary>
+    public uint? WantedReplaySeconds { get; set; }
+
+    /// <summary>The earliest time of its next replay.</summary>
+    public long NextReplayMs { get; set; }
+
     /// <summary>Null for a player with a client.</summary>
     public NpcBody? Npc { get; set; }
 

@@ -34,7 +34,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
     public void SendOrDefer(Session session, Kind kind, ReadOnlySpan<byte> payload)
     {
         if (
-            kind is not (Kind.Delta or Kind.Event)
+            kind is not (Kind.Delta or Kind.Event or Kind.Part)
             || session.Connection is not { IsClosing: false } connection
             || (session.Backlog is null && HasRoom(connection))
         )

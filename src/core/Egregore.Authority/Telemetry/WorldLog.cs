@@ -52,6 +52,21 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
         _rejectionsUnlogged = 0;
     }
 
+    public void TickUsedSecret(string secret, long nowMs)
+    {
+        if (nowMs < _mispredictionLineMs)
+            return;
+        _mispredictionLineMs = nowMs + 60_000;
+        LogTickUsedSecret(secret);
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "OnTick has used {Secret}, which only the server has, so clients could not predict that tick. Move that code "
+            + "into a reducer, and call it with ctx.OnServer"
+    )]
+    private partial void LogTickUsedSecret(string secret);
+
     public void Mispredicts(PeerId player, int rttMs, long nowMs)
     {
         if (nowMs < _mispredictionLineMs)

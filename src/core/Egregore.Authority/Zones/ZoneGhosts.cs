@@ -7,8 +7,8 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 /// <summary>
-/// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or have
-/// arrived and not connected yet. Any thread may relay messages to them; the rest belongs to the world's loop.
+/// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or
+/// have arrived and not connected yet. Any thread may relay messages to them; the rest belongs to the world's loop.
 /// </summary>
 internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
 {

@@ -1,6 +1,7 @@
 using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
@@ -188,6 +189,25 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         )
         {
             OnMismatch(tick);
+        }
+    }
+
+    /// <summary>
+    /// In a rollback room, the server has confirmed the ticks after one. The first whose input differs from the
+    /// stream's is audited, so that no decoy passes between two audits.
+    /// </summary>
+    public void OnConfirmed(Neighbour neighbour, Replica replica, long from)
+    {
+        if (Stream is null || replica.ConfirmedInput(peer, replica.ConfirmedTick) is not { IsEmpty: false } newest)
+            return;
+        newest.CopyTo(neighbour.ServerState.AsSpan(^newest.Length));
+        for (var tick = from + 1; tick <= replica.ConfirmedTick && _auditedTick == 0; tick++)
+        {
+            var input = replica.ConfirmedInput(peer, tick);
+            if (Stream.At(tick) is not { IsEmpty: false } sent || sent.SequenceEqual(input))
+                continue;
+            _auditedTick = tick;
+            input.CopyTo(_audited.AsSpan(^input.Length));
         }
     }
 

@@ -165,6 +165,8 @@ internal sealed class InputExchanges(ClientCore client)
 
         if (
             !client.Server.IsLive
+            // A rollback client says it with each input.
+            || client.Rollback is not null
             || (!_mustTell && CollectionsMarshal.AsSpan(_used).SequenceEqual(CollectionsMarshal.AsSpan(_told)))
         )
         {

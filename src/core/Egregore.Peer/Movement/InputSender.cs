@@ -86,9 +86,16 @@ internal sealed class InputSender(ClientCore client)
         {
             var first = _doneTick + 1;
             _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, player.Tick);
-            var checksum = InputRuns.Checksum(player.Now);
-            client.Server.Send(Kind.Inputs, (uint)_doneTick, player.WriteInputs(first, _doneTick, checksum, _payload));
+            client.Server.Send(MessageKind, (uint)_doneTick, Write(first, _doneTick));
         }
+    }
+
+    private Kind MessageKind => client.Rollback is null ? Kind.Inputs : Kind.RollbackInputs;
+
+    private ReadOnlySpan<byte> Write(long first, long last)
+    {
+        var inputs = client.Player.WriteInputs(first, last, InputRuns.Checksum(client.Player.Now), _payload);
+        return client.Rollback is { } rollback ? rollback.WithDigest(inputs) : inputs;
     }
 
     /// <summary>Returns false if the inputs do not fit into one.</summary>
@@ -102,10 +109,6 @@ internal sealed class InputSender(ClientCore client)
         // The server would ignore inputs on the socket that a datagram has overtaken, so it has those too.
         var first = (_ackedTick < _socketTick ? _ackedTick : _doneTick) + 1;
         return player.Tick - first < ProtocolLimits.InputTicksMax
-            && client.Datagrams.TrySend(
-                Kind.Inputs,
-                (uint)player.Tick,
-                player.WriteInputs(first, player.Tick, InputRuns.Checksum(player.Now), _payload)
-            );
+            && client.Datagrams.TrySend(MessageKind, (uint)player.Tick, Write(first, player.Tick));
     }
 }

@@ -109,7 +109,9 @@ public sealed class OwnMotion
             else
                 released.CopyTo(next);
             Step(Tick);
-            var isIdle = next.SequenceEqual(released) && _now.AsSpan().SequenceEqual(_before);
+            // In a rollback room, each message also acknowledges the server's ticks.
+            var isIdle =
+                _client.Rollback is null && next.SequenceEqual(released) && _now.AsSpan().SequenceEqual(_before);
             ActiveTick = isIdle ? ActiveTick : Tick;
             // The ticks before a welcome are overdue through no fault of the frame rate.
             var overdueMs = Tick <= _owedUntilTick ? 0 : nowMs + Lead.OffsetMs - Lead.FrameMs - _clock.TimeOf(Tick);
@@ -121,6 +123,7 @@ public sealed class OwnMotion
         // No look into the future: peers get an input no sooner than the server would on a good connection.
         var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
         _client.Exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
+        _client.Rollback?.Advance(nowMs, passedMs);
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
@@ -132,7 +135,9 @@ public sealed class OwnMotion
 
     /// <summary>Where to draw the player: between its last two states, gliding over a small correction.</summary>
     public ShownPosition Place(double nowMs) =>
-        ShownPosition.Between(_camera ?? _motion.Position(_before), Position, FractionAt(nowMs)) + _error;
+        _client.Rollback is { OwnTrack.IsEmpty: false } rollback
+            ? rollback.OwnTrack.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
+            : ShownPosition.Between(_camera ?? _motion.Position(_before), Position, FractionAt(nowMs)) + _error;
 
     /// <summary>
     /// The state to draw: <see cref="Now"/> with interpolated <c>[Smooth]</c> fields. It is valid until the next call.
@@ -154,6 +159,13 @@ public sealed class OwnMotion
         _client.Inputs.Restart(welcome.StateTick);
         _client.Inputs.Flush();
         return hasChanged;
+    }
+
+    /// <summary>In a rollback room, the simulation takes the player's steps.</summary>
+    internal void SetState(ReadOnlySpan<byte> state)
+    {
+        (_before, _now) = (_now, _before);
+        state.CopyTo(_now);
     }
 
     internal Span<byte> InputAt(long tick) =>
@@ -243,6 +255,8 @@ public sealed class OwnMotion
 
     private void Step(long tick)
     {
+        if (_client.Rollback is { Replica.Tick: > 0 })
+            return;
         (_before, _now) = (_now, _before);
         _client.Simulation.Move(_client.Self, tick, _before, InputAt(tick), _now);
     }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
@@ -5,6 +6,11 @@ namespace Egregore.Peer;
 /// <summary>Verifies the server's messages, and dispatches each to the part of the client that handles it.</summary>
 internal sealed class ServerMessages(ClientCore client)
 {
+    private ArrayBufferWriter<byte>? _parts;
+
+    /// <summary>The socket has closed, perhaps within a long message.</summary>
+    public void OnClosed() => _parts = null;
+
     public void Receive(ReadOnlySpan<byte> message, long nowMs)
     {
         client.Stats.TruthBytesIn += message.Length;
@@ -67,6 +73,15 @@ internal sealed class ServerMessages(ClientCore client)
                 return client.Events.Receive(emitted);
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(sequence, payload, nowMs);
+            case Kind.Confirmation:
+                return client.Rollback?.ReceiveConfirmation(payload) == true;
+            case Kind.Keyframe:
+                return client.Rollback?.ReceiveKeyframe(payload) == true;
+            case Kind.Replay:
+                client.RaiseReplayReceived(payload.ToArray());
+                return true;
+            case Kind.Part when payload is [var whole and not (byte)Kind.Part, .. var piece]:
+                return ReceivePart((Kind)whole, piece, nowMs);
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;
@@ -105,6 +120,22 @@ internal sealed class ServerMessages(ClientCore client)
             default:
                 return false;
         }
+    }
+
+    private bool ReceivePart(Kind kind, ReadOnlySpan<byte> piece, long nowMs)
+    {
+        var parts = _parts ??= new();
+        if (parts.WrittenCount + piece.Length > client.Options.Cache.BatchBytesMax)
+        {
+            client.Server.GiveUp(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
+            return false;
+        }
+
+        parts.Write(piece);
+        if (kind == Kind.None)
+            return true;
+        _parts = null;
+        return TryDispatch(kind, 0, parts.WrittenSpan, nowMs);
     }
 
     private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)

@@ -8,7 +8,7 @@ namespace Egregore.World.Client;
 /// and what the patches gave; a reset drops what the batch does not name. Several batches are applied one behind the
 /// other.
 /// </summary>
-internal sealed class BatchApplier(Database db, int rowsMax)
+internal sealed class BatchApplier(Database db, int rowsMax, bool skipsSimulated)
 {
     private readonly List<(Table Table, object Row)> _patched = [];
 
@@ -26,7 +26,7 @@ internal sealed class BatchApplier(Database db, int rowsMax)
         var code = RefusalCode.None;
         foreach (var table in db.Tables)
         {
-            if (resetAll && !table.Definition.IsSystem)
+            if (resetAll && !table.Definition.IsSystem && !Skips(table))
             {
                 table.DeleteAll();
             }
@@ -89,6 +89,10 @@ internal sealed class BatchApplier(Database db, int rowsMax)
         if (table is null || table.Definition.IsSystem)
         {
             return RefusalCode.UnknownTarget;
+        }
+        if (Skips(table))
+        {
+            return RefusalCode.None;
         }
         switch (pass)
         {
@@ -160,6 +164,8 @@ internal sealed class BatchApplier(Database db, int rowsMax)
         }
         return true;
     }
+
+    private bool Skips(Table table) => skipsSimulated && table.Definition.IsSimulated;
 
     private int RowCount()
     {

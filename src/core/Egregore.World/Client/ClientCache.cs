@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Egregore.Wire;
+using Egregore.World.Rollback;
 
 namespace Egregore.World.Client;
 
@@ -35,6 +36,7 @@ public sealed class ClientCache
     private bool _resync;
     private ulong _batchTransaction;
     private uint _request;
+    private Replica? _replica;
 
     /// <summary>An empty cache.</summary>
     /// <param name="definition">The same game as the server's.</param>
@@ -67,7 +69,8 @@ public sealed class ClientCache
 
     /// <summary>
     /// While watchers are called with a batch from the server: the server time of its smoothed fields, in milliseconds.
-    /// Otherwise 0, as for predictions and for the first rows of a subscription.
+    /// Otherwise 0, as for predictions and for the first rows of a subscription. In a rollback room, it is the time of
+    /// the newest tick, negated if the changes correct that tick instead of following it.
     /// </summary>
     public long SmoothTimeMs { get; private set; }
 
@@ -91,6 +94,22 @@ public sealed class ClientCache
     /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
     /// </summary>
     public Action<string, Exception>? PredictionFailed { get; set; }
+
+    /// <summary>Hands the simulated tables, and the prediction of calls, to a replica. Call it first.</summary>
+    public Replica BeginRollback()
+    {
+        foreach (var table in Db.Tables)
+            table.Known = table.Definition.IsSimulated ? null : table.Known;
+        return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed };
+    }
+
+    /// <summary>Collects a replica's changes, and tells the watchers when the result is disposed of.</summary>
+    /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
+    public ChangeScope BeginChanges(long smoothTimeMs)
+    {
+        BeginChange();
+        return new ChangeScope(this, smoothTimeMs);
+    }
 
     /// <summary>
     /// Tells of each net change of a table's visible rows: null before is an insert, null after a delete. Called after
@@ -195,6 +214,7 @@ public sealed class ClientCache
         };
         var action = new PendingAction(request, definition, arguments);
         _pending.Add(action);
+        _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
         BeginChange();
         Predict(action);
         EndChange();
@@ -422,7 +442,7 @@ public sealed class ClientCache
         EndChange();
         foreach (var action in lost)
         {
-            Settled?.Invoke(
+            RaiseSettled(
                 new ActionResult
                 {
                     Request = action.Request.Request,
@@ -472,7 +492,7 @@ public sealed class ClientCache
         _pending.RemoveAt(at);
         RunPending();
         EndChange();
-        Settled?.Invoke(result);
+        RaiseSettled(result);
     }
 
     private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload)
@@ -511,7 +531,7 @@ public sealed class ClientCache
         BeginChange();
         TakeBack();
         List<PendingAction>? done = null;
-        var applier = new BatchApplier(Db, _options.RowsMax);
+        var applier = new BatchApplier(Db, _options.RowsMax, skipsSimulated: _replica is { Tick: > 0 });
         var code = applier.Apply(_batch, _resync);
         foreach (var table in applier.Unread)
         {
@@ -541,7 +561,7 @@ public sealed class ClientCache
         SmoothTimeMs = smoothTimeMs;
         EndChange();
         SmoothTimeMs = 0;
-        done?.ForEach(action => Settled?.Invoke(action.Result!));
+        done?.ForEach(action => RaiseSettled(action.Result!));
         return code;
     }
 
@@ -582,7 +602,7 @@ public sealed class ClientCache
     private void Predict(PendingAction action)
     {
         action.Changes.Clear();
-        if (!action.Reducer.IsPredicted || action.Arguments is null || action.HasExceededBudget)
+        if (_replica is not null || !action.Reducer.IsPredicted || action.Arguments is null || action.HasExceededBudget)
         {
             return;
         }
@@ -620,6 +640,19 @@ public sealed class ClientCache
         action.States ??= Simulation.Context.AskedStates.ToArray();
     }
 
+    private void RaiseSettled(ActionResult result)
+    {
+        _replica?.RemoveCall(result.Request);
+        Settled?.Invoke(result);
+    }
+
+    /// <summary>Simulated code runs many times a second, so only its first failure is reported.</summary>
+    private void OnReplicaFailed(string name, Exception exception)
+    {
+        _replica!.Failed = null;
+        PredictionFailed?.Invoke(name, exception);
+    }
+
     private void TakeBack()
     {
         for (var i = _pending.Count - 1; i >= 0; i--)
@@ -654,6 +687,17 @@ public sealed class ClientCache
         foreach (var watch in _watches)
         {
             watch.Tell();
+        }
+    }
+
+    /// <summary>See <see cref="BeginChanges"/>.</summary>
+    public readonly ref struct ChangeScope(ClientCache cache, long smoothTimeMs)
+    {
+        public void Dispose()
+        {
+            cache.SmoothTimeMs = smoothTimeMs;
+            cache.EndChange();
+            cache.SmoothTimeMs = 0;
         }
     }
 

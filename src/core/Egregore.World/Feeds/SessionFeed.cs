@@ -12,6 +12,9 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>Whether its connection is there; nothing is sent to others.</summary>
     public bool Connected { get; set; } = true;
 
+    /// <summary>Whether its client runs a rollback room's simulation, and so emits the events of that itself.</summary>
+    public bool Simulates { get; set; }
+
     /// <summary>
     /// An answer was sent since the last flush: the session is owed a Delta that says how far the rows are.
     /// </summary>

@@ -14,6 +14,8 @@ internal sealed class PartWriter
 
     public void Clear() => Length = 0;
 
+    public void Byte(int value) => Take(1)[0] = checked((byte)value);
+
     public void UInt16(int value) => BinaryPrimitives.WriteUInt16LittleEndian(Take(2), checked((ushort)value));
 
     public void UInt32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Take(4), value);
@@ -63,6 +65,8 @@ internal ref struct PartReader(ReadOnlySpan<byte> bytes)
 
     /// <summary>Bytes that were not read yet.</summary>
     public readonly int Left => _rest.Length;
+
+    public byte Byte() => Raw(1) is [var value] ? value : (byte)0;
 
     public ushort UInt16()
     {

@@ -48,6 +48,14 @@ public readonly ref struct StepContext
         _wasRead.Fill(true);
         var table = _world?.OwnTable<TRow, TKey>();
         table?.IsReadBySteps = true;
+        if (table is { Definition: { IsPrivate: false, IsSimulated: false } } && _world!.Definition.IsRollback)
+        {
+            throw new InvalidOperationException(
+                $"A step reads the shared table {table.Definition.Name}, which clients of a rollback room do not "
+                    + "simulate. Let a reducer copy what the step needs into a table of the room."
+            );
+        }
+
         return table is not { Definition.IsPrivate: true }
             ? new StepTable<TRow, TKey>(table)
             : throw new InvalidOperationException(

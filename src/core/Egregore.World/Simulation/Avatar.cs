@@ -51,4 +51,7 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     public byte Teleports { get; set; }
 
     public AvatarChanges Changes { get; set; }
+
+    /// <summary>In a rollback room: the number under which its inputs are recorded.</summary>
+    public int? Slot { get; set; }
 }

@@ -71,6 +71,12 @@ public sealed class Simulation
     /// <summary>Whether its transactions are a client's guesses, which have no numbers and move no player.</summary>
     internal bool IsPrediction { get; init; }
 
+    /// <summary>Whether it is a client's copy of a rollback room, in which only the server runs timers.</summary>
+    internal bool IsReplica { get; init; }
+
+    /// <summary>Told of the input with which each avatar takes its step.</summary>
+    internal Rollback.TickRecorder? Recorder { get; set; }
+
     /// <summary>Null if each call has a seed instead.</summary>
     internal ICallRandom? Random
     {
@@ -123,6 +129,7 @@ public sealed class Simulation
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             state.CopyTo(next);
+            Recorder?.OnStepFailed();
             StepFailed?.Invoke(e);
         }
     }
@@ -148,23 +155,39 @@ public sealed class Simulation
     internal void Step(long tick, ISimulationHost host, Action<long> runCalls)
     {
         _undo?.Begin(tick);
-        Timers.Run(host, _clock.TimeOf(tick) - LagMs);
+        if (IsReplica)
+            WorldTimeMs = _clock.TimeOf(tick);
+        else
+            Timers.Run(host, _clock.TimeOf(tick) - LagMs);
         runCalls(tick);
         for (var i = 0; i < Avatars.All.Count; i++)
         {
-            if (
-                Avatars.All[i] is { IsPresent: true } avatar
-                && avatar.Inputs?.TryRead(tick, avatar.State, _input) == true
-            )
+            if (Avatars.All[i] is not { IsPresent: true } avatar)
+                continue;
+            if (avatar.Inputs?.TryRead(tick, avatar.State, _input) != true)
             {
-                StepAvatar(avatar, tick, _input, findsCrossings: true);
+                // The record of a rollback room has an input for every avatar.
+                if (Recorder is null)
+                    continue;
+                Release(avatar.State, _input);
             }
+
+            Recorder?.OnInput(avatar, tick, _input);
+            StepAvatar(avatar, tick, _input, findsCrossings: true);
         }
 
         Tick = tick;
         FireCrossings(tick, host);
         if (TickRule is { } rule && host.RunsLoops)
             host.RunLoop(rule, WorldTimeMs);
+    }
+
+    /// <summary>Runs only the calls of a tick, whose step a replica takes from the server.</summary>
+    internal void Skip(long tick, Action<long> runCalls)
+    {
+        WorldTimeMs = _clock.TimeOf(tick);
+        runCalls(tick);
+        Tick = tick;
     }
 
     /// <summary>Gives one avatar a tick that it has missed through the server's fault.</summary>
@@ -213,7 +236,11 @@ public sealed class Simulation
         }
     }
 
-    internal void AdvanceTime(long worldTimeMs) => WorldTimeMs = Math.Max(WorldTimeMs, worldTimeMs);
+    internal void AdvanceTime(long worldTimeMs) => WorldTimeMs = Math.Max(WorldTimeMs, Capped(worldTimeMs));
+
+    /// <summary>In a rollback room, the next tick has to find its own time, as it does on clients.</summary>
+    internal long Capped(long worldTimeMs) =>
+        Recorder is null ? worldTimeMs : Math.Min(worldTimeMs, _clock.TimeOf(Tick + 1));
 
     /// <summary>
     /// Opens a transaction and runs its reducer. End it with <see cref="Commit"/>, or with <see cref="Rollback"/>, as
@@ -227,14 +254,15 @@ public sealed class Simulation
         Context.Begin(
             call.Sender,
             WorldTimeMs,
-            IsPrediction ? 0 : Transaction + 1,
+            IsPrediction || IsReplica ? 0 : Transaction + 1,
             call.Seed,
             _limits.ScheduledMax,
             call.Avatars ?? Avatars,
             _limits.StatesAskedMax,
-            IsPrediction
+            IsPrediction || IsReplica
         );
         Context.BeginEvents();
+        Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)
             Db.Table(Db.Definition.Scheduled).Delete(scheduled);
         return call.Reducer?.Run(Context, call.Arguments);

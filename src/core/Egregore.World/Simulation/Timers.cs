@@ -24,7 +24,7 @@ internal sealed class Timers(Simulation simulation, int loopCatchUpMsMax)
     /// <summary>Advances the world's time. Each call and loop on the way sees the time at which it is due.</summary>
     public void Run(ISimulationHost host, long untilMs)
     {
-        untilMs = Math.Max(simulation.WorldTimeMs, untilMs);
+        untilMs = Math.Max(simulation.WorldTimeMs, simulation.Capped(untilMs));
         for (var i = 0; i < _loops.Length; i++)
             SkipMissed(ref LoopsDueMs[i], _loops[i].EveryMs, untilMs);
         while (true)

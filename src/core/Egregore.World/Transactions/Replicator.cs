@@ -152,7 +152,7 @@ public sealed class Replicator
             var position = ViewpointOf(session.Viewer);
             foreach (var emitted in _events)
             {
-                if (emitted.Reaches(session.Viewer, position))
+                if (!(emitted.IsSimulated && session.Simulates) && emitted.Reaches(session.Viewer, position))
                     _output.Send(session.Session, Kind.Event, emitted.Message);
             }
         }

@@ -23,7 +23,7 @@ public sealed class Transactor
     internal const int ReturnValueBytesMax = 4096;
 
     /// <summary>The encoded size of all events of one transaction.</summary>
-    private const int EventBytesMax = 32 * 1024;
+    internal const int EventBytesMax = 32 * 1024;
 
     private readonly ITransactorOutput _output;
     private readonly SecretRandom _random;
@@ -246,7 +246,10 @@ public sealed class Transactor
             Db.Reads = null;
             Db.Shared?.End();
         }
-        Simulation.Commit();
+        if (Simulation.Recorder is { } recorder)
+            recorder.Commit(call);
+        else
+            Simulation.Commit();
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
         Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
         if (call.Kind != RecordKind.Border)

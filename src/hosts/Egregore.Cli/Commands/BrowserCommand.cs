@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Reflection;
 using Egregore.Server;
 using Egregore.Server.Pages;
 
@@ -28,8 +29,13 @@ internal sealed class BrowserCommand : Command
         var folder = result.GetValue(_out)!;
         var files = BrowserAssembly.Collect(game.GetType().Assembly, static _ => true);
         OutputFolder.Fill(folder, () =>
-            files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes))
-        );
+        {
+            files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes));
+            // With this file, the trimmer removes the code for rollback. See NoRollback.xml.
+            var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
+            if (netcode?.DeclaringType == typeof(Game))
+                File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
+        });
         return ExitCodes.Success;
     }
 }

@@ -154,7 +154,8 @@ public static class PageTypes
         var record = declared.GetType().GenericTypeArguments[0];
         types.Declare(record, GameDescription.PropertiesOf(declared.Schema, record), key: "");
         var name = CamelCase("on_" + declared.Name);
-        return $"{name}(listener: (event: Game.{types.NameOf(record)}) => void): () => void;";
+        var listener = $"(event: Game.{types.NameOf(record)}, confirmed: Promise<boolean>) => void";
+        return $"{name}(listener: {listener}): () => void;";
     }
 
     private static string DeclareArguments(TableSchema schema, Type arguments, GameTypes types) =>

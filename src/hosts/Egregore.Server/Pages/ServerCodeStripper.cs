@@ -193,11 +193,26 @@ internal sealed class ServerCodeStripper
         && IsGenerated(method.DeclaringType)
         && !IsRegistration(method)
         && !IsReducer(method, nameof(ReducerAttribute.Predicted))
+        && !(
+            method is { IsVirtual: true, Name: "OnTick" or "OnEnter" or "OnExit" }
+            && _types.Where(IsGame).Any(MayRollBack)
+        )
         // A predicted reducer of another assembly could call any other virtual or visible method.
         && (
             method.IsVirtual
                 ? !method.IsNewSlot && method.DeclaringType.BaseType.FullName is "Egregore.Game" or "Egregore.Module"
                 : !IsUsedFromOutside(method)
+        );
+
+    /// <summary>Whether a game has a <c>Netcode</c> that is not just the constant <c>Replicated</c>.</summary>
+    private static bool MayRollBack(TypeDefinition game) =>
+        (
+            game.BaseType is { FullName: not ("Egregore.Game" or "System.Object") } parent
+            && MayRollBack(parent.Resolve())
+        )
+        || game.Methods.Any(method =>
+            method is { Name: "get_Netcode", HasBody: true }
+            && method.Body.Instructions is not [{ OpCode.Code: Code.Ldc_I4_0 }, { OpCode.Code: Code.Ret }]
         );
 
     /// <summary>Whether the browser finds it by reflection, or another assembly may use it.</summary>

@@ -209,7 +209,8 @@ internal static partial class GameEmitter
         }
         foreach (var declared in game.Events.Where(declared => tables.ContainsKey(declared.Record)))
         {
-            code.Line($"world.Event<{declared.CSharp}>({CodeWriter.Quote(declared.Name)});");
+            var heldBack = declared.IsHeldBack ? ", isHeldBack: true" : "";
+            code.Line($"world.Event<{declared.CSharp}>({CodeWriter.Quote(declared.Name)}{heldBack});");
         }
         foreach (var statement in game.Room)
         {

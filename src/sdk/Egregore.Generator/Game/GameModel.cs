@@ -127,7 +127,8 @@ internal sealed record TableModel(
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as generated code writes it.</param>
 /// <param name="Name">In the world.</param>
-internal sealed record EventModel(string Record, string CSharp, string Name);
+/// <param name="IsHeldBack">Whether a rollback client plays it only once its tick is confirmed.</param>
+internal sealed record EventModel(string Record, string CSharp, string Name, bool IsHeldBack);
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as generated code writes it.</param>

@@ -48,7 +48,9 @@ internal sealed partial class GameReader
             _schema.Add(schema);
             _types.Types.Add(new TypeModel(record.Name, GameTypes.CSharp(record), new ValueList<MemberModel>(members)));
         }
-        _events.Add(new EventModel(record.Name, GameTypes.CSharp(record), GameNames.Snake(record.Name)));
+        var isHeldBack = Find(record, "Event")!
+            .NamedArguments.Any(one => one is { Key: "Confirmed", Value.Value: true });
+        _events.Add(new EventModel(record.Name, GameTypes.CSharp(record), GameNames.Snake(record.Name), isHeldBack));
     }
 
     /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>

@@ -1,0 +1,131 @@
+using Egregore;
+using Egregore.Testing;
+using Xunit;
+using Xunit.Abstractions;
+
+/// <summary>The real server and real clients, on a virtual clock and network. Run: dotnet test tests</summary>
+public sealed class FootballTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Bots_finish_a_match_and_every_tick_is_deterministic()
+    {
+        var world = new TestWorld<Football>(options: new() { ChecksDeterminism = true });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        // Ada leaves the way to her goal free.
+        ada.Move(new Football.Pad(0, 1, 0));
+        world.AdvanceUntil(() => Chase(world, bob) && world.Rows<Football.Career>().Count == 2, secondsMax: 600);
+        world.Advance(seconds: 1);
+
+        var score = world.Rows<Football.Score>()[0];
+        Assert.Equal(score.Blue + score.Red, ada.Events<Football.Goal>().Count);
+        Assert.Equal([0, 1], world.Rows<Football.Career>().Select(career => career.Wins).Order());
+    }
+
+    [Fact]
+    public void A_power_up_is_secret_until_it_is_used()
+    {
+        var world = new TestWorld<Football>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 1);
+        var power = ada.Sees<Football.PowerUp>(ada.Id)!.Power;
+        Assert.Null(bob.Sees<Football.PowerUp>(ada.Id));
+
+        ada.Call(Football.Calls.UsePower());
+        world.Advance(seconds: 0.1);
+        Assert.Equal(power, bob.Sees<Football.Disc>(0)!.Power);
+        Assert.Throws<ReducerRejectedException>(() => ada.Call(Football.Calls.UsePower()));
+    }
+
+    [Fact]
+    public void The_server_sends_a_tenth_of_what_a_central_server_sends()
+    {
+        var (linked, central) = (
+            BytesPerSecond(isCentral: false, unlinked: 0),
+            BytesPerSecond(isCentral: true, unlinked: 8)
+        );
+        output.WriteLine(
+            $"linked {linked}, one unlinked {BytesPerSecond(false, 1)}, "
+                + $"none linked {BytesPerSecond(false, 8)}, central {central}"
+        );
+
+        Assert.InRange(linked, 1, Math.Min(1_000, central / 10));
+    }
+
+    [Fact]
+    public void A_rival_sees_a_move_in_half_the_time_of_a_central_server()
+    {
+        var (linked, central, slowLink) = (
+            OutcomeMs(false, linkMs: 20),
+            OutcomeMs(true, linkMs: 20),
+            OutcomeMs(false, linkMs: 100)
+        );
+        output.WriteLine($"linked {linked}, slow link {slowLink}, central {central}");
+
+        Assert.InRange(linked, 20, central / 2);
+        Assert.InRange(slowLink, linked, central);
+    }
+
+    /// <summary>A central server runs the same rules alone, and sends every tick.</summary>
+    private static TestWorld Start(bool isCentral) =>
+        new(
+            () => new Football { IsReplicated = isCentral },
+            options: new()
+            {
+                Server = new() { DirectLinks = !isCentral, TickRateHz = 60 },
+                Network = new() { LatencyMs = 30 },
+            }
+        );
+
+    /// <summary>The IP bytes that the server sends to each of eight players who chase the ball.</summary>
+    private static long BytesPerSecond(bool isCentral, int unlinked)
+    {
+        const int Seconds = 30;
+        var world = Start(isCentral);
+        for (var i = 0; i < 8; i++)
+            world.Join($"Player {i}", network: new() { LatencyMs = 30, DirectLinks = i >= unlinked });
+        Play(15);
+        var before = world.Players.Sum(player => player.Traffic.FromServerBytes);
+        Play(Seconds);
+        return (world.Players.Sum(player => player.Traffic.FromServerBytes) - before) / 8 / Seconds;
+
+        // Each player decides four times a second.
+        void Play(int seconds)
+        {
+            for (var turn = 0; turn < 32 * seconds; turn++, world.Advance(seconds: 1.0 / 32))
+                Chase(world, world.Players[turn % 8]);
+        }
+    }
+
+    /// <summary>The mean time from a key press until the rival's client has the disc turn.</summary>
+    private static double OutcomeMs(bool isCentral, int linkMs)
+    {
+        const int Presses = 20;
+        var world = Start(isCentral);
+        TestPlayer[] players = [.. Enumerable.Range(0, 4).Select(i => world.Join($"Player {i}"))];
+        world.SetNetwork(players[0], players[1], new() { LatencyMs = linkMs });
+        world.Advance(seconds: 15);
+        var totalMs = 0L;
+        for (var press = 0; press < Presses; press++, world.Advance(seconds: 0.703))
+        {
+            var (sign, pressedMs) = (press % 2 == 0 ? 1 : -1, world.NowMs);
+            var speed = sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y;
+            players[0].Move(new Football.Pad(0, (sbyte)sign, 0));
+            world.AdvanceUntil(() => sign * players[1].Sees<Football.Disc>(0)!.Velocity.Y > speed + 0.005f);
+            totalMs += world.NowMs - pressedMs;
+        }
+
+        return (double)totalMs / Presses;
+    }
+
+    private static bool Chase(TestWorld world, TestPlayer player)
+    {
+        var seat = player.Sees<Football.Member>(player.Id)?.Seat ?? 0;
+        if (player.Sees<Football.Disc>(seat) is not { } own || player.Sees<Football.Disc>(8) is not { } ball)
+            return true;
+        var way = ball.At - own.At + new Vec(seat % 2 == 0 ? -0.8f : 0.8f, 0);
+        player.Move(new Football.Pad(Toward(way.X), Toward(way.Y), (byte)(world.NowMs / 500 % 2)));
+        return true;
+
+        static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) < 0.4f ? 0 : Math.Sign(distance));
+    }
+}

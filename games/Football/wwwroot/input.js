@@ -1,0 +1,45 @@
+// Keyboard, gamepad and touch. Directions have eight values, so an input changes only a few times a second.
+const keys = new Set();
+let stick = null;
+let isKickPressed = false;
+
+const held = (...codes) => codes.some((code) => keys.has(code));
+
+/** Returns a function that reads the pad. `toPitch` turns a direction on the screen into one on the pitch. */
+export function listen(canvas, kickButton, usePower, toPitch) {
+  addEventListener('keydown', (event) => {
+    if (event.code === 'KeyE' && !event.repeat) usePower();
+    // The space bar must not press the button that has the focus.
+    if (event.code === 'Space') event.preventDefault();
+    keys.add(event.code);
+  });
+  addEventListener('keyup', (event) => keys.delete(event.code));
+  addEventListener('blur', () => keys.clear());
+
+  // A finger drags from wherever it lands.
+  canvas.onpointerdown = ({ pointerId, x, y }) => {
+    canvas.setPointerCapture(pointerId);
+    stick = { pointerId, fromX: x, fromY: y, x: 0, y: 0 };
+  };
+  canvas.onpointermove = ({ pointerId, x, y }) => {
+    if (stick?.pointerId === pointerId) Object.assign(stick, { x: (x - stick.fromX) / 30, y: (y - stick.fromY) / 30 });
+  };
+  canvas.onlostpointercapture = () => (stick = null);
+  kickButton.onpointerdown = () => (isKickPressed = true);
+  kickButton.onpointerup = kickButton.onpointerleave = () => (isKickPressed = false);
+
+  let wasPowerPressed = false;
+  return () => {
+    const gamepad = navigator.getGamepads?.().find(Boolean);
+    const isPowerPressed = gamepad?.buttons[1]?.pressed;
+    if (isPowerPressed && !wasPowerPressed) usePower();
+    wasPowerPressed = isPowerPressed;
+    const [x, y] = toPitch(
+      held('KeyD', 'ArrowRight') - held('KeyA', 'ArrowLeft') + (stick?.x ?? 0) + (gamepad?.axes[0] ?? 0),
+      held('KeyS', 'ArrowDown') - held('KeyW', 'ArrowUp') + (stick?.y ?? 0) + (gamepad?.axes[1] ?? 0),
+    );
+    const length = Math.hypot(x, y);
+    const snap = (part) => (length > 0.3 && Math.abs(part) > 0.38 * length ? Math.sign(part) : 0);
+    return { x: snap(x), y: snap(y), kick: held('Space') || isKickPressed || gamepad?.buttons[0]?.pressed ? 1 : 0 };
+  };
+}

@@ -1,0 +1,141 @@
+import { join } from './egregore.js';
+import { listen } from './input.js';
+import { Pitch } from './pitch.js';
+import { Replays } from './replays.js';
+
+const $ = (selector) => document.querySelector(selector);
+const TEAMS = ['Blue', 'Red'];
+const query = new URLSearchParams(location.search);
+const pitch = new Pitch($('canvas'));
+pitch.draw([], new Map());
+
+// The switch reloads the page, which keeps the player's seat.
+$('#direct').checked = sessionStorage.direct !== 'off';
+$('#direct').onchange = () => {
+  sessionStorage.direct = $('#direct').checked ? 'on' : 'off';
+  location.reload();
+};
+
+const { name, way } = await askPlayer();
+announce('Finding a match…', Infinity);
+const world = await join({
+  name,
+  ...(query.has('room') ? {} : { [way]: true }),
+  // A link to a moment of a match only watches.
+  spectate: query.has('at'),
+  hideAddress: !$('#direct').checked,
+}).catch((error) => {
+  announce(error.message, Infinity);
+  throw error;
+});
+const ownSeat = () => world.members.get(world.self)?.seat;
+const replays = new Replays(world, { announce, share, showKick });
+if (world.isSpectator) {
+  announce('', 0);
+  for (const control of document.querySelectorAll('footer > :not(#pings)')) control.style.display = 'none';
+  replays.open({ atMs: Number(query.get('at')) });
+} else {
+  history.replaceState(null, '', `?room=${world.room}`);
+  const [own, other] = ownSeat() % 2 ? ['red', 'blue'] : ['blue', 'red'];
+  announce(`You are ${own}. Score in the ${other} goal!`, 4);
+}
+
+const usePower = () => world.usePower().catch((error) => announce(error.message, 2));
+$('#power').onclick = usePower;
+$('#invite').onclick = () => share(`?room=${world.room}`);
+world.move(listen($('canvas'), $('#kick'), usePower, pitch.toPitch));
+
+// The same code draws the live match and a replay.
+world.onFrame(() => {
+  const shown = replays.shown ?? world;
+  const names = new Map([...shown.members].map(({ seat, player }) => [seat, shown.nameOf(player)]));
+  pitch.draw([...shown.discs], names, ownSeat());
+});
+
+// A kick plays as soon as it is predicted. A goal waits for the server.
+world.onKick((kick) => replays.shown || showKick(kick));
+world.onGoal(({ team }) => {
+  const { blue, red } = world.scores.get(0);
+  announce(
+    Math.max(blue, red) === 3 ? `${TEAMS[team]} wins ${blue} : ${red}` : `Goal for ${TEAMS[team].toLowerCase()}!`,
+    2.5,
+  );
+  const notes = team === ownSeat() % 2 ? [523, 659, 784, 1047] : [392, 330, 262];
+  notes.forEach((hz, i) => beep(hz, hz, 0.25, i * 0.11));
+  setTimeout(() => replays.shown || replays.open({ seconds: 3.5 }), 800);
+});
+
+setInterval(showPanels, 250);
+
+function showKick({ seat }) {
+  pitch.kicks.set(seat, performance.now());
+  beep(170, 60, 0.12);
+}
+
+function showPanels() {
+  const { blue = 0, red = 0 } = (replays.shown ?? world).scores.get(0) ?? {};
+  [$('#score .blue').textContent, $('#score .red').textContent] = [blue, red];
+  const career = world.careers.get(world.self);
+  $('#you').textContent = career ? `${name} · ${career.wins} wins · rating ${Math.round(40 * career.rating.mu)}` : name;
+  const power = world.powerUps.get(world.self)?.power;
+  Object.assign($('#power'), { disabled: !power, textContent: power ? `Use ${power}` : 'No power-up' });
+
+  const ms = (time) => (time === null ? '…' : `${Math.round(time)} ms`);
+  const { serverMs, viaServerMs } = world.figures();
+  const lines = world.players
+    .filter((player) => player !== world.me)
+    .map(({ name, way, latencyMs }) =>
+      way === 'direct' ? `${name}: ${ms(latencyMs)} direct, ${ms(viaServerMs)} via server` : `${name}: via server`,
+    );
+  $('#pings').replaceChildren(
+    ...[`Server: ${ms(serverMs)}`, ...lines].map((textContent) =>
+      Object.assign(document.createElement('li'), { textContent }),
+    ),
+  );
+}
+
+/** Somebody who reloads the page goes straight back in. */
+async function askPlayer() {
+  const known = query.has('at') ? 'Guest' : (query.get('name') ?? (query.has('room') && sessionStorage.playerName));
+  if (known) return { name: (sessionStorage.playerName = known), way: 'match' };
+  const [lobby, field] = [$('#lobby'), $('[name=name]')];
+  field.value = localStorage.playerName ?? '';
+  $('[value=create]').hidden = query.has('room');
+  lobby.showModal();
+  await new Promise((resolve) => (lobby.onclose = resolve));
+  localStorage.playerName = field.value.trim();
+  return { name: (sessionStorage.playerName = field.value.trim() || 'Guest'), way: lobby.returnValue || 'match' };
+}
+
+function announce(text, seconds) {
+  const banner = $('#banner');
+  banner.textContent = text;
+  clearTimeout(banner.timer);
+  if (seconds < Infinity) banner.timer = setTimeout(() => (banner.textContent = ''), seconds * 1000);
+}
+
+async function share(search) {
+  const { href } = new URL(search, location.href);
+  try {
+    await navigator.clipboard.writeText(href);
+    announce('The link is copied. Send it to a friend.', 3);
+  } catch {
+    prompt('Send this link to a friend:', href);
+  }
+}
+
+function beep(fromHz, toHz, seconds, delay = 0) {
+  // Browsers allow sound only after a gesture.
+  if (!navigator.userActivation?.hasBeenActive || document.hidden) return;
+  const audio = (beep.audio ??= new AudioContext());
+  const [tone, volume, start] = [
+    new OscillatorNode(audio, { type: 'triangle' }),
+    new GainNode(audio),
+    audio.currentTime + delay,
+  ];
+  tone.frequency.setValueAtTime(fromHz, start).exponentialRampToValueAtTime(toHz, start + seconds);
+  volume.gain.setValueAtTime(0.3, start).exponentialRampToValueAtTime(0.001, start + seconds);
+  tone.connect(volume).connect(audio.destination);
+  tone.start(start);
+  tone.stop(start + seconds);
+}

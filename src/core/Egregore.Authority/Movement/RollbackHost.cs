@@ -1,0 +1,262 @@
+using System.Runtime.InteropServices;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+using Egregore.World.Rollback;
+using SnapshotHeader = Egregore.World.Interest.SnapshotHeader;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>Confirms the ticks of a rollback room to its clients, and stores them.</summary>
+/// <remarks>
+/// <para>
+/// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Five
+/// leave each second. One leaves at once if the client cannot know something yet: a changed input that no direct link
+/// brings in time, a call or a patch, or that the inputs in its <see cref="InputDigest"/> are not those that counted.
+/// </para>
+/// <para>Belongs to the world's loop. See docs/concepts/rollback.md.</para>
+/// </remarks>
+internal sealed class RollbackHost
+{
+    /// <summary>Each avatar needs a slot, whose number is a byte.</summary>
+    public const int NpcsMax = 200;
+
+    // An unacknowledged confirmation with news is repeated this long after its round trip.
+    private const int ResendMs = 50;
+
+    // A keyframe can be large, so a client cannot ask for one more often.
+    private const int KeyframeIntervalMs = 1_000;
+
+    // A session gets its next replay when the last one would have arrived at this rate, and a second has passed.
+    private const int ReplayBytesPerSecond = 32 * 1024;
+
+    private const int PartBytesMax = 32 * 1024;
+
+    private readonly WorldAuthority _world;
+    private readonly TickRunner _ticks;
+    private readonly MatchJournal _journal;
+    private readonly PartWriter _message = new();
+    private readonly byte[] _part = new byte[1 + PartBytesMax];
+
+    public RollbackHost(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
+    {
+        (_world, _ticks) = (world, ticks);
+        world.Transactor.Simulation.Recorder = Recorder = new TickRecorder(world.Transactor, runCalls)
+        {
+            TickUsedSecret = secret => world.Log.TickUsedSecret(secret, world.NowMs),
+        };
+        _journal = new MatchJournal(world.Transactor, Recorder, world.Game.ReplaySeconds);
+    }
+
+    public TickRecorder Recorder { get; }
+
+    /// <summary>Keyframes sent since the start.</summary>
+    public long Keyframes { get; private set; }
+
+    /// <summary>Whether a session's client runs the simulation. The others get the replicated view.</summary>
+    public static bool Simulates(Session session) => session is { IsThin: false, Inputs: not null };
+
+    public void Store() => _journal.Store();
+
+    /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
+    public void Recover(IMotion motion, long nowMs)
+    {
+        foreach (var avatar in _journal.Recover()?.All ?? [])
+        {
+            if (_world.Transactor.Sessions.Find(avatar.Id) is not null)
+                motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
+        }
+    }
+
+    /// <summary>Takes the digest from a validated message, and returns the inputs that follow it.</summary>
+    public ReadOnlySpan<byte> ReceiveDigest(Session session, ReadOnlySpan<byte> payload)
+    {
+        var (digest, size) = (MemoryMarshal.Read<InputDigest>(payload), InputDigest.SizeOf(payload));
+        var confirmedTick = MotionClock.Expand(digest.ConfirmedTick, Recorder.Tick);
+        // Digests from before the last keyframe, and those that were overtaken, say nothing new.
+        if (
+            session.Inputs?.Viewer is { } viewer
+            && digest.State != ReplicaState.Loading
+            && confirmedTick >= viewer.AckedTick
+            && confirmedTick <= viewer.SentTick
+        )
+        {
+            (viewer.AckedTick, viewer.WantsKeyframe) = (confirmedTick, digest.State != ReplicaState.Synchronized);
+            viewer.HasLoaded |= !viewer.WantsKeyframe;
+            payload[..size].CopyTo(viewer.Digest);
+            // A client that runs far ahead always has a digest that cannot be checked yet, so the oldest one waits.
+            if (!viewer.HasUnchecked)
+                payload[..size].CopyTo(viewer.Unchecked);
+            viewer.HasUnchecked = true;
+        }
+
+        return payload[size..];
+    }
+
+    /// <summary>A player's call has run. Its rows must not arrive after its answer, which takes the socket.</summary>
+    public static void OnCall(Session session) => session.Inputs?.Viewer?.NeedsSocket = true;
+
+    /// <summary>
+    /// Sends the confirmations and keyframes that are due. Call it after each tick, before the deltas.
+    /// </summary>
+    public void Send(long nowMs)
+    {
+        if (Recorder.HasLostState)
+            return;
+        foreach (var session in _world.Sessions.All)
+        {
+            if (session is { WantedReplaySeconds: { } seconds, Connection: not null } && nowMs >= session.NextReplayMs)
+                SendReplay(session, seconds, nowMs);
+            if (Simulates(session) && session is { Connection: { } connection, Backlog: null })
+                Send(session, connection, session.Inputs!.Viewer ??= new RollbackViewer(), nowMs);
+        }
+    }
+
+    private void Send(Session session, Connection connection, RollbackViewer viewer, long nowMs)
+    {
+        var safeTick = Math.Max(viewer.AckedTick, viewer.SocketTick);
+        var isCovered = Recorder.Covers(safeTick);
+        var needsKeyframe = !isCovered || (viewer.WantsKeyframe && nowMs - viewer.KeyframeMs >= KeyframeIntervalMs);
+        var isResendDue = nowMs - viewer.SentMs >= session.RttMs + ResendMs;
+        var isWrong = HasWrongInputs(viewer) && (viewer.AckedTick >= viewer.CorrectedTick || isResendDue);
+        var isDue =
+            needsKeyframe
+            || isWrong
+            || viewer.NeedsSocket
+            || NewsTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
+            || nowMs - viewer.SentMs >= ProtocolLimits.InputAckMs;
+        var header = new SnapshotHeader((uint)Recorder.Tick);
+        // With the ticks up to a keyframe, a client can tell what it had wrong.
+        if (isCovered && _ticks.Acknowledge(session, ref header, isDue, nowMs))
+        {
+            // A datagram must not overtake a keyframe.
+            viewer.NeedsSocket |= needsKeyframe || !viewer.HasLoaded;
+            if (viewer.NeedsSocket || !TrySendDatagram(connection, header, viewer.AckedTick))
+            {
+                WriteConfirmation(header, safeTick);
+                SendOnSocket(session, Kind.Confirmation);
+                viewer.SocketTick = Recorder.Tick;
+            }
+
+            (viewer.SentTick, viewer.SentMs, viewer.NeedsSocket) = (Recorder.Tick, nowMs, false);
+            viewer.CorrectedTick = isWrong ? Recorder.Tick : viewer.CorrectedTick;
+        }
+
+        if (!needsKeyframe)
+            return;
+        _message.Clear();
+        Recorder.WriteKeyframe(_message);
+        SendOnSocket(session, Kind.Keyframe);
+        Keyframes++;
+        _world.Transactor.Sessions.Find(session.Id)?.Feed.Simulates = true;
+        session.Inputs!.Viewer = new RollbackViewer(Recorder.Tick, nowMs);
+    }
+
+    private void SendReplay(Session session, uint seconds, long nowMs)
+    {
+        _message.Clear();
+        _journal.WriteReplay(seconds, _message);
+        SendOnSocket(session, Kind.Replay);
+        session.WantedReplaySeconds = null;
+        session.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
+    }
+
+    /// <summary>The newest tick with something that the viewer learns only from the server.</summary>
+    private long NewsTick(RollbackViewer viewer)
+    {
+        var tick = Recorder.EntryTick;
+        for (var slot = 0; slot < Recorder.Inputs.SlotCount; slot++)
+        {
+            var isOnTime = false;
+            foreach (var heard in InputDigest.SlotsOf(viewer.Digest))
+                isOnTime |= heard.Slot == slot && heard.IsOnTime != 0;
+            if (!isOnTime)
+                tick = Math.Max(tick, Recorder.Inputs[slot].ChangedTick);
+        }
+
+        return tick;
+    }
+
+    /// <summary>Checks the waiting digest, once the server has run all of its ticks.</summary>
+    private bool HasWrongInputs(RollbackViewer viewer)
+    {
+        if (!viewer.HasUnchecked)
+            return false;
+        var digest = MemoryMarshal.Read<InputDigest>(viewer.Unchecked);
+        var (from, hash) = (MotionClock.Expand(digest.ConfirmedTick, Recorder.Tick), 0u);
+        foreach (var (slot, ticks, _) in InputDigest.SlotsOf(viewer.Unchecked))
+        {
+            if (from + ticks > Recorder.Tick)
+                return false;
+            if (slot < Recorder.Inputs.SlotCount)
+                hash = Recorder.Inputs.Hash(hash, slot, from, ticks);
+        }
+
+        viewer.HasUnchecked = false;
+        return hash != digest.Hash;
+    }
+
+    private bool TrySendDatagram(Connection connection, SnapshotHeader header, long from)
+    {
+        if (connection.Datagrams is not { IsOpen: true } datagrams || !Recorder.Covers(from))
+            return false;
+        WriteConfirmation(header, from);
+        return datagrams.TrySend(Kind.Confirmation, 0, _message.Written.Span);
+    }
+
+    private void WriteConfirmation(SnapshotHeader header, long from)
+    {
+        _message.Clear();
+        _message.Raw(MemoryMarshal.AsBytes([header]));
+        Recorder.WriteConfirmation(from, _message);
+    }
+
+    private void SendOnSocket(Session session, Kind kind)
+    {
+        var rest = _message.Written.Span;
+        do
+        {
+            var length = Math.Min(rest.Length, PartBytesMax);
+            _part[0] = (byte)(length == rest.Length ? kind : Kind.None);
+            rest[..length].CopyTo(_part.AsSpan(1));
+            _world.Sender.SendOrDefer(session, Kind.Part, _part.AsSpan(0, 1 + length));
+            rest = rest[length..];
+        } while (!rest.IsEmpty);
+    }
+}
+
+/// <summary>What one connection to a rollback room has been sent, since its last keyframe.</summary>
+internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
+{
+    public long KeyframeMs { get; } = keyframeMs;
+
+    /// <summary>The newest tick that the client has acknowledged, or else the keyframe's.</summary>
+    public long AckedTick { get; set; } = keyframeTick;
+
+    /// <summary>The newest tick that has taken the socket, and so will arrive.</summary>
+    public long SocketTick { get; set; } = keyframeTick;
+
+    public long SentTick { get; set; } = keyframeTick;
+
+    public long SentMs { get; set; } = keyframeMs;
+
+    /// <summary>The newest tick that was sent because of a wrong digest.</summary>
+    public long CorrectedTick { get; set; }
+
+    public bool NeedsSocket { get; set; }
+
+    /// <summary>Whether the client has reported that it runs from the keyframe.</summary>
+    public bool HasLoaded { get; set; }
+
+    public bool WantsKeyframe { get; set; }
+
+    /// <summary>The newest <see cref="InputDigest"/>.</summary>
+    public byte[] Digest { get; } = new byte[InputDigest.SizeMax];
+
+    /// <summary>The digest to check next, if <see cref="HasUnchecked"/>.</summary>
+    public byte[] Unchecked { get; } = new byte[InputDigest.SizeMax];
+
+    public bool HasUnchecked { get; set; }
+}

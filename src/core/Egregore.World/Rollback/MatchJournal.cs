@@ -1,0 +1,134 @@
+using Egregore.World.Journal;
+
+namespace Egregore.World.Rollback;
+
+/// <summary>
+/// Stores a rollback room's match, so that it goes on after a restart although its tables are not durable, and so that
+/// players can watch it again. The journal gets what a client gets, keyframes and confirmations, and recovery runs them
+/// through a <see cref="Replica"/>.
+/// </summary>
+/// <remarks>
+/// The ticks are stored once a second, and with every other write to the journal. So a durable result, such as a
+/// prize, is never stored without the tick that has caused it, and is not paid again.
+/// </remarks>
+/// <param name="transactor">The room's.</param>
+/// <param name="recorder">Has the ticks.</param>
+/// <param name="replaySeconds">How much of the past to keep.</param>
+internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder, int replaySeconds)
+{
+    public const string TableName = "$match";
+
+    // Recovery and a seek in a replay simulate this much at most.
+    private const int KeyframeSeconds = 10;
+
+    // The parts are in memory. Beyond this size, the oldest go.
+    private const int ReplayBytesMax = 1024 * 1024;
+    private const int PartOverheadBytes = 64;
+
+    private readonly Table<MatchPart, long> _parts = transactor.Db.Table<MatchPart, long>();
+    private readonly uint _rules = ReplayFile.RulesOf(transactor.Definition);
+    private readonly int _rateHz = transactor.Definition.Motion!.TickRateHz;
+    private readonly PartWriter _scratch = new();
+    private long _storedTick;
+    private long _keyframeTick;
+    private long? _index;
+
+    /// <summary>Stores the ticks since the last call, unless they have changed nothing.</summary>
+    public void Store()
+    {
+        // A room that nobody has entered stays blank.
+        if (!recorder.HasChanges || (_parts.Count == 0 && transactor.Simulation.Avatars.Count == 0))
+            return;
+        var isCovered = recorder.Covers(_storedTick);
+        var hasKeyframe = !isCovered || recorder.Tick - _keyframeTick >= KeyframeSeconds * _rateHz;
+        _index = (_index ?? _parts.Rows.LastOrDefault()?.Index ?? 0) + 1;
+        var part = new MatchPart
+        {
+            Index = _index.Value,
+            Tick = recorder.Tick,
+            Rules = _rules,
+            Confirmation = isCovered ? Encode(to => recorder.WriteConfirmation(_storedTick, to)) : default,
+            Keyframe = hasKeyframe ? Encode(recorder.WriteKeyframe) : default,
+            Rows = hasKeyframe ? default : Encode(recorder.WritePendingRows),
+        };
+        transactor.Write(() =>
+        {
+            ((Table)_parts).Put(part);
+            if (!hasKeyframe)
+                return;
+            MatchPart[] parts = [.. _parts.Rows];
+            foreach (var old in parts.AsSpan(0, FindStart(parts, replaySeconds)))
+                _parts.Drop(old);
+        });
+        (_storedTick, _keyframeTick) = (part.Tick, hasKeyframe ? part.Tick : _keyframeTick);
+        recorder.HasChanges = false;
+    }
+
+    /// <summary>Writes the file with at least the last seconds, as far as they are kept; nothing if none are.</summary>
+    public void WriteReplay(uint seconds, PartWriter to)
+    {
+        Store();
+        MatchPart[] parts = [.. _parts.Rows];
+        if (replaySeconds > 0 && parts.Length > 0 && parts[^1].Rules == _rules)
+            ReplayFile.Write(transactor.Definition, parts.AsSpan(FindStart(parts, seconds)), to);
+    }
+
+    /// <summary>
+    /// Replaces the public rows that are not durable with those of the stored match, and returns its avatars. Returns
+    /// null, and changes nothing, if there is no match or these rules do not reproduce it.
+    /// </summary>
+    public Avatars? Recover()
+    {
+        MatchPart[] parts = [.. _parts.Rows];
+        var replica = new Replica(new Database(transactor.Definition), default);
+        if (parts.Length == 0 || parts[^1].Rules != _rules)
+            return null;
+        var start = FindStart(parts, seconds: 0);
+        replica.Load(parts[start].Keyframe.Span);
+        foreach (var part in parts.AsSpan(start + 1))
+        {
+            replica.Confirm(part.Tick, part.Confirmation.Span);
+            replica.Advance(replica.ConfirmedTick);
+        }
+
+        if (replica.State != ReplicaState.Synchronized)
+            return null;
+        var state = new PublicState(replica.Simulation);
+        state.ApplyRows(parts[^1].Rows.Span);
+        transactor.Write(() =>
+        {
+            foreach (var stored in state.Tables.Where(table => !table.Definition.IsDurable))
+            {
+                var table = transactor.Db.Find(stored.Definition.Id)!;
+                // The key counters of private tables share a table with the others.
+                if (!table.Definition.IsSystem)
+                    table.DeleteAll();
+                foreach (var row in stored.Objects)
+                    table.Put(row);
+            }
+        });
+        return replica.Simulation.Avatars;
+    }
+
+    /// <summary>The newest keyframe that is so long before the end, or else the oldest within the bounds.</summary>
+    private int FindStart(MatchPart[] parts, long seconds)
+    {
+        var (start, bytes) = (-1, 0);
+        for (var i = parts.Length - 1; i >= 0 && parts[i].Rules == _rules; i--)
+        {
+            bytes += PartOverheadBytes + parts[i].Confirmation.Length + parts[i].Keyframe.Length + parts[i].Rows.Length;
+            if (start >= 0 && (bytes > ReplayBytesMax || parts[^1].Tick - parts[start].Tick >= seconds * _rateHz))
+                break;
+            start = parts[i].Keyframe.IsEmpty ? start : i;
+        }
+
+        return start;
+    }
+
+    private byte[] Encode(Action<PartWriter> write)
+    {
+        _scratch.Clear();
+        write(_scratch);
+        return _scratch.Written.ToArray();
+    }
+}

@@ -1,0 +1,458 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+using Egregore.World.Journal;
+
+namespace Egregore.World.Rollback;
+
+/// <summary>
+/// A copy of a rollback room's public state, which runs the same <see cref="Simulation"/> as the server. It predicts
+/// the ticks that the server has not confirmed yet, and repeats them when their inputs turn out otherwise.
+/// </summary>
+/// <remarks>
+/// <para>
+/// The invariant: the state after <see cref="ConfirmedTick"/> depends only on the server's keyframe and confirmations;
+/// see <see cref="TickRecorder"/>. Inputs from other sources only improve the prediction of later ticks, so no peer can
+/// change a result. Confirmed ticks are never undone.
+/// </para>
+/// <para>Feed it inputs and confirmations, and then call <see cref="Advance"/>. One thread.</para>
+/// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Replica : ISimulationHost
+{
+    /// <summary>Prediction stops this far after the confirmed tick, so the room pauses without its server.</summary>
+    public const int PredictedMsMax = 1_000;
+
+    private const int EventShiftMs = 100;
+
+    private readonly Simulation _simulation;
+    private readonly PeerId _self;
+    private readonly PublicState _state;
+    private readonly InputHistory _inputs;
+    private readonly PredictedEvents _events;
+    private readonly MotionClock _clock;
+    private readonly int _rateHz;
+    private readonly Action<long> _runCalls;
+    private readonly TickNotes[] _ticks = new TickNotes[InputHistory.TicksMax + 1];
+    private readonly List<OwnCall> _calls = [];
+    private (long Tick, uint Value) _expected;
+
+    // The first tick that has run with other inputs or calls than are known now.
+    private long _staleTick = long.MaxValue;
+
+    /// <param name="db">Its simulated tables belong to the replica from now on.</param>
+    /// <param name="self">The player whose calls it predicts, and whose events it raises.</param>
+    public Replica(Database db, PeerId self)
+    {
+        _simulation = new Simulation(db, TransactorOptions.DefaultLimits) { IsReplica = true };
+        (_simulation.Context.Events, _simulation.Context.EventBytesMax) = ([], Transactor.EventBytesMax);
+        (_self, _rateHz) = (self, db.Definition.Motion!.TickRateHz);
+        _clock = new MotionClock(_rateHz);
+        _state = new PublicState(_simulation);
+        _inputs = new InputHistory(db.Definition.Motion.InputSizeBytes);
+        _events = new PredictedEvents((int)_clock.TickAt(EventShiftMs));
+        _runCalls = RunCalls;
+    }
+
+    public ReplicaState State { get; private set; }
+
+    /// <summary>The newest simulated tick; 0 before the first keyframe.</summary>
+    public long Tick => _simulation.Tick;
+
+    public long ConfirmedTick { get; private set; }
+
+    /// <summary>How many ticks the next <see cref="Advance"/> has to repeat.</summary>
+    public int StaleTicks => (int)Math.Max(0, Tick + 1 - _staleTick);
+
+    /// <summary>
+    /// Gets each player after each tick that runs, repeated ones too: its state, and if it teleported.
+    /// </summary>
+    public Action<PeerId, byte[], bool>? Stepped { get; set; }
+
+    /// <summary>Gets the name and the exception of simulated code that has failed.</summary>
+    public Action<string, Exception>? Failed { get; set; }
+
+    /// <summary>Gets what differed from the server's state, once the keyframe that repairs it has arrived.</summary>
+    public Action<StateDifference>? Differed { get; set; }
+
+    /// <summary>
+    /// Whether it runs each predicted tick twice, and reports a difference to <see cref="Differed"/>.
+    /// </summary>
+    public bool ChecksDeterminism { get; set; }
+
+    internal Simulation Simulation => _simulation;
+
+    bool ISimulationHost.RunsLoops => true;
+
+    /// <summary>The connection has ended. Confirmations are ignored until the next one brings a keyframe.</summary>
+    public void Disconnect() => State = ReplicaState.Loading;
+
+    /// <summary>Replaces the whole state. Returns false if the keyframe is malformed.</summary>
+    public bool Load(ReadOnlySpan<byte> keyframe)
+    {
+        var reader = new PartReader(keyframe);
+        var tick = reader.Int64();
+        var inputs = reader.Raw((uint)(reader.Byte() * _inputs.InputBytes));
+        if (reader.Failed)
+            return false;
+        List<PublicState.Item>? own = null;
+        if (State == ReplicaState.Desynchronized && tick == ConfirmedTick)
+        {
+            Undo(tick + 1);
+            own = _state.List();
+        }
+
+        _events.Undo(ConfirmedTick + 1);
+        for (var slot = 0; slot < _inputs.SlotCount || !inputs.IsEmpty; slot++)
+        {
+            _inputs[slot].KnownTick = tick;
+            _inputs[slot][tick].Clear();
+            if (inputs.IsEmpty)
+                continue;
+            inputs[.._inputs.InputBytes].CopyTo(_inputs[slot][tick]);
+            inputs = inputs[_inputs.InputBytes..];
+        }
+
+        Array.ForEach(_state.Tables, static table => table.DeleteAll());
+        _state.Apply(keyframe[^reader.Left..], _inputs);
+        _simulation.KeepUndoLog((int)_clock.TickAt(PredictedMsMax) + 1);
+        Array.Clear(_ticks);
+        (_simulation.Tick, ConfirmedTick, State) = (tick, tick, ReplicaState.Synchronized);
+        (_staleTick, _expected) = (long.MaxValue, default);
+        ReportAvatars();
+        if (own is not null && PublicState.FindDifference(tick, _state.List(), own) is { } difference)
+            Differed?.Invoke(difference);
+        return true;
+    }
+
+    /// <summary>
+    /// Takes the server's ticks up to one. Call <see cref="Advance"/> before the next confirmation. Returns false if it
+    /// is malformed, adds nothing, or starts after the confirmed tick.
+    /// </summary>
+    public bool Confirm(long tick, ReadOnlySpan<byte> confirmation)
+    {
+        var reader = new PartReader(confirmation);
+        var (from, checksum) = (tick - reader.Byte(), reader.UInt32());
+        if (reader.Failed || State == ReplicaState.Loading || from > ConfirmedTick || tick <= ConfirmedTick)
+            return false;
+
+        var (slots, next) = (reader.Byte(), 0);
+        for (var i = 0; i < slots && !reader.Failed; i++)
+        {
+            var (slot, count) = (reader.Byte(), reader.Byte());
+            for (; next < slot; next++)
+                ConfirmInputs(_inputs[next], from, tick, []);
+            ConfirmInputs(_inputs[next++], from, tick, reader.Raw((uint)(count * (1 + _inputs.InputBytes))));
+        }
+
+        for (; next < _inputs.SlotCount; next++)
+            ConfirmInputs(_inputs[next], from, tick, []);
+        for (var at = ConfirmedTick + 1; at <= tick; at++)
+        {
+            NotesOf(at).Record = null;
+            if (at <= Tick && NotesOf(at).HasOwnCalls)
+                Invalidate(at);
+        }
+
+        while (!reader.IsEnd)
+        {
+            var at = from + reader.Byte();
+            var record = reader.Raw(reader.UInt32());
+            if (at <= ConfirmedTick || at > tick)
+                continue;
+            NotesOf(at).Record = record.ToArray();
+            Invalidate(at);
+        }
+
+        if (tick - (tick % _rateHz) is var hashed && hashed > ConfirmedTick)
+            _expected = (hashed, checksum);
+        ConfirmedTick = tick;
+        return true;
+    }
+
+    /// <summary>The server's input of a player in a recently confirmed tick; empty for an unknown player.</summary>
+    public ReadOnlySpan<byte> ConfirmedInput(PeerId player, long tick) => SlotOf(player) is { } slot ? slot[tick] : [];
+
+    /// <summary>
+    /// The first tick for which <see cref="AddInput"/> takes a player's input; null if there is none.
+    /// </summary>
+    public long? NextInputTick(PeerId player) =>
+        State != ReplicaState.Loading
+        && SlotOf(player) is { } slot
+        && Math.Max(slot.KnownTick, ConfirmedTick) is var known
+        // The history must keep every tick that still has to run.
+        && known < Math.Min(ConfirmedTick, Tick - StaleTicks) + InputHistory.TicksMax
+            ? known + 1
+            : null;
+
+    /// <summary>
+    /// Adds a player's input for its <see cref="NextInputTick"/>, which the server has not confirmed.
+    /// </summary>
+    /// <param name="player">The player.</param>
+    /// <param name="input">Empty to repeat the last one.</param>
+    public void AddInput(PeerId player, ReadOnlySpan<byte> input)
+    {
+        var (slot, tick) = (SlotOf(player)!, NextInputTick(player)!.Value);
+        SetInput(slot, tick, input.IsEmpty ? slot[tick - 1] : input);
+        slot.KnownTick = tick;
+    }
+
+    /// <summary>Forgets a player's unconfirmed inputs, because their source has proved unreliable.</summary>
+    public void DiscardInputs(PeerId player)
+    {
+        if (SlotOf(player) is not { } slot || slot.KnownTick <= ConfirmedTick)
+            return;
+        slot.KnownTick = ConfirmedTick;
+        Invalidate(ConfirmedTick + 1);
+    }
+
+    /// <summary>Predicts a call of the own player from its tick on, until the server confirms or answers it.</summary>
+    public void AddCall(ActionRequest call, long tick)
+    {
+        if (_simulation.Db.Definition.FindReducer(call.Reducer) is not { IsPredicted: true } reducer)
+            return;
+        if (reducer.ReadArguments(call.Arguments.Span) is { } arguments)
+            _calls.Add(new OwnCall(call.Request, tick, reducer, arguments));
+        Invalidate(Math.Max(tick, ConfirmedTick + 1));
+    }
+
+    /// <summary>The server has answered a call.</summary>
+    public void RemoveCall(uint request)
+    {
+        if (_calls.Find(call => call.Request == request) is not { } answered)
+            return;
+        _calls.Remove(answered);
+        Invalidate(Math.Max(answered.Tick, ConfirmedTick + 1));
+    }
+
+    /// <summary>
+    /// Repeats the ticks whose inputs have changed, and simulates up to a tick, at most
+    /// <see cref="PredictedMsMax"/> beyond.
+    /// </summary>
+    public void Advance(long tick)
+    {
+        if (Tick == 0)
+            return;
+        tick = Math.Max(Tick, Math.Min(tick, ConfirmedTick + _clock.TickAt(PredictedMsMax)));
+        Undo(_staleTick);
+        _staleTick = long.MaxValue;
+        while (Tick < tick)
+        {
+            Step(Tick + 1);
+            if (ChecksDeterminism && Tick > ConfirmedTick)
+                Repeat();
+        }
+
+        if (_expected.Tick == 0 || _expected.Tick > Tick)
+            return;
+        if (NotesOf(_expected.Tick).Checksum != _expected.Value && State == ReplicaState.Synchronized)
+            State = ReplicaState.Desynchronized;
+        _expected = default;
+    }
+
+    /// <summary>Plays and settles the events of the ticks that have run.</summary>
+    public void RaiseEvents(IPredictedEventListener listener) => _events.Raise(listener, ConfirmedTick, Tick);
+
+    /// <summary>Writes an <see cref="InputDigest"/>, and returns its size.</summary>
+    /// <param name="to">Has room for <see cref="InputDigest.SizeMax"/> bytes.</param>
+    /// <param name="newestTick">Later inputs are left out, since the server could not check them yet.</param>
+    /// <param name="isOnTime">Whether a player's inputs come in time without the server.</param>
+    public int WriteDigest(Span<byte> to, long newestTick, Func<PeerId, bool> isOnTime)
+    {
+        var heard = MemoryMarshal.Cast<byte, HeardInputs>(to[InputDigest.HeadBytes..InputDigest.SizeMax]);
+        var (count, hash) = (0, 0u);
+        foreach (var avatar in _simulation.Avatars.All)
+        {
+            var (slot, isSpared) = (avatar.Slot!.Value, isOnTime(avatar.Id));
+            var ticks = (int)Math.Max(0, Math.Min(_inputs[slot].KnownTick, newestTick) - ConfirmedTick);
+            if ((ticks == 0 && !isSpared) || count == heard.Length)
+                continue;
+            heard[count++] = new HeardInputs((byte)slot, (byte)ticks, isSpared ? (byte)1 : (byte)0);
+            hash = _inputs.Hash(hash, slot, ConfirmedTick, ticks);
+        }
+
+        MemoryMarshal.Write(to, new InputDigest((uint)ConfirmedTick, hash, (byte)count, State));
+        return InputDigest.HeadBytes + (count * InputDigest.SlotBytes);
+    }
+
+    bool ISimulationHost.MayRunScheduled(long untilMs) => false;
+
+    void ISimulationHost.RunScheduled(ScheduledCall call) { }
+
+    void ISimulationHost.RunLoop(ReducerDefinition loop, long dueMs) => Run(loop, loop.ReadArguments([]), default);
+
+    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => Run(call.Reducer, call.Arguments.Span, player);
+
+    private ref TickNotes NotesOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
+
+    private InputHistory.Slot? SlotOf(PeerId player) => (InputHistory.Slot?)_simulation.Avatars.Get(player)?.Inputs;
+
+    private void Invalidate(long tick) => _staleTick = Math.Min(_staleTick, tick);
+
+    private void SetInput(InputHistory.Slot slot, long tick, ReadOnlySpan<byte> input)
+    {
+        if (tick <= Tick && !input.SequenceEqual(slot[tick]))
+            Invalidate(tick);
+        input.CopyTo(slot[tick]);
+    }
+
+    private void ConfirmInputs(InputHistory.Slot slot, long from, long to, ReadOnlySpan<byte> changes)
+    {
+        for (var tick = from + 1; tick <= to; tick++)
+        {
+            var isChanged = !changes.IsEmpty && from + changes[0] == tick;
+            if (tick > ConfirmedTick)
+                SetInput(slot, tick, isChanged ? changes.Slice(1, _inputs.InputBytes) : slot[tick - 1]);
+            if (isChanged)
+                changes = changes[(1 + _inputs.InputBytes)..];
+        }
+
+        slot.KnownTick = Math.Max(slot.KnownTick, to);
+    }
+
+    private void Undo(long tick)
+    {
+        if (tick > Tick)
+            return;
+        _simulation.Undo(tick);
+        _events.Undo(tick);
+    }
+
+    private void Step(long tick)
+    {
+        _inputs.Predict(tick);
+        NotesOf(tick).HasOwnCalls = false;
+        if (tick <= ConfirmedTick && ReplacesStep(NotesOf(tick).Record))
+            _simulation.Skip(tick, _runCalls);
+        else
+            _simulation.Step(tick, this, _runCalls);
+        if (tick % _rateHz == 0)
+            NotesOf(tick).Checksum = _state.Checksum();
+        ReportAvatars();
+    }
+
+    private void Repeat()
+    {
+        var first = _state.List();
+        Undo(Tick);
+        Step(Tick + 1);
+        if (PublicState.FindDifference(Tick, first, _state.List()) is { } difference)
+            Differed?.Invoke(difference);
+    }
+
+    private void ReportAvatars()
+    {
+        foreach (var avatar in _simulation.Avatars.All)
+        {
+            if (avatar.IsPresent)
+                Stepped?.Invoke(avatar.Id, avatar.State, avatar.Changes.HasFlag(AvatarChanges.Teleported));
+            avatar.Changes = AvatarChanges.None;
+        }
+    }
+
+    private static bool ReplacesStep(ReadOnlySpan<byte> record)
+    {
+        for (var reader = new PartReader(record); !reader.IsEnd; reader.Raw(reader.UInt32()))
+        {
+            if (reader.Byte() == (byte)TickEntry.Step)
+                return true;
+        }
+
+        return false;
+    }
+
+    private void RunCalls(long tick)
+    {
+        if (tick <= ConfirmedTick)
+        {
+            for (var reader = new PartReader(NotesOf(tick).Record); !reader.IsEnd; )
+                RunEntry((TickEntry)reader.Byte(), reader.Raw(reader.UInt32()));
+            return;
+        }
+
+        foreach (var call in _calls)
+        {
+            // A call that has missed its tick runs in the server's next one.
+            if (Math.Max(call.Tick, ConfirmedTick + 1) != tick)
+                continue;
+            NotesOf(tick).HasOwnCalls = true;
+            Run(call.Reducer, call.Arguments, _self);
+        }
+    }
+
+    private void RunEntry(TickEntry kind, ReadOnlySpan<byte> body)
+    {
+        if (kind is TickEntry.Patch or TickEntry.Step)
+        {
+            _state.Apply(body, _inputs);
+        }
+        else if (kind == TickEntry.Event)
+        {
+            Emit(EmittedEvent.Read(body));
+        }
+        else
+        {
+            var reader = new PartReader(body);
+            var (slot, request, reducer) = (reader.Byte(), reader.UInt32(), reader.Text());
+            var sender = _simulation.Avatars.All.Find(avatar => avatar.Slot == slot)?.Id ?? default;
+            if (sender == _self)
+                _calls.RemoveAll(call => call.Request <= request);
+            Run(reducer, body[^reader.Left..], sender);
+        }
+    }
+
+    private void Run(string name, ReadOnlySpan<byte> arguments, PeerId sender)
+    {
+        if (_simulation.Db.Definition.FindReducer(name) is { } reducer)
+            Run(reducer, reducer.ReadArguments(arguments), sender);
+    }
+
+    private void Run(ReducerDefinition reducer, object? arguments, PeerId sender)
+    {
+        if (arguments is null)
+            return;
+        try
+        {
+            _simulation.Begin(new Invocation(reducer, arguments, sender));
+        }
+        // The server's record says what became of it.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _simulation.Rollback();
+            if (e is not ReducerRejectedException && _simulation.Db.UsedSecret is null)
+                Failed?.Invoke(reducer.Name == Simulation.TickName ? "OnTick" : reducer.Name, e);
+            return;
+        }
+
+        if (_simulation.Db.UsedSecret is not null)
+        {
+            _simulation.Rollback();
+            return;
+        }
+
+        _simulation.Commit();
+        foreach (var emitted in _simulation.Context.Events!)
+            Emit(emitted);
+    }
+
+    private void Emit(in EmittedEvent emitted)
+    {
+        var state = _simulation.Avatars.Find(_self);
+        if (emitted.Reaches(_self, state.IsEmpty ? null : _simulation.Avatars.PositionOf(state)))
+            _events.Add(_clock.TickAt(_simulation.WorldTimeMs), emitted.Message);
+    }
+
+    private sealed record OwnCall(uint Request, long Tick, ReducerDefinition Reducer, object Arguments);
+
+    private struct TickNotes
+    {
+        /// <summary>Of a confirmed tick: its entries, or null.</summary>
+        public byte[]? Record;
+
+        /// <summary>Whether its last run has predicted a call.</summary>
+        public bool HasOwnCalls;
+
+        /// <summary>Of the last tick of a second: that of the state after its last run.</summary>
+        public uint Checksum;
+    }
+}

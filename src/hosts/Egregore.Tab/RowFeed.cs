@@ -1,0 +1,47 @@
+using Egregore.Tab.Format;
+using Egregore.World;
+using Egregore.World.Client;
+
+namespace Egregore.Tab;
+
+/// <summary>Turns the changes of a cache into records for the page.</summary>
+internal sealed class RowFeed
+{
+    private readonly ClientCache _cache;
+    private readonly FrameRecords _records;
+    private long _rowTimeMs;
+
+    /// <param name="cache">Has the rows.</param>
+    /// <param name="tables">The names of the tables that the page wants. Records name a table by its index.</param>
+    /// <param name="records">Gets the changes.</param>
+    public RowFeed(ClientCache cache, string[] tables, FrameRecords records)
+    {
+        (_cache, _records) = (cache, records);
+        Tables = [.. tables.Select(Watch)];
+    }
+
+    public TableDefinition[] Tables { get; }
+
+    /// <summary>While it is true, the rows come from the page, which is not told of them again.</summary>
+    public bool IsMuted { get; set; }
+
+    private TableDefinition Watch(string name, int index)
+    {
+        var game = _cache.Db.Definition;
+        var table = game.Tables.FirstOrDefault(table => table.Name == name)
+            ?? throw new ArgumentException($"{game.Name} has no table {name}.", nameof(name));
+        _cache.Watch(table, (row, isThere) =>
+        {
+            if (IsMuted)
+                return;
+            if (_rowTimeMs != _cache.SmoothTimeMs)
+            {
+                _rowTimeMs = _cache.SmoothTimeMs;
+                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _rowTimeMs }, "");
+            }
+
+            row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
+        });
+        return table;
+    }
+}

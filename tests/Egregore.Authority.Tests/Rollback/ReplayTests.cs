@@ -1,0 +1,118 @@
+using Egregore.Testing;
+
+namespace Egregore.Authority.Tests.Rollback;
+
+public sealed class ReplayTests
+{
+    [Fact]
+    public void A_replay_shows_each_moment_as_it_was_in_any_order()
+    {
+        var world = Rink.Start();
+        var (ada, _) = (world.Join("Ada"), world.Join("Bob"));
+        List<(long AtMs, Rink.Puck Puck, Position? Position)> moments = [];
+        for (var i = 0; i < 12; i++)
+        {
+            RollbackTests.Play(world, seconds: 2.3);
+            if (i == 6)
+                world.Restart();
+            // Just after a tick at a whole second.
+            world.AdvanceUntil(() => world.NowMs % 1_000 is > 0 and < 10 && ada.IsConnected);
+            moments.Add((world.NowMs / 1_000 * 1_000, world.Rows<Rink.Puck>()[0], world.PositionOf(ada.Id)));
+            world.Advance(seconds: 1.2);
+        }
+
+        var replay = world.LoadReplay(world.Spectate("Eve").FetchReplay());
+        foreach (var (atMs, puck, position) in moments.OrderBy(_ => world.Random.Next(100)))
+        {
+            replay.Seek(atMs);
+            Assert.Equal((puck, position), (replay.Rows<Rink.Puck>()[0], replay.PositionOf(ada.Id)));
+        }
+    }
+
+    [Fact]
+    public void A_replay_plays_the_events_once_and_has_no_secret()
+    {
+        const int Card = 0x5EC2E7AB;
+        var world = Rink.Start();
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 2);
+        ada.Call(Rink.Calls.Choose(Card));
+        ada.Call(Rink.Calls.Place(7));
+        world.Advance(seconds: 25);
+        var file = ada.FetchReplay();
+        var replay = world.LoadReplay(file);
+        replay.Advance(seconds: 60);
+
+        Assert.Equal([new Rink.Ping(7)], replay.Events<Rink.Ping>());
+        Assert.Equal(2, replay.Rows<Rink.Mark>().Count);
+        Assert.Equal(-1, file.AsSpan().IndexOf(BitConverter.GetBytes(Card)));
+    }
+
+    [Theory]
+    [InlineData(600, 5u, 5)]
+    [InlineData(20, uint.MaxValue, 20)]
+    public void A_replay_starts_at_the_keyframe_before_what_is_asked_and_kept(int kept, uint asked, int seconds)
+    {
+        var world = Rink.Start(() => new Rink { KeptSeconds = kept });
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 67);
+        var replay = world.LoadReplay(ada.FetchReplay(asked));
+
+        Assert.InRange((replay.EndMs - replay.StartMs) / 1_000.0, seconds, seconds + 21);
+    }
+
+    [Fact]
+    public void A_large_match_is_cut_to_a_mebibyte_and_cannot_be_fetched_again_at_once()
+    {
+        var world = Rink.Start();
+        var ada = world.Join("Ada");
+        for (var i = 0; i < 4; i++)
+            ada.Call(Rink.Calls.Fill(500));
+        world.Advance(seconds: 150);
+        var bytes = ada.FetchReplay().Length;
+        var fetchedMs = world.NowMs;
+        ada.FetchReplay(seconds: 1);
+
+        Assert.InRange(bytes, 800_000, 1024 * 1024);
+        Assert.InRange(world.NowMs - fetchedMs, bytes / 34, bytes / 30);
+    }
+
+    [Fact]
+    public void A_game_without_replay_seconds_gives_none()
+    {
+        var ada = Rink.Start(() => new Rink { KeptSeconds = 0 }).Join("Ada");
+
+        Assert.Contains(
+            "ReplaySeconds",
+            Assert.Throws<InvalidOperationException>(() => ada.FetchReplay()).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void A_file_that_cannot_be_played_is_refused_with_the_reason()
+    {
+        var world = Rink.Start();
+        world.Join("Ada");
+        RollbackTests.Play(world, seconds: 5);
+        var file = world.Players[0].FetchReplay();
+        byte[] flipped = [.. file];
+        flipped[file.Length / 2] ^= 1;
+
+        Assert.Equal("This is not a replay file.", Refusal(world, [1, 2]));
+        Assert.Equal("The replay is damaged or incomplete.", Refusal(world, file[..^9]));
+        Assert.Equal("The replay is damaged or incomplete.", Refusal(world, flipped));
+        Assert.Equal("The replay is of the game rink, not of skirmish.", Refusal(new TestWorld<Skirmish>(), file));
+        Assert.Equal(
+            "The replay is of another version of rink.",
+            Refusal(Rink.Start(() => new() { RulesVersion = 2 }), file)
+        );
+        Assert.Equal(
+            "The rules have changed since this replay was recorded.",
+            Refusal(Rink.Start(() => new() { Factor = 3 }), file)
+        );
+
+        static string Refusal(TestWorld world, byte[] file) =>
+            Assert.Throws<InvalidDataException>(() => world.LoadReplay(file).Advance(seconds: 10)).Message;
+    }
+}

@@ -1,0 +1,434 @@
+using System.Reflection;
+using Egregore.Authority.Movement;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World.Rollback;
+
+namespace Egregore.Authority.Tests.Rollback;
+
+/// <summary>
+/// Rollback rooms. In all of these tests, a client whose confirmed state differs from the server's throws.
+/// </summary>
+public sealed class RollbackTests
+{
+    private static readonly TestNetwork Bad = new()
+    {
+        LatencyMs = 40,
+        JitterMs = 30,
+        Loss = 0.05,
+    };
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Clients_compute_the_state_of_the_server_from_one_keyframe(bool hasLinks, bool hasDatagrams)
+    {
+        var world = Rink.Start(network: Bad with { DirectLinks = hasLinks, Datagrams = hasDatagrams });
+        TestPlayer[] players = [world.Join("Ada"), world.Join("Bob"), world.Join("Cay")];
+        Play(world, seconds: 20);
+
+        AssertAgree(world);
+        Assert.Equal(players.Length, HostOf(world).Keyframes);
+        Assert.All(players, player => Assert.InRange(player.ClientCore.Rollback!.Rollbacks, 20, int.MaxValue));
+    }
+
+    [Fact]
+    public void Matches_survive_loss_stalls_reloads_and_kills() => PlayMatches(count: 5);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_thousand_matches_survive_them() => PlayMatches(count: 1_000);
+
+    [Fact]
+    public void Sixteen_players_link_to_each_other()
+    {
+        var world = Rink.Start();
+        for (var i = 0; i < 16; i++)
+            world.Join($"Player {i}");
+        world.Advance(seconds: 15);
+
+        Assert.All(world.Players, player =>
+            Assert.Equal(15, player.ClientCore.Neighbours.Count(other => other.Path == Peer.NeighbourPath.Direct))
+        );
+        Assert.Throws<InvalidOperationException>(() => world.Join("One more"));
+    }
+
+    private static void PlayMatches(int count)
+    {
+        for (var seed = 1; seed <= count; seed++)
+        {
+            var world = Rink.Start(() => new Rink { PrizeTicks = 50 }, Bad, (ulong)seed);
+            for (var i = 0; i < 3; i++)
+                world.Join($"Player {i}");
+            for (var round = 0; round < 4; round++)
+            {
+                Play(world, seconds: 2);
+                var player = world.Players[world.Random.Next(3)];
+                switch (world.Random.Next(4))
+                {
+                    case 0:
+                        player.Reload();
+                        break;
+                    case 1:
+                        world.Restart();
+                        break;
+                    case 2:
+                        player.IsOffline = true;
+                        Play(world, world.Random.Next(6));
+                        player.IsOffline = false;
+                        break;
+                    default:
+                        player.FrameMs = 1_500;
+                        Play(world, seconds: 3);
+                        player.FrameMs = 1_000.0 / 60;
+                        break;
+                }
+
+                world.AdvanceUntil(() => world.Players.All(one => one.IsConnected), secondsMax: 60);
+            }
+
+            AssertAgree(world);
+            var replay = world.LoadReplay(world.Players[0].FetchReplay());
+            replay.Advance(seconds: 1_000);
+            Assert.Equal(world.Rows<Rink.Mark>(), replay.Rows<Rink.Mark>());
+            // Each prize was paid once, whichever ticks a kill has lost.
+            world.AdvanceUntil(() => PuckOf(world).Ticks % 50 == 25);
+            Assert.Equal(PuckOf(world).Ticks / 50, world.Rows<Rink.Prize>()[0].Paid);
+        }
+    }
+
+    [Fact]
+    public void A_killed_server_continues_from_the_last_stored_tick()
+    {
+        var world = Rink.Start();
+        var ada = world.Join("Ada");
+        ada.Call(Rink.Calls.Place(7));
+        ada.Move(new TopDownInput(20, 0));
+        world.Advance(seconds: 14.5);
+        var (before, position) = (PuckOf(world), world.PositionOf(ada.Id)!.Value);
+        world.Restart();
+
+        Assert.InRange(PuckOf(world).Ticks, before.Ticks - 61, before.Ticks);
+        Assert.Contains(world.Rows<Rink.Mark>(), mark => mark.Value == 7);
+        ada.Stop();
+        world.AdvanceUntil(() => ada.IsConnected);
+        Assert.InRange(world.PositionOf(ada.Id)!.Value.DistanceTo(position), 0, 1.5);
+        AssertAgree(world);
+    }
+
+    [Fact]
+    public void Prediction_stops_while_the_server_is_away()
+    {
+        var world = Rink.Start();
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 1);
+        var ticks = PuckOf(world).Ticks;
+        world.StopServer(kill: true);
+        world.Advance(seconds: 5);
+
+        Assert.InRange(ada.Rows<Rink.Puck>()[0].Ticks - ticks, 40, 60);
+    }
+
+    [Fact]
+    public void A_predicted_call_shows_in_the_next_frame_and_its_event_plays_once()
+    {
+        var (world, ada, bob) = StartPair();
+        bob.Move(new TopDownInput(50, 0));
+        var call = ada.BeginCall(Rink.Calls.Place(7));
+        world.Advance(seconds: 0.02);
+        Assert.Single(ada.Rows<Rink.Mark>());
+        Assert.Empty(world.Rows<Rink.Mark>());
+        call.Wait();
+        Play(world, seconds: 2, calls: false);
+
+        Assert.All([ada, bob], player => Assert.Single(player.Events<Rink.Ping>()));
+        Assert.Empty(ada.CancelledEvents<Rink.Ping>());
+    }
+
+    [Fact]
+    public void The_loser_of_a_race_has_its_call_and_its_event_taken_back()
+    {
+        var (world, ada, bob) = StartPair();
+        var first = ada.BeginCall(Rink.Calls.Place(7));
+        world.Advance(seconds: 0.02);
+        var second = bob.BeginCall(Rink.Calls.Place(7));
+        first.Wait();
+        Assert.Throws<ReducerRejectedException>(second.Wait);
+        world.Advance(seconds: 1);
+
+        Assert.Equal(ada.Id, Assert.Single(bob.Rows<Rink.Mark>()).Player);
+    }
+
+    [Fact]
+    public void An_input_that_the_server_never_got_cancels_its_events_and_a_held_one_never_plays()
+    {
+        var (world, ada, bob) = StartPair();
+        ada.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone)
+                send(message);
+        };
+        ada.Move(new TopDownInput(0, 9));
+        world.Advance(seconds: 0.1);
+        Assert.Equal([new Rink.Turn(9)], bob.Events<Rink.Turn>().Distinct());
+        world.Advance(seconds: 2);
+
+        Assert.Equal(bob.Events<Rink.Turn>(), bob.CancelledEvents<Rink.Turn>());
+        Assert.Empty(bob.Events<Rink.Bell>());
+        Assert.InRange(bob.ClientCore.FindNeighbour(ada.Id)!.Faults, 1, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_held_event_plays_once_its_tick_is_confirmed()
+    {
+        var (world, ada, bob) = StartPair();
+        ada.Move(new TopDownInput(0, 9));
+        world.AdvanceUntil(() => bob.Events<Rink.Turn>().Count > 0);
+        Assert.Empty(bob.Events<Rink.Bell>());
+        world.Advance(seconds: 0.3);
+
+        Assert.All([ada, bob], player => Assert.Equal([new Rink.Bell(9)], player.Events<Rink.Bell>()));
+    }
+
+    [Fact]
+    public void A_secret_stays_on_the_server_and_its_public_result_arrives()
+    {
+        const int Card = 0x5EC2E7AB;
+        var (world, ada, bob) = StartPair();
+        List<byte> received = [];
+        bob.Client.Arriving = (_, message) => received.AddRange(message);
+        ada.Call(Rink.Calls.Choose(Card));
+        Assert.Single(ada.Rows<Rink.Mark>());
+        world.Advance(seconds: 0.5);
+
+        Assert.Equal(Card, ada.Sees<Rink.Hand>(ada.Id)!.Card);
+        Assert.Single(bob.Rows<Rink.Mark>());
+        Assert.All([ada, bob], player => Assert.Single(player.Events<Rink.Ping>()));
+        Assert.Equal(-1, received.ToArray().AsSpan().IndexOf(BitConverter.GetBytes(Card)));
+        Assert.Empty(bob.Rows<Rink.Hand>());
+        // One counter is that of the marks. The other would tell how many rows the private table has had.
+        Assert.Equal(1, bob.ClientCore.Cache.Db.Find("$memory_keys")!.Count);
+    }
+
+    [Fact]
+    public void A_trigger_that_draws_a_secret_number_reaches_clients_as_a_patch()
+    {
+        var (world, ada, bob) = StartPair();
+        ada.Move(new TopDownInput(127, 0));
+        world.Advance(seconds: 4);
+
+        Assert.InRange(Assert.Single(bob.Rows<Rink.Mark>()).Value, 1_000, 1_999);
+        AssertAgree(world);
+        Assert.Equal(2, HostOf(world).Keyframes);
+    }
+
+    [Fact]
+    public void A_tick_rule_that_uses_a_secret_still_agrees_and_the_log_says_what_to_write()
+    {
+        var world = Rink.Start(() => new Rink { ReadsSecretInTick = true });
+        world.Join("Ada");
+        Play(world, seconds: 4);
+
+        AssertAgree(world);
+        Assert.Equal(1, HostOf(world).Keyframes);
+        Assert.Contains("OnTick has used ctx.Random", Assert.Single(world.Log), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_client_whose_checksum_differs_loads_a_keyframe_and_names_the_row()
+    {
+        var (world, ada, _) = StartPair();
+        List<StateDifference> differences = [];
+        ada.ClientCore.Rollback!.Replica.Differed = differences.Add;
+        var marks = ada.ClientCore.Cache.Db.Table<Rink.Mark, int>();
+        var write = marks.GetType().GetMethod("ApplyRow", BindingFlags.Instance | BindingFlags.NonPublic)!;
+        write.Invoke(marks, [5, new Rink.Mark(5, default, 55)]);
+        world.Advance(seconds: 2);
+
+        Assert.Contains("Value = 55", Assert.Single(differences).ToString(), StringComparison.Ordinal);
+        AssertAgree(world);
+    }
+
+    [Fact]
+    public void A_test_that_repeats_every_tick_names_the_field_that_is_not_deterministic()
+    {
+        var world = new TestWorld(() => new Rink { KeepsStateInField = true }, 1, new() { ChecksDeterminism = true });
+        var failure = Assert.Throws<InvalidOperationException>(() =>
+        {
+            world.Join("Ada");
+            world.Advance(seconds: 0.2);
+        });
+
+        Assert.StartsWith("Puck.Sum is not deterministic", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_late_joiner_loads_a_state_that_takes_several_messages()
+    {
+        var (world, ada, _) = StartPair();
+        for (var i = 0; i < 4; i++)
+            ada.Call(Rink.Calls.Fill(500));
+
+        Assert.Equal(2_000, world.Join("Cay").Rows<Rink.Mark>().Count);
+        AssertAgree(world);
+    }
+
+    [Fact]
+    public void A_spectator_gets_the_replicated_view()
+    {
+        var (world, ada, _) = StartPair();
+        var eve = world.Spectate("Eve");
+        ada.Call(Rink.Calls.Place(7));
+        world.Advance(seconds: 1);
+
+        Assert.Null(eve.ClientCore.Rollback);
+        Assert.Single(eve.Rows<Rink.Mark>());
+        Assert.Single(eve.Events<Rink.Ping>());
+        Assert.Equal(world.PositionOf(ada.Id), eve.PositionOf(ada));
+    }
+
+    [Fact]
+    public void The_server_corrects_a_forged_stream_at_once_and_the_link_closes()
+    {
+        var (world, mallory, bob) = StartPair();
+        // Bob hears that Mallory runs, and the server that she stands.
+        mallory.Client.Filter = (to, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var view);
+            if (view.Header.Kind == Kind.Inputs && !to.IsNone)
+                message = Envelopes.Write(Kind.Inputs, view.Header.Sequence, [0, 0, 0, 0, 1, 127, 0]);
+            send(message);
+        };
+        var errors = new List<float>();
+        for (var frame = 0; frame < 120; frame++, world.Advance(seconds: 1.0 / 60))
+            errors.Add(bob.Rows<Rink.Puck>()[0].X);
+
+        // The puck moves 0.1 in each forged tick. Waiting for a regular confirmation would let it reach 1.5.
+        Assert.InRange(errors.Max(), 0.1, 0.9);
+        Assert.Equal(0, errors[^1]);
+        Assert.NotEqual(Peer.ExchangeState.Streaming, bob.ClientCore.FindNeighbour(mallory.Id)!.Exchange);
+    }
+
+    [Fact]
+    public void Forged_digests_change_no_result_and_get_one_keyframe_a_second()
+    {
+        var (world, mallory, _) = StartPair();
+        mallory.Client.Filter = (_, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var view);
+            if (view.Header.Kind == Kind.RollbackInputs)
+            {
+                var forged = view.Payload.ToArray();
+                (forged[4], forged[9]) = ((byte)world.Random.Next(256), (byte)ReplicaState.Desynchronized);
+                for (var i = 10; i < InputDigest.SizeOf(forged); i++)
+                    forged[i] = (byte)world.Random.Next(256);
+                message = Envelopes.Write(Kind.RollbackInputs, view.Header.Sequence, forged);
+            }
+
+            send(message);
+        };
+        Play(world, seconds: 5);
+
+        Assert.InRange(HostOf(world).Keyframes - 2, 3, 6);
+        AssertAgree(world);
+    }
+
+    [Fact]
+    public void A_smoothed_field_glides_over_a_rollback()
+    {
+        var (world, ada, bob) = StartPair(new TestNetwork { LatencyMs = 50, DirectLinks = false });
+        var (drawn, simulated) = (new List<float>(), new List<float>());
+        bob.Smoothed<Rink.Puck, int>();
+        ada.Move(new TopDownInput(127, 0));
+        for (var frame = 0; frame < 60; frame++, world.Advance(seconds: 1.0 / 60))
+        {
+            drawn.Add(bob.Smoothed<Rink.Puck, int>()[0].X);
+            simulated.Add(bob.Rows<Rink.Puck>()[0].X);
+        }
+
+        Assert.InRange(LongestStep(simulated), 0.6, 1);
+        Assert.InRange(LongestStep(drawn), 0.1, 0.3);
+        Assert.Equal(simulated[^1], drawn[^1], tolerance: 0.25);
+
+        static float LongestStep(List<float> path) => path.Zip(path.Skip(1), (from, to) => Math.Abs(to - from)).Max();
+    }
+
+    [Theory]
+    [InlineData(30, 0, 0)]
+    [InlineData(120, 60, 70)]
+    public void Input_delay_grows_with_the_depth_of_rollbacks(int latencyMs, int delayMsMin, int delayMsMax)
+    {
+        var (world, ada, _) = StartPair(new TestNetwork { LatencyMs = latencyMs, DirectLinks = false });
+        Play(world, seconds: 15, calls: false);
+
+        Assert.InRange(ada.ClientCore.Rollback!.InputDelayMs, delayMsMin, delayMsMax);
+    }
+
+    [Fact]
+    public void Skirmish_runs_with_its_bots_doors_and_crates()
+    {
+        var world = new TestWorld(() => new Skirmish { UsesRollback = true }, 1, new() { Network = Bad });
+        TestPlayer[] players = [world.Join("Ada"), world.Join("Bob")];
+        for (var i = 0; i < 200; i++, world.Advance(seconds: 0.2))
+        {
+            players[i % 2]
+                .Move(new TopDownInput((sbyte)(i % 2 == 0 ? 127 : -127), (sbyte)(world.Random.Next(255) - 127)));
+            players[i % 2].BeginCall(Skirmish.Calls.Shoot((ushort)world.Random.Next(65_536)));
+        }
+
+        Assert.Equal(2, HostOf(world).Keyframes);
+        Assert.All(players, player =>
+            Assert.Equal(ReplicaState.Synchronized, player.ClientCore.Rollback!.Replica.State)
+        );
+        Assert.All(players, player => Assert.Contains(player.Events<Skirmish.Hit>(), hit => hit.IsKill));
+        var bot = world.Rows<Skirmish.Member>().First(member => member.Seat == 2).Player;
+        Assert.InRange(players[0].Draws(bot)!.Value.DistanceTo(world.PositionOf(bot)!.Value), 0, 1.5);
+    }
+
+    private static (TestWorld World, TestPlayer Ada, TestPlayer Bob) StartPair(TestNetwork? network = null)
+    {
+        var world = Rink.Start(network: network);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 5);
+        return (world, ada, bob);
+    }
+
+    private static RollbackHost HostOf(TestWorld world) => world.World(null).Crowd!.Ticks.Rollback!;
+
+    private static Rink.Puck PuckOf(TestWorld world) => world.Rows<Rink.Puck>()[0];
+
+    internal static void Play(TestWorld world, double seconds, bool calls = true)
+    {
+        for (var endMs = world.NowMs + (seconds * 1_000); world.NowMs < endMs; world.Advance(seconds: 0.1))
+        {
+            var player = world.Players[world.Random.Next(world.Players.Count)];
+            player.Move(new TopDownInput((sbyte)(world.Random.Next(255) - 127), (sbyte)(world.Random.Next(3) - 1)));
+            if (calls && world.Random.Next(5) == 0)
+            {
+                player.BeginCall(
+                    world.Random.Next(3) == 0 ? Rink.Calls.Choose(1) : Rink.Calls.Place(world.Random.Next(50))
+                );
+            }
+        }
+    }
+
+    /// <summary>Compares each client's state with the server's after the same tick.</summary>
+    private static void AssertAgree(TestWorld world)
+    {
+        foreach (var player in world.Players)
+            player.Stop();
+        world.Advance(seconds: 3);
+        var server = world.World(null).Transactor.Simulation;
+        foreach (var player in world.Players)
+        {
+            var replica = player.ClientCore.Rollback!.Replica;
+            Assert.Equal(ReplicaState.Synchronized, replica.State);
+            var (tick, puck, marks) = (replica.Tick, player.Rows<Rink.Puck>()[0], player.Rows<Rink.Mark>());
+            var position = player.Position;
+            world.AdvanceUntil(() => server.Tick >= tick);
+            Assert.Equal((tick, puck, position), (server.Tick, PuckOf(world), world.PositionOf(player.Id)!.Value));
+            Assert.Equal(marks, world.Rows<Rink.Mark>());
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using Egregore.Client;
+using Egregore.WebRtc.Tests.Interop;
+using Egregore.World.Rollback;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>A rollback room on three platforms, which must compute the same bits as the server.</summary>
+[Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // A stalled page closes its links.
+public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefox)
+    : IClassFixture<BrowserFixture>,
+        IClassFixture<FirefoxFixture>
+{
+    // A page logs an error when its checksum has differed.
+    private const string Watch = """
+        async (room) => {
+          window.errors = [];
+          console.error = (error) => errors.push(`${error}`);
+          window.world = await (await import('/egregore.js')).join(room ? { room, name: 'Bob' } : undefined);
+          await world.loadRuntime();
+          window.kicks = [];
+          world.onKick(async (_, confirmed) => kicks.push(await confirmed));
+          return world.room;
+        }
+        """;
+
+    private const string Chase = """
+        async (seconds) => {
+          const timer = setInterval(() => {
+            const [own, ball] = [world.discs.get(world.members.get(world.self).seat), world.discs.get(8)];
+            if (own) world.move({ x: Math.sign(ball.at.x - own.at.x), y: Math.sign(ball.at.y - own.at.y), kick: 1 });
+          }, 200);
+          await new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+          clearInterval(timer);
+          return `${world.status} ${world.players.length} ${kicks.includes(true)} ${errors}`;
+        }
+        """;
+
+    [FirefoxFact]
+    public async Task Chromium_Firefox_and_a_native_client_play_one_match_through_a_restart()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));
+        await using var ada = await chromium.VisitAsync(server.Address);
+        await ada.Page.SetViewportSizeAsync(1100, 700);
+        await ada.Page.FillAsync("[name=name]", "Ada");
+        await ada.PictureAsync("football-lobby");
+        await ada.Page.ClickAsync("text=Play with friends");
+        await ada.UntilAsync("location.search.includes('room=')");
+        var room = await ada.Page.EvaluateAsync<string>(Watch, "");
+        await using var bob = await firefox.OpenTabAsync(server.Address + "/health");
+        await bob.CallAsync(Watch, room);
+        await using var cay = await GameClient.JoinAsync(
+            new Uri(server.Address),
+            new Football(),
+            new GameClientOptions { Name = "Cay", Room = room }
+        );
+        List<StateDifference> differences = [];
+        cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
+
+        await PlayAsync(seconds: 15);
+        await ada.PictureAsync("football");
+        Assert.Contains("ms direct", await ada.Page.InnerTextAsync("#pings"), StringComparison.Ordinal);
+        await server.KillAsync();
+        await server.RestartAsync(ServerProcess.Game("Football"));
+        await PlayAsync(seconds: 20);
+
+        Assert.Empty(differences);
+        Assert.Empty(ada.Errors);
+        Assert.Equal(ReplicaState.Synchronized, cay.ClientCore.Rollback.Replica.State);
+        Assert.InRange(cay.ClientCore.Rollback.Rollbacks, 20, int.MaxValue);
+
+        async Task PlayAsync(int seconds)
+        {
+            var playing = Task.WhenAll(
+                ada.Page.EvaluateAsync<string>(Chase, seconds),
+                bob.CallAsync(Chase, $"{seconds}")
+            );
+            for (; !playing.IsCompleted; await Task.Delay(16))
+                cay.Update();
+            Assert.All(await playing, result => Assert.Equal("live 3 true ", result));
+        }
+    }
+
+    [Fact]
+    public async Task In_a_game_from_the_template_a_link_to_a_moment_opens_the_replay_there()
+    {
+        // From the packages, and published, so that .NET in the browser is trimmed.
+        using var maker = new Maker();
+        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
+        await maker.RunAsync("new", "egregore-football", "-n", "MyGame");
+        await maker.RunAsync("test", "MyGame/tests");
+        await maker.PublishAsync("out");
+        using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
+        await server.SaysAsync(maker.Address);
+        await using var ada = await chromium.VisitAsync(maker.Address + "/?name=Ada");
+        await ada.UntilAsync("location.search.includes('room=')");
+        var room = await ada.Page.EvaluateAsync<string>(Watch, "");
+        await ada.UntilAsync("kicks.length > 2");
+        var moment = await ada.EvaluateAsync<double[]>("[Math.round(world.timeMs), world.discs.get(8).at.x]");
+        await ada.UntilAsync($"world.timeMs > {moment[0] + 2_000}");
+
+        await using var bob = await chromium.VisitAsync($"{maker.Address}/?room={room}&at={moment[0]}");
+        await bob.Page.SetViewportSizeAsync(1100, 700);
+        await bob.UntilAsync("document.body.dataset.replay === 'whole'");
+        await bob.PictureAsync("football-replay");
+        await bob.Page.EvaluateAsync<string>(Watch, "");
+        const string Seek = """
+            async (timeMs) => {
+              const replay = await world.replay({ file: (await world.replay()).file });
+              replay.seek(timeMs);
+              return replay.discs.get(8).at.x;
+            }
+            """;
+        Assert.Equal(moment[1], await bob.Page.EvaluateAsync<double>(Seek, moment[0]), tolerance: 0.5);
+        Assert.Equal(
+            "bad-replay: This is not a replay file.",
+            await bob.EvaluateAsync<string>(
+                "world.replay({ file: new Blob(['x']) }).catch((e) => `${e.code}: ${e.message}`)"
+            )
+        );
+        Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
+        Assert.Empty(bob.Errors);
+    }
+
+    [Fact]
+    public async Task A_player_on_a_phone_finds_a_match_runs_by_dragging_and_uses_a_power_up()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));
+        await using var ada = await chromium.VisitAsync(server.Address + "/?name=Ada", isPhone: true);
+        await ada.UntilAsync("location.search.includes('room=')");
+        await ada.Page.EvaluateAsync<string>(Watch, "");
+
+        // On an upright screen, the pitch's y axis points to the right.
+        await ada.Page.Mouse.MoveAsync(150, 400);
+        await ada.Page.Mouse.DownAsync();
+        await ada.Page.Mouse.MoveAsync(220, 400);
+        await ada.UntilAsync("world.discs.get(0)?.at.y > 5");
+        await ada.Page.TapAsync("#power");
+        await ada.UntilAsync("(world.discs.get(0)?.power ?? 'None') !== 'None'");
+        await ada.PictureAsync("football-phone");
+
+        Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
+        Assert.Empty(ada.Errors);
+    }
+}

@@ -1,0 +1,129 @@
+import type { CoreHost, Identity } from '../client/core';
+import { camelCase } from '../client/description';
+import { GameEvent, type OnEvent } from '../client/events';
+import { Players, type Player } from '../client/players';
+import { Smoother } from '../client/smooth';
+import { logError, Table } from '../client/table';
+import { EgregoreError, messageOf } from '../edge/errors';
+import type { TabExports } from './frame';
+import { FrameReader } from './records';
+
+const SPEED_MAX = 16;
+/** A page that was hidden goes on where it was. */
+const FRAME_MS_MAX = 250;
+
+/** A recorded match, with the tables, players and events of a world. api.d.ts documents its members. */
+export class Replay {
+  readonly file: Blob;
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly tables: Readonly<Record<string, Table>>;
+  readonly events: Readonly<Record<string, OnEvent>>;
+  isPlaying = true;
+  isClosed = false;
+  readonly #tab: TabExports;
+  readonly #reader: FrameReader;
+  readonly #smoothers: readonly (Smoother | undefined)[];
+  readonly #players: Players;
+  /** Each applies a change, and returns what tells the listeners. */
+  readonly #reported: (() => () => void)[] = [];
+  #delayMs = 0;
+  #timeMs = 0;
+  #speed = 1;
+  #steppedMs: number | undefined;
+
+  /** Throws an EgregoreError if .NET cannot play the file. */
+  constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>, seconds: number) {
+    const { tables, events, motion } = identity.game;
+    [this.#tab, this.file, this.#players] = [tab, new Blob([bytes]), new Players(motion, '', '')];
+    this.#smoothers = tables.map(({ smooth }) => (smooth.length ? new Smoother(smooth.map(camelCase)) : undefined));
+    const live = tables.map(({ key }, i) => new Table(camelCase(key), this.#smoothers[i]));
+    const raised = events.map(({ fields }) => new GameEvent(fields));
+    this.tables = Object.fromEntries(tables.map(({ name }, i) => [camelCase(name), live[i]!]));
+    this.events = Object.fromEntries(events.map(({ name }, i) => [camelCase(`on_${name}`), raised[i]!.on]));
+    this.#reader = new FrameReader(identity, {
+      ...host,
+      row: (table, row, isThere, atMs) =>
+        this.#reported.push(() => live[table]!.change(row, isThere, atMs, this.#delayMs)),
+      event: (event, body) => this.#reported.push(() => () => raised[event]?.raise(body)),
+    });
+    [this.startMs, this.endMs] = orRefuse(() => [...tab.openReplay(bytes)] as [number, number]);
+    for (const [member, value] of Object.entries({ ...this.events, ...this.tables }))
+      if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
+    this.seek(this.endMs - 1000 * seconds);
+  }
+
+  get timeMs(): number {
+    return this.#timeMs;
+  }
+
+  get players(): readonly Player[] {
+    return this.#players.all;
+  }
+
+  get speed(): number {
+    return this.#speed;
+  }
+
+  set speed(speed: number) {
+    if (!(speed > 0 && speed <= SPEED_MAX))
+      throw new RangeError(`A replay's speed is above 0, and at most ${SPEED_MAX}.`);
+    this.#speed = speed;
+  }
+
+  play(): void {
+    if (this.#timeMs >= this.endMs) this.seek(this.startMs);
+    this.isPlaying = true;
+  }
+
+  pause(): void {
+    this.isPlaying = false;
+  }
+
+  seek(timeMs: number): void {
+    if (Number.isNaN(Number(timeMs))) throw new TypeError('seek takes a time between startMs and endMs.');
+    if (this.isClosed) throw new EgregoreError('bad-replay', 'This replay is closed.');
+    this.#moveTo(Number(timeMs), true);
+  }
+
+  close(): void {
+    [this.isClosed, this.isPlaying] = [true, false];
+  }
+
+  nameOf(id: string): string {
+    return (this.tables['keptNames']?.get(id)?.['name'] as string | undefined) || id.slice(0, 6);
+  }
+
+  /** Called in each step of the world. */
+  step(nowMs: number): void {
+    const passedMs = Math.min(FRAME_MS_MAX, nowMs - (this.#steppedMs ?? nowMs));
+    this.#steppedMs = nowMs;
+    if (!this.isPlaying || this.isClosed) return;
+    try {
+      this.#moveTo(this.#timeMs + passedMs * this.#speed, false);
+      if (this.#timeMs >= this.endMs) this.pause();
+    } catch (error) {
+      // The live game goes on.
+      this.close();
+      logError(error);
+    }
+  }
+
+  #moveTo(timeMs: number, isSeek: boolean): void {
+    const frame = this.#reader.read(orRefuse(() => this.#tab.moveReplay(timeMs, isSeek)));
+    [this.#timeMs, this.#delayMs] = [frame.timeMs, frame.delayMs!];
+    const told = this.#reported.splice(0).map((apply) => apply());
+    this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));
+    // After a seek, nothing is left of the way there.
+    for (const smoother of this.#smoothers) smoother?.draw(isSeek ? Infinity : frame.timeMs);
+    for (const tell of told) tell();
+  }
+}
+
+function orRefuse<Result>(run: () => Result): Result {
+  try {
+    return run();
+  } catch (error) {
+    throw new EgregoreError('bad-replay', messageOf(error));
+  }
+}
