@@ -35,6 +35,49 @@ public sealed class OrderedMapTests
         Assert.Equal(model.Where(pair => pair.Key >= range / 2).Select(pair => pair.Value), map.From(range / 2));
     }
 
+    [Theory]
+    [InlineData(1, 5)]
+    [InlineData(2, 300)]
+    [InlineData(3, 3000)]
+    public void Snapshots_keep_their_entries_and_differ_by_the_net_changes(int seed, int range)
+    {
+        var random = new DeterministicRandom((ulong)seed);
+        var (map, model) = (new OrderedMap<int, string>(), new Dictionary<int, string>());
+        List<(OrderedMap<int, string> Map, Dictionary<int, string> Model)> kept = [];
+        for (var round = 0; round < 300; round++)
+        {
+            kept.Add((map.Snapshot(), new(model)));
+            Assert.Same(kept[^1].Map, map.Snapshot());
+            // Runs of neighbours fill, split and empty whole chunks.
+            var (start, deletes) = (random.Next(range), random.Chance(1, 3));
+            foreach (var key in Enumerable.Range(start, random.Next(random.Chance(1, 2) ? 3 : 300)))
+            {
+                Assert.Same(model.GetValueOrDefault(key), map.Find(key));
+                model.Remove(key);
+                map.Set(key, deletes ? null : model[key] = $"{key}:{round}");
+            }
+
+            var (then, was) = kept[random.Next(kept.Count)];
+            List<(int, string?, string?)> differences = [];
+            then.Diff(map, (key, before, after) => differences.Add((key, before, after)));
+            Assert.Equal(
+                was.Keys.Union(model.Keys)
+                    .Order()
+                    .Select(key => (key, Before: was.GetValueOrDefault(key), After: model.GetValueOrDefault(key)))
+                    .Where(one => one.Before != one.After),
+                differences
+            );
+            if (random.Chance(1, 5))
+            {
+                map.Restore(then);
+                model = new(was);
+            }
+
+            Assert.Equal(model.Count, map.Count);
+            Assert.Equal(model.OrderBy(pair => pair.Key).Select(pair => pair.Value), map);
+        }
+    }
+
     [Fact]
     public void Rising_keys_keep_chunks_full_and_in_order()
     {

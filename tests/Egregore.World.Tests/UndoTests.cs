@@ -79,7 +79,11 @@ public sealed class UndoTests
                 WorldTimeMs = StartMs,
                 Tick = new MotionClock(world.Motion!.TickRateHz).TickAt(StartMs),
             };
-            _simulation.KeepUndoLog(UndoTicks);
+            var tables = _simulation.Db.Tables.ToArray();
+            _simulation.KeepUndoLog(
+                UndoTicks,
+                [.. tables.OrderBy(table => table.Definition.Name != WorldBuilder.RankStampsName)]
+            );
             foreach (var player in _players)
             {
                 var state = new byte[world.Motion.StateSizeBytes];

@@ -8,6 +8,7 @@ namespace Egregore.Peer;
 public sealed class GameEvents : IPredictedEventListener
 {
     private readonly WorldDefinition _world;
+    private readonly Dictionary<uint, object> _unsettled = [];
     private uint _lastPrediction;
 
     internal GameEvents(WorldDefinition world) => _world = world;
@@ -20,6 +21,9 @@ public sealed class GameEvents : IPredictedEventListener
     /// if a rollback has cancelled it.
     /// </summary>
     public event Action<uint, bool>? Settled;
+
+    /// <summary>Raised with the record of an event that a rollback has cancelled.</summary>
+    public event Action<object>? Cancelled;
 
     /// <summary>
     /// During <see cref="Received"/>: the number of an event that a rollback room's client has emitted itself. It is 0
@@ -41,7 +45,12 @@ public sealed class GameEvents : IPredictedEventListener
         return _lastPrediction;
     }
 
-    void IPredictedEventListener.Settle(uint number, bool isConfirmed) => Settled?.Invoke(number, isConfirmed);
+    void IPredictedEventListener.Settle(uint number, bool isConfirmed)
+    {
+        Settled?.Invoke(number, isConfirmed);
+        if (_unsettled.Remove(number, out var value) && !isConfirmed)
+            Cancelled?.Invoke(value);
+    }
 
     /// <summary>Returns false if the event is malformed. One that only a newer game has is ignored.</summary>
     internal bool Receive(in ModuleMessageView message)
@@ -50,6 +59,8 @@ public sealed class GameEvents : IPredictedEventListener
             return true;
         if (_world.Events[index].Read(message.Body) is not { } value)
             return false;
+        if (Prediction != 0)
+            _unsettled[Prediction] = value;
         Received?.Invoke(index, value, message.Body.ToArray());
         return true;
     }

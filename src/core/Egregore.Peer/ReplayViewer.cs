@@ -62,14 +62,11 @@ public sealed class ReplayViewer
         timeMs = Math.Clamp(timeMs, StartMs, EndMs);
         var tick = _clock.TickAt((long)Math.Ceiling(timeMs) - 1) + 1;
         isSeek |= timeMs < TimeMs || _replica.Tick == 0;
-        using (Cache.BeginChanges(isSeek ? 0 : _clock.TimeOf(tick)))
-        {
-            if (isSeek)
-                LoadKeyframeBefore(tick);
-            while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryTakePart()))
-                _replica.Advance(Math.Min(tick, _replica.ConfirmedTick));
-        }
-
+        if (isSeek)
+            LoadKeyframeBefore(tick);
+        while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryTakePart()))
+            _replica.Advance(Math.Min(tick, _replica.ConfirmedTick));
+        Cache.RaiseChanges(isSeek ? 0 : _clock.TimeOf(tick));
         if (_replica.State != ReplicaState.Synchronized)
             throw new InvalidDataException("The rules have changed since this replay was recorded.");
         _replica.RaiseEvents(isSeek ? _unheard : Events);

@@ -240,7 +240,14 @@ public sealed partial class Database
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void CheckWrite(Table table, int sizeBytes)
+    {
+        if (!_isInTransaction || _log.Count >= _limits.RowChangesMax || sizeBytes > _limits.RowSizeBytesMax)
+            RefuseWrite(table, sizeBytes);
+    }
+
+    private void RefuseWrite(Table table, int sizeBytes)
     {
         if (!_isInTransaction)
         {
@@ -250,12 +257,9 @@ public sealed partial class Database
         {
             throw new ReducerRejectedException($"more than {_limits.RowChangesMax} row changes in one transaction");
         }
-        if (sizeBytes > _limits.RowSizeBytesMax)
-        {
-            throw new ReducerRejectedException(
-                $"{table.Definition.Name}: a row takes {sizeBytes} bytes; the limit is {_limits.RowSizeBytesMax}"
-            );
-        }
+        throw new ReducerRejectedException(
+            $"{table.Definition.Name}: a row takes {sizeBytes} bytes; the limit is {_limits.RowSizeBytesMax}"
+        );
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

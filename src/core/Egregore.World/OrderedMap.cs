@@ -10,9 +10,10 @@ namespace Egregore;
 /// <see cref="IComparable{T}"/>.
 /// </summary>
 /// <remarks>
-/// A list of sorted chunks of up to 128 entries (a two-level B+ tree): a lookup costs two binary searches, and an
-/// insert moves at most 128 entries. The map may be modified during iteration, which then continues after the last key
-/// returned. Not thread-safe.
+/// A list of sorted chunks of up to 128 entries (a two-level B+ tree): a lookup costs two binary searches, or one
+/// comparison if keys come in order, and an insert moves at most 128 entries. Snapshots share the chunks, which are
+/// copied on write. The map may be modified during iteration, which then continues after the last key returned. Not
+/// thread-safe.
 /// </remarks>
 public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     where TKey : notnull, IComparable<TKey>
@@ -21,21 +22,31 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     private const int ChunkEntriesMax = 128;
 
     private readonly List<Chunk> _chunks = [];
+    private OrderedMap<TKey, TValue>? _snapshot;
     private int _version;
+
+    // Where the last key was found; null or one of the chunks.
+    private Chunk? _lastChunk;
+    private int _lastAt;
 
     /// <summary>The number of entries.</summary>
     public int Count { get; private set; }
 
     /// <summary>The value of a key, or null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TValue? Find(TKey key)
     {
-        if (_chunks.Count == 0)
+        // Game loops visit rows in order, and a call costs as much as a search in a browser's interpreter.
+        if (_lastChunk is { } chunk)
         {
-            return null;
+            var at = _lastAt;
+            if (at < chunk.Count && Compare(chunk.Keys[at], key) == 0)
+                return chunk.Values[at];
+            if (++at < chunk.Count && Compare(chunk.Keys[at], key) == 0)
+                return chunk.Values[_lastAt = at];
         }
-        var chunk = _chunks[ChunkOf(key)];
-        var at = chunk.Search(key);
-        return at >= 0 ? chunk.Values[at] : null;
+
+        return Search(key);
     }
 
     /// <summary>
@@ -47,13 +58,14 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         {
             return Remove(key);
         }
-        if (_chunks.Count == 0)
+        var (chunk, at, index) = (_lastChunk, _lastAt, 0);
+        if (chunk is null || chunk.IsShared || at >= chunk.Count || Compare(chunk.Keys[at], key) != 0)
         {
-            _chunks.Add(new Chunk(4));
+            if (Count == 0)
+                _chunks.Add(new Chunk(4));
+            chunk = Writable(index = ChunkOf(key));
+            at = chunk.Search(key);
         }
-        var index = ChunkOf(key);
-        var chunk = _chunks[index];
-        var at = chunk.Search(key);
         if (at >= 0)
         {
             var before = chunk.Values[at];
@@ -102,19 +114,85 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    /// <summary>The entries as they are now. It is the same object until the map changes. Do not modify it.</summary>
+    internal OrderedMap<TKey, TValue> Snapshot()
+    {
+        if (_snapshot is not null)
+            return _snapshot;
+        foreach (var chunk in _chunks)
+            chunk.IsShared = true;
+        _snapshot = new OrderedMap<TKey, TValue> { Count = Count };
+        _snapshot._chunks.AddRange(_chunks);
+        return _snapshot;
+    }
+
+    /// <summary>Returns to a <see cref="Snapshot"/>.</summary>
+    internal void Restore(OrderedMap<TKey, TValue> snapshot)
+    {
+        _chunks.Clear();
+        _chunks.AddRange(snapshot._chunks);
+        (Count, _snapshot, _lastChunk) = (snapshot.Count, snapshot, null);
+        _version++;
+    }
+
+    /// <summary>
+    /// Reports each key that has another object in the other map, in ascending order: with the value here and there,
+    /// or null. Chunks that both maps share cost nothing. Neither map may change meanwhile.
+    /// </summary>
+    internal void Diff(OrderedMap<TKey, TValue> other, Action<TKey, TValue?, TValue?> differs)
+    {
+        var (leftIndex, leftAt, rightIndex, rightAt) = (0, 0, 0, 0);
+        while (leftIndex < _chunks.Count || rightIndex < other._chunks.Count)
+        {
+            var left = leftIndex < _chunks.Count ? _chunks[leftIndex] : null;
+            var right = rightIndex < other._chunks.Count ? other._chunks[rightIndex] : null;
+            if (left == right)
+                leftAt = rightAt = left!.Count;
+            while (leftAt != left?.Count && rightAt != right?.Count)
+            {
+                var order =
+                    left is null ? 1
+                    : right is null ? -1
+                    : Compare(left.Keys[leftAt], right.Keys[rightAt]);
+                var key = order <= 0 ? left!.Keys[leftAt] : right!.Keys[rightAt];
+                var here = order <= 0 ? left!.Values[leftAt++] : null;
+                var there = order >= 0 ? right!.Values[rightAt++] : null;
+                if (here != there)
+                    differs(key, here, there);
+            }
+
+            if (leftAt == left?.Count)
+                (leftIndex, leftAt) = (leftIndex + 1, 0);
+            if (rightAt == right?.Count)
+                (rightIndex, rightAt) = (rightIndex + 1, 0);
+        }
+    }
+
+    private TValue? Search(TKey key)
+    {
+        if (Count == 0)
+            return null;
+        var chunk = _chunks[ChunkOf(key)];
+        var at = chunk.Search(key);
+        (_lastChunk, _lastAt) = (chunk, Math.Max(at, 0));
+        return at >= 0 ? chunk.Values[at] : null;
+    }
+
+    private Chunk Writable(int index)
+    {
+        _snapshot = null;
+        return _lastChunk = _chunks[index] = _chunks[index].IsShared ? _chunks[index].Copy() : _chunks[index];
+    }
+
     private TValue? Remove(TKey key)
     {
-        if (_chunks.Count == 0)
+        if (Find(key) is null)
         {
             return null;
         }
         var index = ChunkOf(key);
-        var chunk = _chunks[index];
+        var chunk = Writable(index);
         var at = chunk.Search(key);
-        if (at < 0)
-        {
-            return null;
-        }
         var before = chunk.Values[at];
         chunk.RemoveAt(at);
         if (chunk.Count == 0)
@@ -163,6 +241,17 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         public TKey[] Keys = new TKey[capacity];
         public TValue[] Values = new TValue[capacity];
         public int Count;
+
+        /// <summary>Whether a snapshot has it, so that it must not change.</summary>
+        public bool IsShared;
+
+        public Chunk Copy()
+        {
+            var copy = new Chunk(Keys.Length) { Count = Count };
+            Array.Copy(Keys, copy.Keys, Count);
+            Array.Copy(Values, copy.Values, Count);
+            return copy;
+        }
 
         public int Search(TKey key)
         {

@@ -70,6 +70,8 @@ public sealed partial class ReducerContext
     {
         AskedForStates = true;
         var players = _states.All.FindAll(static avatar => avatar.IsPresent);
+        if (IsPrediction)
+            return players.ConvertAll(avatar => (avatar.Id, Input<TInput>(avatar.Id)!.Value));
         List<Avatar> byId = [.. players];
         byId.Sort(static (left, right) => left.Id.CompareTo(right.Id));
         // A replay does not know the server's order, so the journal stores it.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
@@ -23,6 +24,7 @@ public sealed class Table<TRow, TKey> : Table
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
     private readonly RankIndex<TRow, TKey>[] _rankings;
     private readonly Func<TRow, TKey> _key;
+    private readonly bool _hasIndexes;
     private SmoothTracks<TRow, TKey>? _tracks;
 
     internal Table(TableDefinition<TRow, TKey> definition, Database database, TableIndex<TRow, TKey>[] indexes)
@@ -39,6 +41,7 @@ public sealed class Table<TRow, TKey> : Table
             definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
                 ? null
                 : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
+        _hasIndexes = indexes.Length > 0 || _cells is not null || _byOwner is not null;
     }
 
     /// <inheritdoc/>
@@ -71,16 +74,16 @@ public sealed class Table<TRow, TKey> : Table
 
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
 
-    /// <summary>
-    /// When not null: the row that each key had when it was first written, for a cache's net changes.
-    /// </summary>
+    /// <summary>When not null: the row that each key had when it was first written, in that order.</summary>
     internal Dictionary<TKey, TRow?>? Touched { get; set; }
 
     /// <summary>The row of a key, or null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TRow? Find(TKey key)
     {
         var row = _rows.Find(key);
-        BeginRead()?.Note(key, row);
+        if (Database.RuleReads is not null || Database.Reads is not null)
+            BeginRead()?.Note(key, row);
         return row;
     }
 
@@ -229,6 +232,20 @@ public sealed class Table<TRow, TKey> : Table
         Database.Reads?.NoteSeen(this, seen);
         // Only the smoothed fields count.
         return ReferenceEquals(seen, current) ? current : Typed.Blend!(seen, seen, 0, current);
+    }
+
+    internal override OrderedMap<TKey, TRow> Snapshot() => _rows.Snapshot();
+
+    internal override void Restore(object snapshot)
+    {
+        var (now, then) = (_rows.Snapshot(), (OrderedMap<TKey, TRow>)snapshot);
+        if (now == then)
+            return;
+        _rows.Restore(then);
+        if (_hasIndexes || Database.Obstacles is not null)
+            now.Diff(then, ChangeIndexes);
+        foreach (var ranking in _rankings)
+            ranking.Rebuild(_rows);
     }
 
     internal override void Undo(in RowChange change) =>
@@ -488,17 +505,26 @@ public sealed class Table<TRow, TKey> : Table
         return false;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void SetRow(TKey key, TRow? before, TRow? after)
     {
         Touched?.TryAdd(key, before);
         _rows.Set(key, after);
-        foreach (var index in _indexes)
-        {
-            index.Change(key, before, after);
-        }
         foreach (var ranking in _rankings)
         {
             ranking.Change(before, after);
+        }
+        if (_hasIndexes || Database.Obstacles is not null)
+        {
+            ChangeIndexes(key, before, after);
+        }
+    }
+
+    private void ChangeIndexes(TKey key, TRow? before, TRow? after)
+    {
+        foreach (var index in _indexes)
+        {
+            index.Change(key, before, after);
         }
         _cells?.Change(key, before, after);
         _byOwner?.Change(key, before, after);

@@ -69,6 +69,12 @@ public abstract class Table
     /// </summary>
     internal abstract object? Rewind(object row, long? atMs);
 
+    /// <summary>The rows as they are now, for <see cref="Restore"/>. It copies nothing until they change.</summary>
+    internal abstract object Snapshot();
+
+    /// <summary>Returns to a snapshot. Restore the stamps of rankings first.</summary>
+    internal abstract void Restore(object snapshot);
+
     /// <summary>Puts back what a change replaced.</summary>
     internal abstract void Undo(in RowChange change);
 

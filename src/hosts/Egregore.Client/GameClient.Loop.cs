@@ -9,7 +9,6 @@ public sealed partial class GameClient
     private readonly ServerClock _clock;
     private readonly SmoothRows _smooth;
     private readonly Queue<(object Value, bool IsCancelled)> _events = new();
-    private readonly Dictionary<uint, object> _predictedEvents = [];
 
     private event Action<object, bool>? Emitted;
 
@@ -46,19 +45,6 @@ public sealed partial class GameClient
             if (value is TEvent typed)
                 (isCancelled ? cancelled : listener)?.Invoke(typed);
         }
-    }
-
-    private void OnEvent(int index, object value, byte[] bytes)
-    {
-        _events.Enqueue((value, false));
-        if (ClientCore.Events.Prediction is not 0 and var number)
-            _predictedEvents[number] = value;
-    }
-
-    private void OnEventSettled(uint number, bool isConfirmed)
-    {
-        if (_predictedEvents.Remove(number, out var value) && !isConfirmed)
-            _events.Enqueue((value, true));
     }
 
     private void RaiseEvents()

@@ -107,8 +107,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
-        ClientCore.Events.Received += OnEvent;
-        ClientCore.Events.Settled += OnEventSettled;
+        ClientCore.Events.Received += (_, value, _) => _events.Enqueue((value, false));
+        ClientCore.Events.Cancelled += value => _events.Enqueue((value, true));
         ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);

@@ -86,6 +86,9 @@ internal static partial class Frame
     [JSExport]
     internal static string Trace() => Tab.Trace();
 
+    [JSExport]
+    internal static void Resimulate(int ticks) => Tab.Resimulate(ticks);
+
     /// <summary>See <see cref="GameTab.Report"/>.</summary>
     [JSExport]
     internal static bool Report(string id, string reason) => Tab.Report(id, reason);

@@ -182,6 +182,9 @@ internal sealed class GameTab
     /// <summary>See <see cref="OwnMotion.LookAt"/>.</summary>
     public void LookAt(Position position) => _own.LookAt(position);
 
+    /// <inheritdoc cref="RollbackClient.Resimulate"/>
+    public void Resimulate(int ticks) => _core.Rollback?.Resimulate(ticks);
+
     /// <summary>JSON of when states left and came since the last call.</summary>
     public string Trace() => (_trace ??= new StateTrace()).Take();
 

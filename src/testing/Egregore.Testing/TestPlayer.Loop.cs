@@ -13,7 +13,6 @@ public sealed partial class TestPlayer
     private readonly SmoothRows _smooth;
     private readonly Queue<object> _events = new();
     private readonly Queue<object> _cancelledEvents = new();
-    private readonly Dictionary<uint, object> _predictedEvents = [];
 
     /// <summary>The events of one type among the last 10,000 that the player has received, oldest first.</summary>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
@@ -55,19 +54,6 @@ public sealed partial class TestPlayer
     {
         _clock.Advance(Client.NowMs);
         return _smooth.Of<TRow, TKey>();
-    }
-
-    private void OnEvent(int index, object value, byte[] bytes)
-    {
-        Keep(_events, value);
-        if (ClientCore.Events.Prediction is not 0 and var number)
-            _predictedEvents[number] = value;
-    }
-
-    private void OnEventSettled(uint number, bool isConfirmed)
-    {
-        if (_predictedEvents.Remove(number, out var value) && !isConfirmed)
-            Keep(_cancelledEvents, value);
     }
 
     private void OnDiffered(StateDifference difference)

@@ -49,8 +49,8 @@ public sealed partial class TestPlayer
         _leaderboards = new Leaderboards(ClientCore);
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
-        ClientCore.Events.Received += OnEvent;
-        ClientCore.Events.Settled += OnEventSettled;
+        ClientCore.Events.Received += (_, value, _) => Keep(_events, value);
+        ClientCore.Events.Cancelled += value => Keep(_cancelledEvents, value);
         if (ClientCore.Rollback?.Replica is { } replica)
             (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDiffered);
         ClientCore.Heard += (speaker, text) => Keep(_chat, (speaker, text));

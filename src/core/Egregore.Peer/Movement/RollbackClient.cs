@@ -66,6 +66,13 @@ public sealed class RollbackClient
         Run(Math.Min(player.Tick, _client.Clock.TickAt((long)(nowMs + player.Lead.OffsetMs - InputDelayMs))));
     }
 
+    /// <summary>For benchmarks: rolls back the newest ticks and repeats them, as a late input would.</summary>
+    public void Resimulate(int ticks)
+    {
+        Replica.Invalidate(Replica.Tick + 1 - ticks);
+        Run(Replica.Tick);
+    }
+
     /// <summary>Puts the digest in front of the player's inputs. The result is valid until the next call.</summary>
     internal ReadOnlySpan<byte> WithDigest(ReadOnlySpan<byte> inputs)
     {
@@ -78,8 +85,9 @@ public sealed class RollbackClient
     /// <summary>Returns false if it is malformed.</summary>
     internal bool ReceiveKeyframe(ReadOnlySpan<byte> payload)
     {
-        using (_client.Cache.BeginChanges(smoothTimeMs: 0))
-            return Replica.Load(payload);
+        var isLoaded = Replica.Load(payload);
+        _client.Cache.RaiseChanges();
+        return isLoaded;
     }
 
     /// <summary>Returns false if it is malformed.</summary>
@@ -112,13 +120,12 @@ public sealed class RollbackClient
             var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _client.TruthRttMs + (2 * TickMs));
             _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
             (Rollbacks, RepeatedTicks) = (Rollbacks + 1, RepeatedTicks + ticks);
-            using (_client.Cache.BeginChanges(-_client.Clock.TimeOf(Replica.Tick)))
-                Replica.Advance(Replica.Tick);
+            Replica.Advance(Replica.Tick);
+            _client.Cache.RaiseChanges(-_client.Clock.TimeOf(Replica.Tick));
         }
 
-        tick = Math.Min(tick, Replica.ConfirmedTick + _client.Clock.TickAt(Replica.PredictedMsMax));
-        using (_client.Cache.BeginChanges(_client.Clock.TimeOf(Math.Max(tick, Replica.Tick))))
-            Replica.Advance(tick);
+        Replica.Advance(tick);
+        _client.Cache.RaiseChanges(_client.Clock.TimeOf(Replica.Tick));
         Replica.RaiseEvents(_client.Events);
     }
 

@@ -67,6 +67,7 @@ public ref struct FlatWriter
     /// <summary>
     /// Adds a scalar or an enum. Fields of one table are added by falling alignment, so that they need no padding.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add<T>(int table, int slots, int id, T value)
         where T : unmanaged
     {
@@ -74,6 +75,7 @@ public ref struct FlatWriter
     }
 
     /// <summary>Adds a struct: room for it, all zero, that the caller fills.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> Slot(int table, int slots, int id, int size)
     {
         var position = Reserve(size);
@@ -159,6 +161,7 @@ public ref struct FlatWriter
         Reserve(position - Length);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Reserve(int bytes)
     {
         var position = Length;

@@ -38,8 +38,15 @@ public static class StepCounter
     [ThreadStatic]
     private static StepFrame? _s_frame;
 
+    // A browser has one thread, and its interpreter pays a call for each access to thread-local storage.
+    private static int s_browserFuel;
+
     /// <summary>The steps until the next check.</summary>
-    internal static ref int Fuel => ref _s_fuel;
+    internal static ref int Fuel
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => ref OperatingSystem.IsBrowser() ? ref s_browserFuel : ref _s_fuel;
+    }
 
     internal static ref int Depth => ref _s_depth;
 
@@ -54,7 +61,7 @@ public static class StepCounter
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Spend(int steps, string site)
     {
-        if ((_s_fuel -= steps) < 0)
+        if ((Fuel -= steps) < 0)
         {
             Check(site);
         }
@@ -65,7 +72,7 @@ public static class StepCounter
     public static int Enter(string site)
     {
         var depth = _s_depth++;
-        if (--_s_fuel < 0 || depth >= UncheckedDepth)
+        if (--Fuel < 0 || depth >= UncheckedDepth)
         {
             CheckDepth(site);
         }
@@ -159,7 +166,7 @@ public static class StepCounter
     public static void Caught(int depth, string site)
     {
         _s_depth = depth + 1;
-        _s_fuel -= CatchSteps;
+        Fuel -= CatchSteps;
         // A handler runs on top of the stack of the code that threw.
         CheckDepth(site);
     }
@@ -205,7 +212,7 @@ public static class StepCounter
     {
         var frame = Frame;
         frame.CheckDepth(site);
-        if (_s_fuel < 0)
+        if (Fuel < 0)
         {
             frame.Check(site);
         }

@@ -103,12 +103,16 @@ public sealed class ClientCache
         return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed };
     }
 
-    /// <summary>Collects a replica's changes, and tells the watchers when the result is disposed of.</summary>
+    /// <summary>Tells the watchers what has changed since the last call.</summary>
     /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
-    public ChangeScope BeginChanges(long smoothTimeMs)
+    public void RaiseChanges(long smoothTimeMs = 0)
     {
-        BeginChange();
-        return new ChangeScope(this, smoothTimeMs);
+        _watches.ForEach(static watch => watch.Collect());
+        // A watcher may start a call, whose prediction raises the rest of these changes.
+        var outerTimeMs = SmoothTimeMs;
+        SmoothTimeMs = smoothTimeMs == 0 ? outerTimeMs : smoothTimeMs;
+        _watches.ForEach(static watch => watch.Raise());
+        SmoothTimeMs = outerTimeMs;
     }
 
     /// <summary>
@@ -117,13 +121,13 @@ public sealed class ClientCache
     /// </summary>
     public void Watch<TRow, TKey>(TableDefinition<TRow, TKey> table, Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Changed += changed;
+        where TKey : notnull, IComparable<TKey> => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Add(changed);
 
     /// <summary>The same for a table that <see cref="Database.Table{TRow, TKey}()"/> finds by its types.</summary>
     public void Watch<TRow, TKey>(Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> =>
-        ((TableWatch<TRow, TKey>)_watches[Db.Table<TRow, TKey>().Definition.Ordinal]).Changed += changed;
+        ((TableWatch<TRow, TKey>)_watches[Db.Table<TRow, TKey>().Definition.Ordinal]).Add(changed);
 
     /// <summary>The same for a table whose types the caller does not know.</summary>
     /// <param name="table">One of the cache's definition.</param>
@@ -215,9 +219,8 @@ public sealed class ClientCache
         var action = new PendingAction(request, definition, arguments);
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
-        BeginChange();
         Predict(action);
-        EndChange();
+        RaiseChanges();
         return request;
     }
 
@@ -435,11 +438,10 @@ public sealed class ClientCache
     private void ForgetPending()
     {
         var lost = _pending.FindAll(static action => action.WasSent && action.Transaction == 0);
-        BeginChange();
         TakeBack();
         _pending.RemoveAll(lost.Contains);
         RunPending();
-        EndChange();
+        RaiseChanges();
         foreach (var action in lost)
         {
             RaiseSettled(
@@ -487,11 +489,10 @@ public sealed class ClientCache
 
     private void Settle(int at, ActionResult result)
     {
-        BeginChange();
         TakeBack();
         _pending.RemoveAt(at);
         RunPending();
-        EndChange();
+        RaiseChanges();
         RaiseSettled(result);
     }
 
@@ -528,7 +529,6 @@ public sealed class ClientCache
 
     private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
     {
-        BeginChange();
         TakeBack();
         List<PendingAction>? done = null;
         var applier = new BatchApplier(Db, _options.RowsMax, skipsSimulated: _replica is { Tick: > 0 });
@@ -558,9 +558,7 @@ public sealed class ClientCache
             _pending.RemoveAll(done.Contains);
         }
         RunPending();
-        SmoothTimeMs = smoothTimeMs;
-        EndChange();
-        SmoothTimeMs = 0;
+        RaiseChanges(smoothTimeMs);
         done?.ForEach(action => RaiseSettled(action.Result!));
         return code;
     }
@@ -667,37 +665,6 @@ public sealed class ClientCache
         foreach (var action in _pending)
         {
             Predict(action);
-        }
-    }
-
-    private void BeginChange()
-    {
-        foreach (var watch in _watches)
-        {
-            watch.Begin();
-        }
-    }
-
-    private void EndChange()
-    {
-        foreach (var watch in _watches)
-        {
-            watch.End();
-        }
-        foreach (var watch in _watches)
-        {
-            watch.Tell();
-        }
-    }
-
-    /// <summary>See <see cref="BeginChanges"/>.</summary>
-    public readonly ref struct ChangeScope(ClientCache cache, long smoothTimeMs)
-    {
-        public void Dispose()
-        {
-            cache.SmoothTimeMs = smoothTimeMs;
-            cache.EndChange();
-            cache.SmoothTimeMs = 0;
         }
     }
 

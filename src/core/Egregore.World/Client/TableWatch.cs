@@ -2,15 +2,14 @@ using Egregore.Wire;
 
 namespace Egregore.World.Client;
 
-/// <summary>Collects which rows of a table were touched, and tells the net changes.</summary>
+/// <summary>Reports the net changes of a table, by comparing it with a snapshot.</summary>
 internal abstract class TableWatch
 {
-    public abstract void Begin();
+    /// <summary>Finds the changes since the last call.</summary>
+    public abstract void Collect();
 
-    public abstract void End();
-
-    /// <summary>Calls the listeners; they may read the cache and start actions.</summary>
-    public abstract void Tell();
+    /// <summary>Calls the listeners with them. They may read the cache, and start calls.</summary>
+    public abstract void Raise();
 
     /// <summary>See <see cref="ClientCache.Watch(TableDefinition, Action{byte[], bool})"/>.</summary>
     public abstract void Add(Action<byte[], bool> changed);
@@ -20,51 +19,37 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>
 {
-    private readonly Dictionary<TKey, TRow?> _touched = [];
     private readonly Queue<(TRow? Before, TRow? After)> _changes = new();
+    private Action<TRow?, TRow?>? _changed;
 
-    public event Action<TRow?, TRow?>? Changed;
+    // Null while nobody listens.
+    private OrderedMap<TKey, TRow>? _collected;
 
-    public override void Begin()
+    public override void Collect()
     {
-        if (Changed is not null)
-        {
-            table.Touched = _touched;
-        }
+        if (_collected is { } before && before != (_collected = table.Snapshot()))
+            before.Diff(_collected, OnDifference);
     }
 
-    public override void End()
-    {
-        table.Touched = null;
-        if (_touched.Count == 0)
-        {
-            return;
-        }
-        foreach (var key in _touched.Keys.Order())
-        {
-            var before = _touched[key];
-            var after = table.Find(key);
-            if (!IsSame(before, after))
-            {
-                _changes.Enqueue((before, after));
-            }
-        }
-        _touched.Clear();
-    }
-
-    /// <summary>Equal rows can still differ: 0 equals -0, and a struct may define its own equality.</summary>
-    private static bool IsSame(TRow? before, TRow? after) =>
-        ReferenceEquals(before, after)
-        || (before?.Equals(after) == true && before.ToArray().AsSpan().SequenceEqual(after!.ToArray()));
-
-    public override void Tell()
+    public override void Raise()
     {
         while (_changes.TryDequeue(out var change))
-        {
-            Changed?.Invoke(change.Before, change.After);
-        }
+            _changed!(change.Before, change.After);
+    }
+
+    public void Add(Action<TRow?, TRow?> changed)
+    {
+        _collected ??= table.Snapshot();
+        _changed += changed;
     }
 
     public override void Add(Action<byte[], bool> changed) =>
-        Changed += (before, after) => changed((after ?? before)!.ToArray(), after is not null);
+        Add((TRow? before, TRow? after) => changed((after ?? before)!.ToArray(), after is not null));
+
+    private void OnDifference(TKey key, TRow? before, TRow? after)
+    {
+        // Equal rows can still differ: 0 equals -0, and a struct may define its own equality.
+        if (before?.Equals(after) != true || !before.ToArray().AsSpan().SequenceEqual(after!.ToArray()))
+            _changes.Enqueue((before, after));
+    }
 }

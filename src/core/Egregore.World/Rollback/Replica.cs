@@ -115,7 +115,7 @@ public sealed class Replica : ISimulationHost
 
         Array.ForEach(_state.Tables, static table => table.DeleteAll());
         _state.Apply(keyframe[^reader.Left..], _inputs);
-        _simulation.KeepUndoLog((int)_clock.TickAt(PredictedMsMax) + 1);
+        _simulation.KeepUndoLog((int)_clock.TickAt(PredictedMsMax) + 1, _state.Tables);
         Array.Clear(_ticks);
         (_simulation.Tick, ConfirmedTick, State) = (tick, tick, ReplicaState.Synchronized);
         (_staleTick, _expected) = (long.MaxValue, default);
@@ -225,6 +225,9 @@ public sealed class Replica : ISimulationHost
         Invalidate(Math.Max(answered.Tick, ConfirmedTick + 1));
     }
 
+    /// <summary>Makes the next <see cref="Advance"/> repeat a tick, and all later ones.</summary>
+    public void Invalidate(long tick) => _staleTick = Math.Min(_staleTick, tick);
+
     /// <summary>
     /// Repeats the ticks whose inputs have changed, and simulates up to a tick, at most
     /// <see cref="PredictedMsMax"/> beyond.
@@ -286,8 +289,6 @@ public sealed class Replica : ISimulationHost
     private ref TickNotes NotesOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
 
     private InputHistory.Slot? SlotOf(PeerId player) => (InputHistory.Slot?)_simulation.Avatars.Get(player)?.Inputs;
-
-    private void Invalidate(long tick) => _staleTick = Math.Min(_staleTick, tick);
 
     private void SetInput(InputHistory.Slot slot, long tick, ReadOnlySpan<byte> input)
     {

@@ -112,6 +112,13 @@ internal sealed class RankIndex<TRow, TKey>(
             Insert(after);
     }
 
+    public void Rebuild(OrderedMap<TKey, TRow> rows)
+    {
+        _boards.Clear();
+        foreach (var row in rows)
+            Insert(row);
+    }
+
     public long VersionOf(string group) => _boards.GetValueOrDefault(group)?.Version ?? 0;
 
     public int CountOf(string group) => _boards.GetValueOrDefault(group)?.Count ?? 0;

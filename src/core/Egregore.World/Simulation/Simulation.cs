@@ -185,6 +185,7 @@ public sealed class Simulation
     /// <summary>Runs only the calls of a tick, whose step a replica takes from the server.</summary>
     internal void Skip(long tick, Action<long> runCalls)
     {
+        _undo?.Begin(tick);
         WorldTimeMs = _clock.TimeOf(tick);
         runCalls(tick);
         Tick = tick;
@@ -216,7 +217,9 @@ public sealed class Simulation
     }
 
     /// <summary>From now on, this many of the newest ticks can be undone.</summary>
-    internal void KeepUndoLog(int ticks) => _undo = new UndoLog(this, ticks);
+    /// <param name="ticks">How many.</param>
+    /// <param name="tables">Those to restore, in the order that <see cref="Table.Restore"/> needs.</param>
+    internal void KeepUndoLog(int ticks, Table[] tables) => _undo = new UndoLog(this, tables, ticks);
 
     /// <summary>Takes back a tick, and everything after it.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The tick is not in the undo log.</exception>
@@ -272,7 +275,6 @@ public sealed class Simulation
     internal void Commit()
     {
         Db.Commit();
-        _undo?.Add(Db.Changes);
         if (IsPrediction)
             return;
         Transaction++;

@@ -1,10 +1,10 @@
 namespace Egregore.World;
 
 /// <summary>
-/// What a <see cref="Simulation"/> needs to take back its newest ticks: its small state as it was before each of them,
-/// and the rows that were written since. Rows are immutable, so these are only references.
+/// What a <see cref="Simulation"/> needs to take back its newest ticks: its state as it was before each of them. Tables
+/// are copied on write, so undoing costs the same however many writes it takes back.
 /// </summary>
-internal sealed class UndoLog(Simulation simulation, int ticksMax)
+internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMax)
 {
     private readonly List<Entry> _entries = [];
 
@@ -28,15 +28,9 @@ internal sealed class UndoLog(Simulation simulation, int ticksMax)
                 simulation.Random?.Counter ?? 0,
                 [.. simulation.Timers.LoopsDueMs],
                 avatars,
-                []
+                Array.ConvertAll(tables, static table => table.Snapshot())
             )
         );
-    }
-
-    public void Add(List<RowChange> changes)
-    {
-        if (_entries.Count > 0)
-            _entries[^1].Rows.AddRange(changes);
     }
 
     /// <summary>
@@ -47,10 +41,9 @@ internal sealed class UndoLog(Simulation simulation, int ticksMax)
         var index = _entries.FindIndex(entry => entry.Tick == tick);
         if (index < 0)
             return false;
-        for (var i = _entries.Count - 1; i >= index; i--)
-            Database.Undo(_entries[i].Rows);
-
         var before = _entries[index];
+        for (var i = 0; i < tables.Length; i++)
+            tables[i].Restore(before.Tables[i]);
         _entries.RemoveRange(index, _entries.Count - index);
         (simulation.WorldTimeMs, simulation.Transaction) = (before.WorldTimeMs, before.Transaction);
         simulation.Random?.Counter = before.RandomCounter;
@@ -75,6 +68,6 @@ internal sealed class UndoLog(Simulation simulation, int ticksMax)
         ulong RandomCounter,
         long[] LoopsDueMs,
         List<SavedAvatar> Avatars,
-        List<RowChange> Rows
+        object[] Tables
     );
 }
