@@ -30,7 +30,7 @@ internal static class GameBounds
         {
             throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {error.Message}", error);
         }
-        if ((ProblemOf(game) ?? ProblemOf(definition)) is { } problem)
+        if ((ProblemOf(game) ?? ProblemOf(definition) ?? DelayProblemOf(game, definition)) is { } problem)
             throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {problem}.");
         return definition;
     }
@@ -47,6 +47,12 @@ internal static class GameBounds
         ?? Range(game.ViewCells, 6, 14, nameof(game.ViewCells))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
+
+    private static string? DelayProblemOf(Game game, WorldDefinition definition) =>
+        game.SpectatorDelaySeconds is var delay
+        && (delay == 0 || (definition.IsRollback && delay > 0 && delay < game.ReplaySeconds))
+            ? null
+            : $"SpectatorDelaySeconds is {delay}; it must be 0, or in a rollback game less than ReplaySeconds";
 
     private static string? ProblemOf(WorldDefinition definition)
     {

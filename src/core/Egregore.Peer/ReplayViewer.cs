@@ -11,7 +11,7 @@ namespace Egregore.Peer;
 /// </summary>
 public sealed class ReplayViewer
 {
-    private readonly IReadOnlyList<ReplayFile.Part> _parts;
+    private readonly List<ReplayFile.Part> _parts;
     private readonly IMotionRules _motion;
     private readonly MotionClock _clock;
     private readonly Replica _replica;
@@ -26,7 +26,7 @@ public sealed class ReplayViewer
     public ReplayViewer(WorldDefinition game, ReplayFile file, PeerId viewer)
     {
         file.Check(game);
-        (_parts, _motion, _clock) = (file.Parts, game.Motion!, new MotionClock(game.Motion!.TickRateHz));
+        (_parts, _motion, _clock) = ([.. file.Parts], game.Motion!, new MotionClock(game.Motion!.TickRateHz));
         (Cache, Events, _unheard) = (new ClientCache(game, viewer), new GameEvents(game), new GameEvents(game));
         _replica = Cache.BeginRollback();
         _replica.Stepped = OnStepped;
@@ -72,6 +72,22 @@ public sealed class ReplayViewer
         _replica.RaiseEvents(isSeek ? _unheard : Events);
         _players.RemoveAll(player => player.Tick != _replica.Tick);
         TimeMs = _replica.Tick > tick ? _clock.TimeOf(_replica.Tick) : timeMs;
+    }
+
+    /// <summary>Appends what a newer file of the same match adds, and forgets what lies before the last keyframe.</summary>
+    public void Extend(ReplayFile file)
+    {
+        var passed = Math.Max(0, _next - 1);
+        while (_parts[passed].Keyframe.IsEmpty)
+            passed--;
+        _parts.RemoveRange(0, passed);
+        _next -= passed;
+        var endTick = _parts[^1].Tick;
+        foreach (var part in file.Parts)
+        {
+            if (part.Tick > endTick)
+                _parts.Add(part);
+        }
     }
 
     /// <summary>Where to draw a player.</summary>

@@ -70,7 +70,7 @@ public sealed partial class ReducerContext
     {
         AskedForStates = true;
         var players = _states.All.FindAll(static avatar => avatar.IsPresent);
-        if (IsPrediction)
+        if (Db is { Reads: null, Recorded: null })
             return players.ConvertAll(avatar => (avatar.Id, Input<TInput>(avatar.Id)!.Value));
         List<Avatar> byId = [.. players];
         byId.Sort(static (left, right) => left.Id.CompareTo(right.Id));

@@ -65,6 +65,9 @@ internal static partial class Frame
     internal static double[] OpenReplay(byte[] file) => Tab.OpenReplay(file);
 
     [JSExport]
+    internal static double[] ExtendReplay(byte[] file) => Tab.ExtendReplay(file);
+
+    [JSExport]
     internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.MoveReplay(timeMs, isSeek);
 
     /// <summary>How far rows are watched, in cells around the player's own.</summary>

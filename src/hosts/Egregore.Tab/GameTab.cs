@@ -176,6 +176,9 @@ internal sealed class GameTab
         return [viewer.StartMs, viewer.EndMs];
     }
 
+    /// <inheritdoc cref="ReplayFeed.Extend"/>
+    public double[] ExtendReplay(byte[] file) => _replay!.Extend(file);
+
     /// <inheritdoc cref="ReplayViewer.MoveTo"/>
     public byte[] MoveReplay(double timeMs, bool isSeek) => _replay!.MoveTo(timeMs, isSeek);
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Egregore.Peer;
 using Egregore.Tab.Format;
 using Egregore.Wire;
+using Egregore.World.Rollback;
 
 namespace Egregore.Tab;
 
@@ -18,6 +19,13 @@ internal sealed class ReplayFeed
         _ = new RowFeed(viewer.Cache, tables, _records);
         viewer.Events.Received += (index, _, bytes) =>
             bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
+    }
+
+    /// <summary>See <see cref="ReplayViewer.Extend"/>. Returns the times of the start and the end.</summary>
+    public double[] Extend(byte[] file)
+    {
+        _viewer.Extend(new ReplayFile(file));
+        return [_viewer.StartMs, _viewer.EndMs];
     }
 
     /// <inheritdoc cref="ReplayViewer.MoveTo"/>

@@ -92,6 +92,12 @@ public abstract partial class Game
     /// </summary>
     public virtual int ReplaySeconds => 0;
 
+    /// <summary>
+    /// How far spectators are kept behind a rollback room's match, so that they cannot coach a player: 0, or less than
+    /// <see cref="ReplaySeconds"/>. They then get no live rows, players or events, and watch a live replay. Default 0.
+    /// </summary>
+    public virtual int SpectatorDelaySeconds => 0;
+
     /// <summary>How players move. Default: they do not.</summary>
     protected virtual IMotion Motion => new Still();
 

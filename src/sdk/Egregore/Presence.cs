@@ -11,13 +11,15 @@ internal static class Presence
     public const string DropName = "$drop";
     public const string ReturnName = "$return";
 
+    public const string SpectatorsName = "kept_spectators";
+
     private const string SpectateName = "$spectate";
     private const string MarkName = "$mark_drop";
 
     public static void Register(WorldBuilder world, bool hasSpectators, Action<ReducerContext> onSpectatorJoin)
     {
         world.Table<KeptDrop, PeerId>("kept_drops", drop => IdOf(drop.Player)).Hidden();
-        var spectators = world.Table<KeptSpectator, PeerId>("kept_spectators", spectator => IdOf(spectator.Id));
+        var spectators = world.Table<KeptSpectator, PeerId>(SpectatorsName, spectator => IdOf(spectator.Id));
         _ = hasSpectators ? spectators.WasPrivate() : spectators.Hidden();
         world.Lifecycle<KeptSpectator>(SpectateName, (ctx, spectator) =>
         {

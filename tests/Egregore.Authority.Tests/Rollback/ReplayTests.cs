@@ -1,4 +1,7 @@
+using Egregore.Peer;
 using Egregore.Testing;
+using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Authority.Tests.Rollback;
 
@@ -76,6 +79,75 @@ public sealed class ReplayTests
         Assert.InRange(bytes, 800_000, 1024 * 1024);
         Assert.InRange(world.NowMs - fetchedMs, bytes / 34, bytes / 30);
     }
+
+    [Fact]
+    public void A_delayed_spectator_learns_nothing_of_the_present_but_names()
+    {
+        var world = Rink.Start(() => new Rink { DelaySeconds = 20 });
+        var (ada, startMs) = (world.Join("Ada"), world.NowMs);
+        var eve = world.Spectate("Eve");
+
+        // The first answer waits until the match is old enough.
+        var first = world.LoadReplay(eve.FetchReplay());
+        Assert.InRange(world.NowMs - first.EndMs, 20_000, 22_500);
+        Assert.InRange(first.StartMs, startMs - 1_000, startMs + 2_000);
+
+        ada.Call(Rink.Calls.Place(7));
+        ada.Call(Rink.Calls.Choose(1));
+        world.Restart();
+        world.AdvanceUntil(() => eve.IsConnected && ada.IsConnected);
+        ada.Call(Rink.Calls.Place(8));
+        world.Advance(seconds: 10);
+        Assert.Empty(eve.ClientCore.Cache.Db.Rows<Rink.Mark>());
+        Assert.Empty(eve.ClientCore.Cache.Db.Rows<Rink.Puck>());
+        Assert.Empty(eve.ClientCore.Neighbours);
+        Assert.Empty(eve.Events<Rink.Ping>());
+        Assert.NotEqual(0, eve.ClientCore.Cache.Db.Find(StoredNames.TableName)!.Count);
+        Assert.DoesNotContain(new Rink.Ping(7), PingsOf(eve));
+        Assert.Contains(new Rink.Ping(8), PingsOf(ada));
+        world.Advance(seconds: 12);
+        Assert.Contains(new Rink.Ping(8), PingsOf(eve));
+
+        IReadOnlyList<Rink.Ping> PingsOf(TestPlayer viewer)
+        {
+            var replay = world.LoadReplay(viewer.FetchReplay());
+            replay.Advance(seconds: 600);
+            return replay.Events<Rink.Ping>();
+        }
+    }
+
+    [Fact]
+    public void A_live_replay_plays_each_event_once_and_forgets_what_it_has_passed()
+    {
+        var world = Rink.Start(() => new Rink { DelaySeconds = 5 });
+        var (ada, eve) = (world.Join("Ada"), world.Spectate("Eve"));
+        var file = new ReplayFile(eve.FetchReplay(seconds: 5));
+        var viewer = new ReplayViewer(WorldDefinition.Of(new Rink(), file.Options), file, eve.Id);
+        List<object> events = [];
+        viewer.Events.Received += (_, value, _) => events.Add(value);
+        viewer.MoveTo(viewer.StartMs, isSeek: true);
+        for (var i = 1; i <= 22; i++)
+        {
+            if (i <= 20)
+                ada.Call(Rink.Calls.Place(i));
+            world.Advance(seconds: 3);
+            viewer.Extend(new ReplayFile(eve.FetchReplay(seconds: 5)));
+            viewer.MoveTo(viewer.EndMs, isSeek: false);
+        }
+
+        Assert.Equal(Enumerable.Range(1, 20), events.OfType<Rink.Ping>().Select(ping => ping.Value));
+        Assert.InRange(viewer.EndMs - viewer.StartMs, 1, 15_000);
+    }
+
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(600)]
+    public void A_delay_must_fit_into_the_replay(int seconds) =>
+        Assert.Contains(
+            "less than ReplaySeconds",
+            Assert.ThrowsAny<Exception>(() => Rink.Start(() => new Rink { DelaySeconds = seconds })).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void A_game_without_replay_seconds_gives_none()

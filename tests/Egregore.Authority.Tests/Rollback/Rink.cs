@@ -42,6 +42,10 @@ internal sealed partial class Rink : Game
 
     public int KeptSeconds { get; init; } = 600;
 
+    public int DelaySeconds { get; init; }
+
+    public int Size { get; init; } = 40;
+
     public int RulesVersion { get; init; } = 1;
 
     /// <summary>Changes the rules without changing the version.</summary>
@@ -50,6 +54,8 @@ internal sealed partial class Rink : Game
     public override int Version => RulesVersion;
 
     public override int ReplaySeconds => KeptSeconds;
+
+    public override int SpectatorDelaySeconds => DelaySeconds;
 
     public override int SpectatorsMax => 2;
 
@@ -60,8 +66,8 @@ internal sealed partial class Rink : Game
         {
             Speed = 8,
             TickRateHz = 60,
-            Width = 40,
-            Height = 40,
+            Width = Size,
+            Height = Size,
         };
 
     protected override IReadOnlyList<Area> Areas => [new("lottery", Position.At(30, 0), Position.At(32, 40))];
@@ -120,6 +126,9 @@ internal sealed partial class Rink : Game
         Marks.Insert(new Mark(0, ctx.Sender, 0));
         ctx.Emit(new Ping(0));
     }
+
+    [Reducer]
+    private void Travel(ReducerContext ctx, int x) => ctx.Teleport(ctx.Sender, Position.At(x, 10));
 
     [Reducer]
     private void Fill(ReducerContext ctx, int count)

@@ -54,6 +54,20 @@ public sealed class RollbackTests
         Assert.Throws<InvalidOperationException>(() => world.Join("One more"));
     }
 
+    [Fact]
+    public void Players_far_apart_see_each_other_and_link()
+    {
+        var world = Rink.Start(() => new Rink { Size = 5_000 });
+        var ada = world.Join("Ada");
+        ada.Call(Rink.Calls.Travel(4_000));
+        var (bob, eve) = (world.Join("Bob"), world.Spectate("Eve"));
+        world.Advance(seconds: 10);
+
+        Assert.Equal(Position.At(4_000, 10), bob.PositionOf(ada.Id));
+        Assert.Equal(Position.At(4_000, 10), eve.PositionOf(ada.Id));
+        Assert.Equal(Peer.NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
+    }
+
     private static void PlayMatches(int count)
     {
         for (var seed = 1; seed <= count; seed++)
@@ -247,6 +261,7 @@ public sealed class RollbackTests
         world.Advance(seconds: 2);
 
         Assert.Contains("Value = 55", Assert.Single(differences).ToString(), StringComparison.Ordinal);
+        Assert.Contains(world.Log, line => line.Contains("differed from the server's", StringComparison.Ordinal));
         AssertAgree(world);
     }
 

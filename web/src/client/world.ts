@@ -5,7 +5,7 @@ import type { LinkStats } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
 import type { StateTrace, TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
-import type { Replay } from '../runtime/replay';
+import type { Replay, ReplayOptions } from '../runtime/replay';
 import { showBanner } from './banner';
 import { Connection, type Login } from './connection';
 import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from './core';
@@ -261,9 +261,9 @@ export class World {
   }
 
   /** Watches the room's match again, or its last seconds, or a file. The live game goes on meanwhile. */
-  async replay({ seconds, file }: { seconds?: number; file?: Blob } = {}): Promise<Replay> {
+  async replay(options: ReplayOptions = {}): Promise<Replay> {
     await this.loadRuntime();
-    return this.#cores.runtime!.replay(seconds, file);
+    return this.#cores.runtime!.replay(options);
   }
 
   /** The own player, ahead of the server. */

@@ -10,7 +10,7 @@ import type { Booted } from './boot';
 import type { TabExports } from './frame';
 import { Glide } from './glide';
 import { FrameReader } from './records';
-import { Replay } from './replay';
+import { LIVE_SECONDS, Replay, type ReplayOptions } from './replay';
 import { canTakeOver, writeTakeover } from './takeover';
 
 /** The types of the records that C# drains: `Socket` in Egregore.Browser. */
@@ -98,20 +98,31 @@ export class RuntimeCore implements Core {
   }
 
   /** Opens the last seconds of a file, or of the room's match, and closes the replay before. */
-  async replay(seconds = REPLAY_SECONDS_MAX, file?: Blob): Promise<Replay> {
+  async replay({ live, file, seconds = live ? LIVE_SECONDS : REPLAY_SECONDS_MAX }: ReplayOptions): Promise<Replay> {
+    if (live && file) throw new EgregoreError('bad-arguments', 'A live replay cannot come from a file.');
     if (!(seconds > 0 && seconds <= REPLAY_SECONDS_MAX))
       throw new EgregoreError('bad-arguments', `A replay has more than 0 and at most ${REPLAY_SECONDS_MAX} seconds.`);
-    // Answers do not name their request, so one waits at a time.
-    const fetch = () => this.#fetchReplay(Math.ceil(seconds));
-    const bytes = file
-      ? new Uint8Array(await file.arrayBuffer())
-      : await (this.#fetching = this.#fetching.then(fetch, fetch));
+    let bytes = file && new Uint8Array(await file.arrayBuffer());
+    // A spectator's delay can be longer than the timeout, and the server answers only when the match is that old.
+    while (!bytes)
+      bytes = await this.#fetchReplay(Math.ceil(seconds)).catch((error: EgregoreError) => {
+        if (!live || error.code !== 'timeout') throw error;
+        return undefined;
+      });
     if (this.#isStopped) throw new EgregoreError('left', 'You have left.');
     this.#replay?.close();
-    return (this.#replay = new Replay(this.tab, this.#identity, this.#host, bytes, seconds));
+    this.#replay = new Replay(this.tab, this.#identity, this.#host, bytes, seconds);
+    if (live) this.#replay.follow(() => this.#fetchReplay(LIVE_SECONDS));
+    return this.#replay;
   }
 
+  /** Answers do not name their request, so one waits at a time. */
   #fetchReplay(seconds: number): Promise<Uint8Array<ArrayBuffer>> {
+    const request = () => this.#requestReplay(seconds);
+    return (this.#fetching = this.#fetching.then(request, request));
+  }
+
+  #requestReplay(seconds: number): Promise<Uint8Array<ArrayBuffer>> {
     return new Promise((resolve, reject) => {
       if (this.#isStopped || !this.tab.requestReplay(seconds))
         throw new EgregoreError('bad-replay', 'A replay needs a live connection to a game with Netcode.Rollback.');

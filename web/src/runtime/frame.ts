@@ -29,6 +29,8 @@ export interface TabExports {
   requestReplay(seconds: number): boolean;
   /** Replaces the open replay, and returns the times of its start and its end. Throws if it cannot be played. */
   openReplay(file: Uint8Array): Float64Array;
+  /** Appends a newer file of the same match to the open replay, and returns its new start and end. */
+  extendReplay(file: Uint8Array): Float64Array;
   /** Returns records, as `step` does. */
   moveReplay(timeMs: number, isSeek: boolean): Uint8Array;
   /** How far rows are watched, in cells around the player's own. */

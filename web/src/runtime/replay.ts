@@ -11,12 +11,21 @@ import { FrameReader } from './records';
 const SPEED_MAX = 16;
 /** A page that was hidden goes on where it was. */
 const FRAME_MS_MAX = 250;
+/** A live replay starts this far before its end, and fetches more when only the shorter time is left. */
+export const LIVE_SECONDS = 5;
+const LIVE_LEFT_MS = 2000;
+
+export interface ReplayOptions {
+  seconds?: number | undefined;
+  file?: Blob | undefined;
+  live?: boolean | undefined;
+}
 
 /** A recorded match, with the tables, players and events of a world. api.d.ts documents its members. */
 export class Replay {
   readonly file: Blob;
-  readonly startMs: number;
-  readonly endMs: number;
+  startMs: number;
+  endMs: number;
   readonly tables: Readonly<Record<string, Table>>;
   readonly events: Readonly<Record<string, OnEvent>>;
   isPlaying = true;
@@ -31,6 +40,8 @@ export class Replay {
   #timeMs = 0;
   #speed = 1;
   #steppedMs: number | undefined;
+  #fetchNewest: (() => Promise<Uint8Array>) | undefined;
+  #nextFetchMs = 0;
 
   /** Throws an EgregoreError if .NET cannot play the file. */
   constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>, seconds: number) {
@@ -72,7 +83,7 @@ export class Replay {
   }
 
   play(): void {
-    if (this.#timeMs >= this.endMs) this.seek(this.startMs);
+    if (this.#timeMs >= this.endMs && !this.#fetchNewest) this.seek(this.startMs);
     this.isPlaying = true;
   }
 
@@ -94,6 +105,11 @@ export class Replay {
     return (this.tables['keptNames']?.get(id)?.['name'] as string | undefined) || id.slice(0, 6);
   }
 
+  /** Makes it live: it goes on as the match does. */
+  follow(fetchNewest: () => Promise<Uint8Array>): void {
+    this.#fetchNewest = fetchNewest;
+  }
+
   /** Called in each step of the world. */
   step(nowMs: number): void {
     const passedMs = Math.min(FRAME_MS_MAX, nowMs - (this.#steppedMs ?? nowMs));
@@ -101,12 +117,22 @@ export class Replay {
     if (!this.isPlaying || this.isClosed) return;
     try {
       this.#moveTo(this.#timeMs + passedMs * this.#speed, false);
-      if (this.#timeMs >= this.endMs) this.pause();
+      if (this.#fetchNewest) void this.#extend(this.#fetchNewest, nowMs);
+      else if (this.#timeMs >= this.endMs) this.pause();
     } catch (error) {
       // The live game goes on.
       this.close();
       logError(error);
     }
+  }
+
+  async #extend(fetchNewest: () => Promise<Uint8Array>, nowMs: number): Promise<void> {
+    if (nowMs < this.#nextFetchMs || this.endMs - this.#timeMs > LIVE_LEFT_MS) return;
+    this.#nextFetchMs = Infinity;
+    // Without a connection it waits at its end, and world.status says why.
+    const file = await fetchNewest().catch(() => undefined);
+    if (file && !this.isClosed) [this.startMs, this.endMs] = [...this.#tab.extendReplay(file)] as [number, number];
+    this.#nextFetchMs = nowMs + LIVE_LEFT_MS / 2;
   }
 
   #moveTo(timeMs: number, isSeek: boolean): void {

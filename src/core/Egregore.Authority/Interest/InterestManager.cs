@@ -66,6 +66,9 @@ public sealed class InterestManager
     /// <summary>Says whether a viewer may see a body that is in sight. Null: it may.</summary>
     public Func<ushort, ushort, bool>? IsVisible { get; init; }
 
+    /// <summary>Whether bodies are relevant at any distance, as in a room whose clients simulate all of it.</summary>
+    internal bool IsSightUnlimited { get; init; }
+
     /// <summary>The number of the snapshots that <see cref="Compose"/> writes next.</summary>
     public uint Number { get; private set; } = 1;
 
@@ -223,7 +226,7 @@ public sealed class InterestManager
         var oldCount = attention.Count;
         for (var i = 0; i < oldCount; i++)
             _mark[attention.Old[i].Handle] = i + 1;
-        var found = Find(viewer, attention, _options.SightBlocks);
+        var found = IsSightUnlimited ? FindAll(viewer) : Find(viewer, attention, _options.SightBlocks);
         _scratch.AsSpan(0, found).Sort();
         attention.Count = Math.Min(found, _options.AttendedMax);
         if (attention.List.Length < attention.Count)
@@ -362,6 +365,21 @@ public sealed class InterestManager
         }
 
         return due;
+    }
+
+    private int FindAll(ushort viewer)
+    {
+        var count = 0;
+        for (var slot = 1; slot < _bodies.Length; slot++)
+        {
+            var other = (ushort)slot;
+            if (other == viewer || !IsPlaced(other) || IsVisible?.Invoke(viewer, other) == false)
+                continue;
+            var (dx, dz) = ((double)_x[other] - _x[viewer], (double)_z[other] - _z[viewer]);
+            _scratch[count++] = ((long)Math.Min((dx * dx) + (dz * dz), long.MaxValue >> 17) << 16) | other;
+        }
+
+        return count;
     }
 
     private int Find(ushort viewer, InterestViewer attention, int blocks)

@@ -69,7 +69,8 @@ internal sealed partial class MotionHost
         _visibility = game.ActiveVisibility;
         var rate = world.SendRateHz;
         _npcsMax = game.ActiveModules.OfType<Modules.INpcRules>().FirstOrDefault()?.NpcsMax ?? 0;
-        if (world.Definition.IsRollback)
+        var isRollback = world.Definition.IsRollback;
+        if (isRollback)
             _npcsMax = Math.Min(_npcsMax, RollbackHost.NpcsMax);
         _crowd = new InterestManager(
             options.Crowd with
@@ -80,10 +81,12 @@ internal sealed partial class MotionHost
                 NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
                 FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
                 LookBytes = _states.LookBytes + 1,
+                AttendedMax = isRollback ? byte.MaxValue : options.Crowd.AttendedMax,
             }
         )
         {
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
+            IsSightUnlimited = isRollback,
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _npcsMax + 1];
         _state = new byte[rules.StateSizeBytes];
@@ -484,8 +487,10 @@ internal sealed partial class MotionHost
     private bool IsVisible(ushort viewerHandle, ushort targetHandle)
     {
         var (viewer, target) = (_byHandle[viewerHandle]!, _byHandle[targetHandle]!);
-        if (target.IsSpectator || _visibility is null)
-            return !target.IsSpectator;
+        if (target.IsSpectator || (viewer.IsSpectator && _world.Game.SpectatorDelaySeconds > 0))
+            return false;
+        if (_visibility is null)
+            return true;
         var outer = ReducerContext.Enter(_world.Transactor.Db.Reading);
         try
         {

@@ -146,6 +146,8 @@ internal sealed class RollbackHost
 
         if (!needsKeyframe)
             return;
+        if (viewer.WantsKeyframe)
+            _world.Log.ChecksumDiffered(session.Peer, viewer.AckedTick, nowMs);
         _message.Clear();
         Recorder.WriteKeyframe(_message);
         SendOnSocket(session, Kind.Keyframe);
@@ -157,10 +159,14 @@ internal sealed class RollbackHost
     private void SendReplay(Session session, uint seconds, long nowMs)
     {
         _message.Clear();
-        _journal.WriteReplay(seconds, _message);
+        var delayMs = session.IsSpectator ? _world.Game.SpectatorDelaySeconds * 1_000L : 0;
+        var isWritten = _journal.TryWriteReplay(seconds, delayMs > 0 ? nowMs - delayMs : long.MaxValue, _message);
+        session.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
+        // A delayed spectator waits for the start of the match.
+        if (!isWritten)
+            return;
         SendOnSocket(session, Kind.Replay);
         session.WantedReplaySeconds = null;
-        session.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
     }
 
     /// <summary>The newest tick with something that the viewer learns only from the server.</summary>

@@ -192,7 +192,10 @@ internal sealed class Admission(
         session.IsOpen = true;
         session.IsThin = hello.IsThin;
         connection.Allowance = session.Allowance ??= _sessions.FindAllowance(peer) ?? connection.Allowance;
-        _transactor.Sessions.Find(session.Id)!.Feed.Budget = connection.Allowance.Subscriptions;
+        var feed = _transactor.Sessions.Find(session.Id)!.Feed;
+        feed.Budget = connection.Allowance.Subscriptions;
+        if (session.IsSpectator && world.Game.SpectatorDelaySeconds > 0)
+            feed.IsWithheld = IsPartOfMatch;
         connection.Session = session;
         session.Connection = connection;
         world.Seats?.Joined(session, now);
@@ -206,6 +209,9 @@ internal sealed class Admission(
             SubscribeToAll(session);
         world.Sender.FlushLater(session);
     }
+
+    private static bool IsPartOfMatch(TableDefinition table) =>
+        table is { IsSimulated: true, Name: not (StoredNames.TableName or Presence.SpectatorsName) };
 
     private void SubscribeToAll(Session session)
     {

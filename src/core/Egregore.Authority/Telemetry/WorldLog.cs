@@ -67,6 +67,21 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     )]
     private partial void LogTickUsedSecret(string secret);
 
+    public void ChecksumDiffered(PeerId player, long tick, long nowMs)
+    {
+        if (nowMs < _mispredictionLineMs)
+            return;
+        _mispredictionLineMs = nowMs + 60_000;
+        LogChecksumDiffered(player, tick);
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The client of {Player} reports that its state differed from the server's by tick {Tick}, and loads it anew. "
+            + "Its console names the row. If that happens to many players, test the rules with ChecksDeterminism"
+    )]
+    private partial void LogChecksumDiffered(PeerId player, long tick);
+
     public void Mispredicts(PeerId player, int rttMs, long nowMs)
     {
         if (nowMs < _mispredictionLineMs)

@@ -278,6 +278,11 @@ internal sealed class Publisher
         long nowMs
     )
     {
+        if (pending.Filter is not null && session.IsWithheld?.Invoke(pending.Feed.Definition) == true)
+        {
+            Send(session, transaction, (ushort)pending.Id);
+            return true;
+        }
         var old = session.Find(pending.Id);
         var next = pending.Filter is null ? null : new Subscription(pending.Id, pending.Feed, pending.Filter, null);
         if (next is { Feed.Definition.HasCells: true } && ViewOf is not null)

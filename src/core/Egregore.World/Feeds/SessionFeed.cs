@@ -15,6 +15,9 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>Whether its client runs a rollback room's simulation, and so emits the events of that itself.</summary>
     public bool Simulates { get; set; }
 
+    /// <summary>For a delayed spectator, who gets no events: the tables that look empty to it. Otherwise null.</summary>
+    public Predicate<TableDefinition>? IsWithheld { get; set; }
+
     /// <summary>
     /// An answer was sent since the last flush: the session is owed a Delta that says how far the rows are.
     /// </summary>

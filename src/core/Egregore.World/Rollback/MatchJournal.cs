@@ -64,13 +64,18 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
         recorder.HasChanges = false;
     }
 
-    /// <summary>Writes the file with at least the last seconds, as far as they are kept; nothing if none are.</summary>
-    public void WriteReplay(uint seconds, PartWriter to)
+    /// <summary>
+    /// Writes the file with at least the last seconds up to a time, as far as they are kept; nothing if none are.
+    /// Returns false if the match began after that time.
+    /// </summary>
+    public bool TryWriteReplay(uint seconds, long untilMs, PartWriter to)
     {
         Store();
-        MatchPart[] parts = [.. _parts.Rows];
+        var clock = new MotionClock(_rateHz);
+        MatchPart[] parts = [.. _parts.Rows.TakeWhile(part => clock.TimeOf(part.Tick) <= untilMs)];
         if (replaySeconds > 0 && parts.Length > 0 && parts[^1].Rules == _rules)
             ReplayFile.Write(transactor.Definition, parts.AsSpan(FindStart(parts, seconds)), to);
+        return parts.Length > 0 || !_parts.Contains(1);
     }
 
     /// <summary>

@@ -147,7 +147,7 @@ public sealed class Replicator
     {
         foreach (var session in _publisher.Sessions)
         {
-            if (!session.Connected)
+            if (!session.Connected || session.IsWithheld is not null)
                 continue;
             var position = ViewpointOf(session.Viewer);
             foreach (var emitted in _events)
