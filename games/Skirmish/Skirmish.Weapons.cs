@@ -39,9 +39,12 @@ public sealed partial class Skirmish
     public partial record Desertion(int By, int Seat);
 
     /// <summary>Fires the rifle. An angle of 65,536 is a full turn, clockwise from the right.</summary>
-    [Reducer]
+    [Reducer(Predicted = true)]
     private void Shoot(ReducerContext ctx, ushort angle)
     {
+        // Only with rollback does a client know where its targets are in this tick.
+        if (!UsesRollback && ctx.IsPrediction)
+            return;
         var shooter = Reload(ctx, Shooter(ctx), Rifle.ReloadMs);
         var seen = Living(ctx).Select(target => target with { At = SeenBySender(ctx, target) });
         FireRifle(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle), seen);

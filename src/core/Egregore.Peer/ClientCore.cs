@@ -7,6 +7,7 @@ using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Interest;
+using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
@@ -23,6 +24,8 @@ public sealed class ClientCore
 {
     /// <summary>The gossip topic of chat while the server is down. The body is the text in UTF-8.</summary>
     public const byte SayTopic = 1;
+
+    private const int RollbackRedialMsMax = 120_000;
 
     // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
     private const int ExtrapolatedMsMax = 150;
@@ -84,13 +87,14 @@ public sealed class ClientCore
         Modules = new ClientModules(this, seed);
         _serverMessages = new ServerMessages(this);
         _meshOutput = new MeshOutput(this);
-        // In a rollback room, everybody needs everybody's inputs.
+        // In a rollback room, everybody needs everybody's inputs. Offers to a player who cannot link take the server.
         var mesh = world.IsRollback
             ? options.Mesh with
             {
-                LinksMax = 20,
-                NearLinksMax = 16,
-                NearLinksWanted = 15,
+                LinksMax = InputDigest.SlotsMax + 4,
+                NearLinksMax = InputDigest.SlotsMax,
+                NearLinksWanted = InputDigest.SlotsMax - 1,
+                RetryMaxMs = RollbackRedialMsMax,
             }
             : options.Mesh;
         Mesh = new MeshNode(Self, name, mesh, seed, _meshOutput, nowMs);

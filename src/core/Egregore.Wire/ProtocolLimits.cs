@@ -12,8 +12,11 @@ public static class ProtocolLimits
     /// <summary>Longest message that travels as a datagram, in bytes. A longer one takes the WebSocket.</summary>
     public const int DatagramBytesMax = 1_100;
 
+    /// <summary>A datagram from the server has no envelope, but only <c>u8 kind | u32 sequence</c> in front.</summary>
+    public const int DatagramHeadBytes = 5;
+
     /// <summary>The server acknowledges inputs that came as datagrams at least this often, in milliseconds.</summary>
-    public const int InputAckMs = 200;
+    public const int InputAckMs = 250;
 
     /// <summary>A client acknowledges a snapshot within this many milliseconds.</summary>
     public const int SnapshotAckMs = 100;
@@ -57,6 +60,6 @@ public static class ProtocolLimits
     /// <summary>Players for which a reducer call says when they were drawn.</summary>
     public const int SeenPlayersMax = 16;
 
-    /// <summary>The version in <see cref="Hello.Protocol"/>. Version 3 had another format of snapshots.</summary>
-    public const ushort Version = 4;
+    /// <summary>The version in <see cref="Hello.Protocol"/>. Version 4 put all datagrams into envelopes.</summary>
+    public const ushort Version = 5;
 }

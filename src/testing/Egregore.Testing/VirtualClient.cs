@@ -130,9 +130,9 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void ReceivedDatagram(VirtualConnection connection, byte[] message)
     {
-        if (connection != Connection || Drops?.Invoke(message) == true)
+        if (connection != Connection || Drops?.Invoke(Envelopes.OfDatagram(message)) == true)
             return;
-        Arriving?.Invoke(default, message);
+        Arriving?.Invoke(default, Envelopes.OfDatagram(message));
         ClientCore.ReceiveLink(default, message, NowMs);
         Flush();
     }

@@ -10,7 +10,8 @@ internal interface IVirtualClient
 
     void Received(VirtualConnection connection, byte[] message);
 
-    void ReceivedDatagram(VirtualConnection connection, byte[] message) => Received(connection, message);
+    void ReceivedDatagram(VirtualConnection connection, byte[] message) =>
+        Received(connection, Envelopes.OfDatagram(message));
 
     /// <summary>The last call about this connection.</summary>
     void Closed(VirtualConnection connection);
@@ -219,6 +220,10 @@ internal sealed class VirtualConnection : Connection
 /// <summary>Writes envelopes into arrays.</summary>
 internal static class Envelopes
 {
+    /// <summary>Wraps a datagram from the server, so that tests read it like any other message.</summary>
+    public static byte[] OfDatagram(byte[] datagram) =>
+        Write((Kind)datagram[0], BitConverter.ToUInt32(datagram, 1), datagram.AsSpan(ProtocolLimits.DatagramHeadBytes));
+
     public static byte[] Write(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
         var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];

@@ -11,7 +11,7 @@ import { Crowd, pointOf } from './crowd';
 import { Inputs } from './inputs';
 
 // As `ProtocolLimits` in C#.
-const PROTOCOL = 4;
+const PROTOCOL = 5;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;

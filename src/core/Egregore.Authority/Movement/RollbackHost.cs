@@ -12,7 +12,7 @@ namespace Egregore.Authority.Movement;
 /// <summary>Confirms the ticks of a rollback room to its clients, and stores them.</summary>
 /// <remarks>
 /// <para>
-/// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Five
+/// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Four
 /// leave each second. One leaves at once if the client cannot know something yet: a changed input that no direct link
 /// brings in time, a call or a patch, or that the inputs in its <see cref="InputDigest"/> are not those that counted.
 /// </para>

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World.Interest;
@@ -91,12 +92,15 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     /// <summary>Returns false if the message is too long for a datagram.</summary>
     public bool TrySend(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
-        if (EnvelopeCodec.SizeMax(payload.Length) > ProtocolLimits.DatagramBytesMax)
+        var length = ProtocolLimits.DatagramHeadBytes + payload.Length;
+        if (length > ProtocolLimits.DatagramBytesMax)
             return false;
-        Span<byte> datagram = stackalloc byte[EnvelopeCodec.SizeMax(payload.Length)];
-        var length = EnvelopeCodec.Write(datagram, kind, sequence, payload);
+        Span<byte> datagram = stackalloc byte[length];
+        datagram[0] = (byte)kind;
+        BinaryPrimitives.WriteUInt32LittleEndian(datagram[1..], sequence);
+        payload.CopyTo(datagram[ProtocolLimits.DatagramHeadBytes..]);
         BytesSent += HeaderBytes + length;
-        Send(datagram[..length]);
+        Send(datagram);
         return true;
     }
 

@@ -41,8 +41,13 @@ internal sealed class ServerMessages(ClientCore client)
     {
         client.Stats.TruthBytesIn += message.Length;
         if (
-            EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
-            || !TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload, nowMs)
+            message.Length < ProtocolLimits.DatagramHeadBytes
+            || !TryDispatch(
+                (Kind)message[0],
+                BitConverter.ToUInt32(message[1..]),
+                message[ProtocolLimits.DatagramHeadBytes..],
+                nowMs
+            )
         )
         {
             client.Stats.TruthRefused++;
