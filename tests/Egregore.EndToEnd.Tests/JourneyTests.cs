@@ -62,17 +62,18 @@ public sealed class JourneyTests(BrowserFixture browser)
         await using var bob = await browser.OpenAsync(server.Address, "Bob", drawn: true);
         await bob.UntilAsync($"{Ada}?.direct && window.egregore.stats().triangles > 0");
 
-        // Onto the floor of the plaza, a few blocks ahead.
-        await ada.EvaluateAsync<JsonElement?>("window.egregore.look(0, -0.5)");
+        // Onto the floor of the plaza, a few blocks ahead. Spawn points are random, so she turns her back on Bob.
+        var z = await ada.EvaluateAsync<int>("Math.floor(window.egregore.position().z)");
+        var back = await bob.EvaluateAsync<bool>($"window.egregore.position().z >= {z}") ? 1 : -1;
+        await ada.EvaluateAsync<JsonElement?>($"window.egregore.look({back} > 0 ? 0 : Math.PI, -0.5)");
         await ada.UntilAsync("window.egregore.target()?.face === 2");
         var at = await ada.EvaluateAsync<string>(
             "{ const { x, y, z } = window.egregore.target(); window.egregore.act('place'); return `${[x, y + 1, z]}` }"
         );
         await bob.UntilAsync($"window.egregore.block({at}) !== 0");
 
-        var z = await bob.EvaluateAsync<int>($"Math.round({Ada}.z)");
-        await ada.HoldAsync("s", $"window.egregore.position().z > {z + 3}");
-        await bob.UntilAsync($"{Ada}?.z > {z + 2}");
+        await ada.HoldAsync("s", $"(window.egregore.position().z - ({z})) * {back} > 4");
+        await bob.UntilAsync($"({Ada}?.z - ({z})) * {back} > 3");
         Assert.All([ada, bob], player => Assert.Empty(player.Errors));
     }
 

@@ -29,7 +29,7 @@ public sealed class WorldLoopTests
             await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Call(inbox, output, (ulong)caller, each)));
             groups = host.Statistics.Groups;
             Assert.Null(host.Statistics.LastError);
-            Assert.True(host.Statistics.Snapshots > 0);
+            Assert.NotEqual(0, host.Statistics.Snapshots);
         }
         Assert.InRange(groups, 1, callers * each / 2);
         using var again = journal.Store();
@@ -39,6 +39,32 @@ public sealed class WorldLoopTests
             Assert.Equal((ulong)each, counter.Value)
         );
         Assert.True(JournalReplay.Run(journal.Definition, again).IsEqual);
+    }
+
+    [Fact]
+    public void A_snapshot_is_completed_although_another_group_always_waits()
+    {
+        const int Rounds = 40;
+        using var journal = new Journal();
+        using var store = journal.Store();
+        var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
+        var (world, writer, inbox) = (new ManualScheduler(), new ManualScheduler(), new Inbox(transactor));
+        var options = new WorldLoopOptions { SnapshotEveryBytes = 5_000 };
+        using var host = new WorldLoop(transactor, store, inbox, options, TimeProvider.System, new(world, writer));
+        inbox.Host = host;
+
+        // On a busy machine, or on a thread that worlds share, the world hands over a group before each turn.
+        for (var round = 0; round < Rounds; round++)
+        {
+            for (var call = 0; call < 8; call++)
+                inbox.Post((t, now) => t.Run("add", new Add { Amount = 1, Note = "" }, new PeerId(1, 1), now));
+            world.Turn();
+            writer.Turn();
+        }
+
+        Assert.Equal(Rounds, host.Statistics.Groups);
+        Assert.NotEqual(0, host.Statistics.Snapshots);
+        Assert.True(JournalReplay.Run(journal.Definition, store).IsEqual);
     }
 
     [Fact]
@@ -197,6 +223,28 @@ public sealed class WorldLoopTests
             );
             Assert.Equal(RefusalCode.None, result.Code);
         }
+    }
+
+    /// <summary>Runs one loop, when the test says so.</summary>
+    private sealed class ManualScheduler : IScheduler, IScheduledLoop
+    {
+        public Action Turn { get; private set; } = null!;
+
+        public IScheduledLoop Add(Action iteration, Func<int> waitMs)
+        {
+            Turn = iteration;
+            return this;
+        }
+
+        public void Join() { }
+
+        public void Wake() { }
+
+        public void Leave() { }
+
+        public void WaitUntilLeft() { }
+
+        public int TakeLoadPercent() => 0;
     }
 
     /// <summary>Runs a reducer in each tick, and holds up the end of the first such turn.</summary>

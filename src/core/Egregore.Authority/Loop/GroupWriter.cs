@@ -98,7 +98,8 @@ internal sealed class GroupWriter : IDisposable
         {
             Persist(group);
         }
-        else if (_snapshot is { } snapshot)
+        // Also after a group: a busy world has the next one ready before each turn.
+        if (_snapshot is { } snapshot)
         {
             Persist(snapshot);
         }
