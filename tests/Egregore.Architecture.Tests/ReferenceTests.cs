@@ -185,7 +185,6 @@ public sealed class ReferenceTests
         ["CoinRush.Desktop"] = ["CoinRush"],
         ["Eights"] = [],
         ["Football"] = [],
-        ["FourInARow"] = [],
         ["Labyrinth"] = [],
         ["Orchard"] = [],
         ["Skirmish"] = [],

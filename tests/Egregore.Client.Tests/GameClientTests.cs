@@ -108,10 +108,10 @@ public sealed class GameClientTests
     [Fact]
     public async Task Whoever_leaves_is_gone_at_once()
     {
-        await using var server = await GameServer.StartAsync(() => new FourInARow());
+        await using var server = await GameServer.StartAsync(() => new Football());
         await using var ada = await server.JoinAsync("Ada");
         var bob = await server.JoinAsync("Bob");
-        var seats = ada.Table<FourInARow.Seat, PeerId>();
+        var seats = ada.Table<Football.Member, PeerId>();
         await GameServer.UntilAsync(() => seats.Count == 2 && ada.Players.Count == 2, [ada, bob]);
 
         bob.Dispose();
@@ -185,7 +185,7 @@ public sealed class GameClientTests
     {
         var server = await GameServer.StartAsync();
         var other = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            GameClient.JoinAsync(server.Address, new FourInARow())
+            GameClient.JoinAsync(server.Address, new Football())
         );
         Assert.Contains("coin-rush", other.Message, StringComparison.Ordinal);
 

@@ -19,14 +19,14 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     {
         await using var portal = await StartPortalAsync();
         var site = portal.Urls.Single();
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("FourInARow"));
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));
         await using var ada = await browser.VisitAsync(site, Join);
         var options = $"server: '{server.Address}'";
         Assert.Equal("origin-refused", await JoinAsync(ada, options, "/npm.js"));
 
         await server.KillAsync();
         await server.RestartAsync(
-            ServerProcess.Game("FourInARow"),
+            ServerProcess.Game("Football"),
             "--origin",
             site,
             "--origin",
@@ -36,19 +36,18 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
         );
         Assert.Equal("joined red", await JoinAsync(ada, $"{options}, room: 'red'", "/npm.js"));
         Assert.Equal("already-joined", await JoinAsync(ada, "room: 'blue'", "/npm.js"));
-        Assert.Equal("rejected", await ada.EvaluateAsync<string>("world.drop(99).catch((error) => error.code)"));
+        const string UsesTwoPowerUps = "world.usePower().then(() => world.usePower()).catch((error) => error.code)";
+        Assert.Equal("rejected", await ada.EvaluateAsync<string>(UsesTwoPowerUps));
         const string LeavesDuringACall =
-            "Promise.all([world.drop(1), (window.old = world).leave()]).catch((error) => error.code)";
+            "Promise.all([world.usePower(), (window.old = world).leave()]).catch((error) => error.code)";
         Assert.Equal("outcome-unknown", await ada.EvaluateAsync<string>(LeavesDuringACall));
         Assert.Equal("joined blue", await JoinAsync(ada, "room: 'blue'", "/npm.js"));
-        Assert.Equal("left", await ada.EvaluateAsync<string>("old.drop(1).catch((error) => error.code)"));
-        await ada.UntilAsync("world.status === 'live' && world.seats.get(world.self)");
+        Assert.Equal("left", await ada.EvaluateAsync<string>("old.usePower().catch((error) => error.code)"));
+        await ada.UntilAsync("world.status === 'live' && world.members.get(world.self)");
 
         // The game's own page asks for a match, and has no storage here.
-        await ada.Page.SetContentAsync($"<iframe sandbox='allow-scripts' src='{server.Address}/'></iframe>");
-        await Assertions
-            .Expect(ada.Page.FrameLocator("iframe").Locator("#status"))
-            .ToHaveTextAsync("Waiting for somebody to play with…");
+        await ada.Page.SetContentAsync($"<iframe sandbox='allow-scripts' src='{server.Address}/?name=Bob'></iframe>");
+        await Assertions.Expect(ada.Page.FrameLocator("iframe").Locator("#power")).ToContainTextAsync("Use ");
 
         await ada.Page.ReloadAsync();
         Assert.Equal("bad-room-name", await JoinAsync(ada, $"{options}, room: 'no way!'", "/npm.js"));
@@ -59,7 +58,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     {
         await using var portal = await StartPortalAsync();
         var site = portal.Urls.Single();
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("FourInARow"), "--origin", site);
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"), "--origin", site);
         await using var ada = await browser.VisitAsync(site, Join);
         var options = $"server: '{server.Address}', private: true";
         var first = await JoinAsync(ada, options, "/npm.js");

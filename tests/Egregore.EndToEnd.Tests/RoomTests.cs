@@ -2,16 +2,19 @@ using Egregore.Games;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A lobby in a browser: options, the live list, spectators, reloads, and changing rooms.</summary>
+/// <summary>A lobby in a browser: options, the live list, spectators, matches, reloads, and changing rooms.</summary>
 [Trait("Suite", "Full")]
 public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Friday = "create: true, options: { handSize: 5, title: 'Friday', pace: 'Fast' }";
+    private const string Notes = "[...world.notes].sort((a, b) => a.id - b.id).map((note) => note.what).join()";
+
+    private static readonly string Game = typeof(Parlour).Assembly.Location;
 
     [Fact]
     public async Task One_page_creates_a_room_and_another_finds_it_watches_it_and_moves_on()
     {
-        using var server = await ServerProcess.StartAsync(typeof(Parlour).Assembly.Location);
+        using var server = await ServerProcess.StartAsync(Game);
         await using var ada = await browser.VisitAsync(server.Address + "/health");
         await using var sam = await browser.VisitAsync(server.Address + "/health");
         await sam.Page.EvaluateAsync(
@@ -49,6 +52,61 @@ public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFix
         Assert.Equal("red", await JoinAsync(sam, "room: 'red'"));
         await sam.UntilAsync("!world.isSpectator && world.hands.get(world.self).cards === 7 && world.notes.size === 1");
         await sam.UntilAsync("rooms.map(({ room }) => room).join() === 'red'");
+    }
+
+    [Fact]
+    public async Task A_match_brings_two_together_and_goes_on_after_a_reload_and_a_kill()
+    {
+        using var server = await ServerProcess.StartAsync(Game);
+        await using var ada = await browser.VisitAsync(server.Address + "/health");
+        await using var bob = await browser.VisitAsync(server.Address + "/health");
+        await using var eve = await browser.VisitAsync(server.Address + "/health");
+        var room = await JoinAsync(ada, "match: true");
+        Assert.Equal(room, await JoinAsync(bob, "match: true"));
+        Assert.NotEqual(room, await JoinAsync(eve, "match: true"));
+        await eve.UntilAsync("world.hands.get(world.self)");
+
+        await bob.Page.ReloadAsync();
+        Assert.Equal(room, await JoinAsync(bob, "match: true"));
+        // A download that the kill cuts off would be an error of the page.
+        foreach (var player in new[] { ada, bob, eve })
+            await player.Page.EvaluateAsync("world.loadRuntime()");
+        await server.KillAsync();
+        await server.RestartAsync(Game);
+        await bob.UntilAsync("world.play(true).then(() => true)");
+        await ada.UntilAsync("world.setups.get(0).isPlaying");
+        Assert.All([ada, bob, eve], player => Assert.Empty(player.Errors));
+    }
+
+    [Fact]
+    public async Task After_a_kill_newcomers_get_the_seats_of_players_who_never_come_back()
+    {
+        using var server = await ServerProcess.StartAsync(Game);
+        await using (var ada = await WaitForSeatAsync())
+        await using (var bob = await WaitForSeatAsync())
+        {
+            await ada.UntilAsync($"window.world && {Notes} === 'join,join'");
+            await server.KillAsync();
+        }
+
+        // The room is full until the grace period is over.
+        await server.RestartAsync(Game);
+        await using var eve = await WaitForSeatAsync();
+        await using var max = await WaitForSeatAsync();
+        await max.UntilAsync("window.world");
+        await eve.UntilAsync($"window.world && {Notes} === 'join,join,drop,drop,leave,leave,join,join'");
+
+        async Task<Player> WaitForSeatAsync()
+        {
+            var player = await browser.VisitAsync(server.Address + "/health");
+            await player.Page.EvaluateAsync(
+                """
+                async () => void (await import('/egregore.js')).join({ room: 'blue', onStatus() {} })
+                  .then((world) => (window.world = world))
+                """
+            );
+            return player;
+        }
     }
 
     /// <summary>Returns the room's name, or the error.</summary>

@@ -13,7 +13,6 @@ public sealed class UndoTests
             typeof(CoinRush),
             typeof(Eights),
             typeof(Football),
-            typeof(FourInARow),
             typeof(Labyrinth),
             typeof(Orchard),
             typeof(Skirmish),

@@ -6,13 +6,14 @@ import { Replays } from './replays.js';
 const $ = (selector) => document.querySelector(selector);
 const TEAMS = ['Blue', 'Red'];
 const query = new URLSearchParams(location.search);
+const [session, local] = ['sessionStorage', 'localStorage'].map(storage);
 const pitch = new Pitch($('canvas'));
 pitch.draw([], new Map());
 
 // The switch reloads the page, which keeps the player's seat.
-$('#direct').checked = sessionStorage.direct !== 'off';
+$('#direct').checked = session.direct !== 'off';
 $('#direct').onchange = () => {
-  sessionStorage.direct = $('#direct').checked ? 'on' : 'off';
+  session.direct = $('#direct').checked ? 'on' : 'off';
   location.reload();
 };
 
@@ -96,15 +97,24 @@ function showPanels() {
 
 /** Somebody who reloads the page goes straight back in. */
 async function askPlayer() {
-  const known = query.has('at') ? 'Guest' : (query.get('name') ?? (query.has('room') && sessionStorage.playerName));
-  if (known) return { name: (sessionStorage.playerName = known), way: 'match' };
+  const known = query.has('at') ? 'Guest' : (query.get('name') ?? (query.has('room') && session.playerName));
+  if (known) return { name: (session.playerName = known), way: 'match' };
   const [lobby, field] = [$('#lobby'), $('[name=name]')];
-  field.value = localStorage.playerName ?? '';
+  field.value = local.playerName ?? '';
   $('[value=create]').hidden = query.has('room');
   lobby.showModal();
   await new Promise((resolve) => (lobby.onclose = resolve));
-  localStorage.playerName = field.value.trim();
-  return { name: (sessionStorage.playerName = field.value.trim() || 'Guest'), way: lobby.returnValue || 'match' };
+  local.playerName = field.value.trim();
+  return { name: (session.playerName = field.value.trim() || 'Guest'), way: lobby.returnValue || 'match' };
+}
+
+/** A portal's sandboxed frame has no storage. */
+function storage(name) {
+  try {
+    return window[name];
+  } catch {
+    return {};
+  }
 }
 
 function announce(text, seconds) {
