@@ -227,15 +227,9 @@ public sealed class ReferenceTests
             "Egregore.Voxels",
         ],
         ["Egregore.Bench.Budget"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench.Fight"] =
-        [
-            "Egregore.Npcs",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore",
-            "Egregore.Voxels",
-        ],
+        ["Egregore.Bench.Kick"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
+        ["Egregore.Bench.Kick.Central"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
+        ["Egregore.Bench.Rts"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Bench.Tab"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Bench"] =
         [
@@ -243,7 +237,11 @@ public sealed class ReferenceTests
             "CoinRush",
             "VoxelArena",
             "Egregore.Bench.Budget",
-            "Egregore.Bench.Fight",
+            "Egregore.Bench.Kick",
+            "Egregore.Bench.Kick.Central",
+            "Egregore.Bench.Rts",
+            "Football",
+            "Skirmish",
             "Egregore.Bench.Tab",
             "Egregore",
             "Egregore.Client",

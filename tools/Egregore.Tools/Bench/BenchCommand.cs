@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Egregore.Bench;
+using Egregore.Bench.Play;
 
 namespace Egregore.Tools;
 
@@ -21,11 +22,11 @@ internal sealed class BenchCommand : Command
 
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, net: a short run that only shows that the benchmark works",
+        Description = "cluster, net, play: a short run that only shows that the benchmark works",
     };
-    private readonly Option<RoomPart?> _part = new("--part")
+    private readonly Option<PlayPart?> _part = new("--part")
     {
-        Description = "room: only the lines room.links_* or room.fight_cpu",
+        Description = "play: only one game, or only the latency",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {
@@ -61,7 +62,7 @@ internal sealed class BenchCommand : Command
             {
                 Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
                 IsQuick = result.GetValue(_quick),
-                RoomPart = result.GetValue(_part),
+                PlayPart = result.GetValue(_part),
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
             };

@@ -3,13 +3,13 @@ using Egregore.Bench.Net;
 
 namespace Egregore.Tools;
 
-/// <summary><c>egregore bench-net</c>: a process that <c>egregore bench net</c> starts. Not for people.</summary>
+/// <summary><c>egregore bench-net</c>: a process that the area <c>net</c> or <c>play</c> starts.</summary>
 internal sealed class BenchNetCommand : Command
 {
     private readonly Argument<string[]> _arguments = new("arguments");
 
     public BenchNetCommand()
-        : base("bench-net", "A server or the players of 'egregore bench net', started by it")
+        : base("bench-net", "A server or the players that 'egregore bench' starts")
     {
         Hidden = true;
         Add(_arguments);

@@ -5,6 +5,7 @@ using Egregore.Bench.Durability;
 using Egregore.Bench.Games;
 using Egregore.Bench.Net;
 using Egregore.Bench.Nodes;
+using Egregore.Bench.Play;
 using Egregore.Bench.WebRtc;
 using Egregore.Bench.Work;
 
@@ -47,6 +48,7 @@ public sealed class BenchRunner
             new MeshArea(),
             new NetArea(),
             new NpcsArea(),
+            new PlayArea(),
             new PreferencesArea(),
             new RoomArea(),
             new RoomsArea(),

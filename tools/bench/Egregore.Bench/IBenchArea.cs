@@ -1,3 +1,5 @@
+using Egregore.Bench.Play;
+
 namespace Egregore.Bench;
 
 /// <summary>One area of measures: <c>egregore bench NAME</c>.</summary>
@@ -30,11 +32,11 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>How often a measure is repeated; the median counts.</summary>
     public int Repeats { get; init; } = 3;
 
-    /// <summary>Whether <c>cluster</c> and <c>net</c> only show they run. The figures then mean nothing.</summary>
+    /// <summary>Whether <c>cluster</c>, <c>net</c> and <c>play</c> only show that they run.</summary>
     public bool IsQuick { get; init; }
 
-    /// <summary>The one part of the area <c>room</c> to run; null: all.</summary>
-    public RoomPart? RoomPart { get; init; }
+    /// <summary>The one part of the area <c>play</c> to run; null: all.</summary>
+    public PlayPart? PlayPart { get; init; }
 
     /// <summary>A file of ratings, as MovieLens writes <c>u.data</c>; null: none.</summary>
     public string? RatingsFile { get; init; }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Egregore.Bench.Fight;
 
 namespace Egregore.Bench;
 
@@ -12,28 +11,22 @@ namespace Egregore.Bench;
 /// process of their own. Both send everybody in view at 20 Hz; <c>room.attention_*</c> is ours as it comes, with rates
 /// by attention. On a busy machine both sides fall behind their 20 Hz, colyseus by leaving patches out: cost is taken
 /// for each message that reached a client, and given for the full rate. Bytes are those of messages, without WebSocket
-/// and TCP framing, on both sides. <c>room.links_*</c> compares that load with direct links on and
-/// off, and <c>room.fight_cpu</c> does the same while everybody shoots (<see cref="Firefight"/>).
+/// and TCP framing, on both sides. Ours runs without direct links.
 /// </summary>
 public sealed class RoomArea : IBenchArea
 {
     private const int Clients = 200;
     private const int RateHz = 20;
     private const int SightBlocks = 64;
-    private const int SideBlocks = Firefight.SideBlocks;
+    private const int SideBlocks = 250;
     private const int SmallCrowd = 21;
     private const int SmallSideBlocks = 40;
 
     // From the spawn to the farthest home it is 180 blocks: half a minute's run, and trees and lakes on the way.
     private const int SpreadSeconds = 60;
     private const int SmallSpreadSeconds = 10;
-
-    // Fighters spawn at home, and only need their links and a server that has compiled its code.
-    private const int FightSpreadSeconds = 20;
     private const int WindowSeconds = 10;
     private const int WarmSeconds = 10;
-
-    private const string ServerPeer = "the same without direct links";
 
     private const string Transport =
         "Colyseus on its ws transport without compression, a StateView for each client. Its uWebSockets "
@@ -50,22 +43,11 @@ public sealed class RoomArea : IBenchArea
         [],
         ["--walk-only", "--side", $"{SmallSideBlocks}"]
     );
-    private static readonly string FightGame = typeof(Firefight).Assembly.Location;
-    private static readonly Load Fighters = new(Clients, FightSpreadSeconds, [FightGame], ["--game", FightGame]);
 
     /// <summary>Bots, their time before the first window, and arguments for <c>serve</c> and <c>bots</c>.</summary>
     private sealed record Load(int Count, int SpreadSeconds, string[] Serve, string[] Bots);
 
-    private sealed record BotsLine(
-        int Live,
-        double Neighbours,
-        double BytesInPerSecond,
-        double MessagesInPerSecond,
-        double BytesOutPerSecond,
-        double LinkBytesPerSecond,
-        double ErrorNear,
-        double ErrorFar
-    );
+    private sealed record BotsLine(int Live, double Neighbours, double BytesInPerSecond, double MessagesInPerSecond);
 
     private sealed record PeerLine(double Seconds, long DownBytes, long DownMessages, double Others);
 
@@ -73,21 +55,14 @@ public sealed class RoomArea : IBenchArea
     /// One window: CPU seconds a second of server and clients, bytes and messages down a second, others around a
     /// client.
     /// </summary>
-    private sealed record Window(double Cpu, double ClientsCpu, double Bytes, double Messages, double Others)
-    {
-        /// <summary>Bytes a second that a client sends, to the server and to others.</summary>
-        public double UpBytes { get; init; }
-
-        /// <summary>Blocks between where a player is and where others draw it: the ten nearest, and the rest.</summary>
-        public (double Near, double Far) Error { get; init; }
-    }
+    private sealed record Window(double Cpu, double ClientsCpu, double Bytes, double Messages, double Others);
 
     /// <inheritdoc/>
     public string Name => "room";
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 780);
+        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 440);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -95,39 +70,8 @@ public sealed class RoomArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var server = new List<Window>();
-        if (context.RoomPart is null)
-        {
-            await foreach (var measure in BesideColyseusAsync(context, server, cancellation).ConfigureAwait(false))
-                yield return measure;
-        }
-
-        if (context.RoomPart is RoomPart.Links)
-            server = await OursAsync(context, directLinks: false, Crowd, cancellation).ConfigureAwait(false);
-        if (context.RoomPart is not RoomPart.Fight)
-        {
-            var linked = await OursAsync(context, directLinks: true, Crowd, cancellation).ConfigureAwait(false);
-            foreach (var measure in Savings(linked, server))
-                yield return measure;
-        }
-
-        if (context.RoomPart is not RoomPart.Links)
-        {
-            server = await OursAsync(context, directLinks: false, Fighters, cancellation).ConfigureAwait(false);
-            var linked = await OursAsync(context, directLinks: true, Fighters, cancellation).ConfigureAwait(false);
-            yield return FightCpu(linked, server);
-        }
-    }
-
-    /// <summary>Adds the windows of the server with rates by attention to <paramref name="attention"/>.</summary>
-    private static async IAsyncEnumerable<Measure> BesideColyseusAsync(
-        BenchContext context,
-        List<Window> attention,
-        [EnumeratorCancellation] CancellationToken cancellation
-    )
-    {
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        var small = await OursAsync(context, directLinks: false, Few, cancellation).ConfigureAwait(false);
+        var small = await OursAsync(context, Few, cancellation).ConfigureAwait(false);
         yield return Measure.Alone(
             "room.client_bytes",
             "bytes/s",
@@ -135,11 +79,10 @@ public sealed class RoomArea : IBenchArea
             $"down to a client with {Others(small):0.0} others around, all of them walking, "
                 + $"{Median(small).Messages / SmallCrowd:0} messages/s"
         );
-        var ours = await OursAsync(context, directLinks: false, Crowd with { Serve = ["--full-rate"] }, cancellation)
-            .ConfigureAwait(false);
+        var ours = await OursAsync(context, Crowd with { Serve = ["--full-rate"] }, cancellation).ConfigureAwait(false);
         // Colyseus before and after the next of ours, so that a machine that grows busier or slower shows.
         var peer = await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false);
-        attention.AddRange(await OursAsync(context, directLinks: false, Crowd, cancellation).ConfigureAwait(false));
+        var attention = await OursAsync(context, Crowd, cancellation).ConfigureAwait(false);
         peer.AddRange(await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false));
         var name = NodePeers.Named(context, "@colyseus/core");
 
@@ -151,49 +94,6 @@ public sealed class RoomArea : IBenchArea
             + "at the full rate";
         yield return Cpu("room.attention_cpu", attention, name, peer, Policy);
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
-    }
-
-    private static Measure FightCpu(List<Window> ours, List<Window> server) =>
-        Measure.LessIsBetter(
-            "room.fight_cpu",
-            "CPU s/s",
-            Figure.Of(ours.Select(window => window.Cpu)),
-            ServerPeer,
-            Figure.Of(server.Select(window => window.Cpu)),
-            $"{Clients} bots that shoot twice a second, with direct links; "
-                + $"others in view {Others(ours):0.0} and {Others(server):0.0}; "
-                + $"clients' process {Median(ours).ClientsCpu:0.00} and {Median(server).ClientsCpu:0.00} CPU s/s"
-        );
-
-    /// <summary>The traffic that direct links save the server, and what they cost the players.</summary>
-    private static IEnumerable<Measure> Savings(List<Window> ours, List<Window> server)
-    {
-        yield return Measure.LessIsBetter(
-            "room.links_bytes",
-            "bytes/s",
-            Figure.Of(ours.Select(window => window.Bytes)),
-            ServerPeer,
-            Figure.Of(server.Select(window => window.Bytes)),
-            $"down to all clients; the server's CPU s/s {Median(ours).Cpu:0.000} and {Median(server).Cpu:0.000}"
-        );
-        yield return Measure.Alone(
-            "room.links_error_near",
-            "blocks",
-            Figure.Of(ours.Select(window => window.Error.Near)),
-            "from where a player sees itself to where others draw it, the ten nearest, median"
-        );
-        yield return Measure.Alone(
-            "room.links_error_far",
-            "blocks",
-            Figure.Of(ours.Select(window => window.Error.Far)),
-            "the rest of those in view"
-        );
-        yield return Measure.Alone(
-            "room.links_up_bytes",
-            "bytes/s",
-            Figure.Of(ours.Select(window => window.UpBytes)),
-            "that a player sends, to the server and to others"
-        );
     }
 
     private static Measure Cpu(string name, List<Window> ours, string peer, List<Window> theirs, string policy) =>
@@ -227,22 +127,16 @@ public sealed class RoomArea : IBenchArea
 
     private static double Others(List<Window> windows) => Median(windows).Others;
 
-    private static async Task<List<Window>> OursAsync(
-        BenchContext context,
-        bool directLinks,
-        Load load,
-        CancellationToken cancellation
-    )
+    private static async Task<List<Window>> OursAsync(BenchContext context, Load load, CancellationToken cancellation)
     {
-        var (clients, label) = (load.Count, directLinks ? "with links" : "without links");
-        string[] links = directLinks ? [] : ["--no-direct-links"];
+        var clients = load.Count;
         await using var server = await ServedGame
-            .StartAsync(cancellation, [.. load.Serve, .. links, "--sessions", "1024"])
+            .StartAsync(cancellation, [.. load.Serve, "--no-direct-links", "--sessions", "1024"])
             .ConfigureAwait(false);
         string[] arguments = ["bots", server.Url, "--count", $"{clients}", "--json", .. load.Bots];
         await using var bots = ChildProcess.StartCli(arguments);
         var line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
-        context.Log($"room, {label}: {line.Live} bots joined; they spread and link ...");
+        context.Log($"room: {line.Live} bots joined; they spread ...");
         for (var second = 0; second < load.SpreadSeconds; second++)
             line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
         if (line.Live < clients)
@@ -272,15 +166,8 @@ public sealed class RoomArea : IBenchArea
                     lines.Average(l => l.MessagesInPerSecond),
                     lines.Average(l => l.Neighbours)
                 )
-                {
-                    UpBytes = lines.Average(l => l.BytesOutPerSecond + l.LinkBytesPerSecond) / clients,
-                    Error = (
-                        Sampling.Middle(lines.Select(l => l.ErrorNear)),
-                        Sampling.Middle(lines.Select(l => l.ErrorFar))
-                    ),
-                }
             );
-            context.Log($"room, {label}: {windows[^1]}");
+            context.Log($"room: {windows[^1]}");
         }
         return windows;
     }

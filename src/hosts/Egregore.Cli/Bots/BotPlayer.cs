@@ -94,9 +94,6 @@ internal sealed class BotPlayer : IAsyncDisposable
         _mind.Steer(_own.Now, _input, nowMs);
     }
 
-    /// <summary>Where it sees itself.</summary>
-    public ShownPosition Place(long nowMs) => _own.Place(nowMs);
-
     public async ValueTask DisposeAsync()
     {
         await Host.DisposeAsync();

@@ -39,9 +39,7 @@ internal sealed record SwarmMetrics(
     long Corrections,
     double Links,
     double LinkMessagesPerSecond,
-    double LinkBytesPerSecond,
-    double ErrorNear,
-    double ErrorFar
+    double LinkBytesPerSecond
 )
 {
     public override string ToString() =>
@@ -57,7 +55,6 @@ internal sealed record SwarmMetrics(
 internal sealed partial class BotSwarm : IAsyncDisposable
 {
     private const int JoinAtOnce = 8;
-    private const int OnlookerEvery = 20;
 
     // All bots share the game, and see more of its world than one player.
     private const int CacheBytesMax = 64 << 20;
@@ -70,10 +67,6 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly RtcCertificate? _certificate;
     private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
-    private readonly Dictionary<PeerId, BotPlayer> _all = [];
-    private readonly List<Onlooker> _onlookers = [];
-    private readonly List<double> _near = [];
-    private readonly List<double> _far = [];
 
     /// <exception cref="RtcException">Direct links are asked for, and OpenSSL 3 is missing or no UDP port is to be
     /// had.</exception>
@@ -188,7 +181,6 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             var now = NowMs;
             foreach (var bot in _bots)
                 bot.Step(now);
-            Look();
             if (clock.Elapsed.TotalMilliseconds - reported >= 1000)
             {
                 report(Figures((clock.Elapsed.TotalMilliseconds - reported) / 1000));
@@ -202,26 +194,6 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             else if (wait < -1000)
                 next = clock.Elapsed.TotalMilliseconds;
         }
-    }
-
-    /// <summary>How far from where they see themselves players are drawn by others, in this moment.</summary>
-    private void Look()
-    {
-        if (_onlookers.Count == 0)
-        {
-            _onlookers.AddRange(_bots.Where((_, i) => i % OnlookerEvery == 0).Select(bot => new Onlooker(bot)));
-            foreach (var bot in _bots)
-                _all.Add(bot.ClientCore.Self, bot);
-        }
-
-        foreach (var onlooker in _onlookers)
-            onlooker.Look(_all, NowMs, _near, _far);
-    }
-
-    private static double Middle(List<double> values)
-    {
-        values.Sort();
-        return values.Count == 0 ? 0 : values[values.Count / 2];
     }
 
     private SwarmMetrics Figures(double seconds)
@@ -261,9 +233,6 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             rtt += Math.Max(0, bot.ClientCore.TruthRttMs);
         }
 
-        (var near, var far) = (Middle(_near), Middle(_far));
-        _near.Clear();
-        _far.Clear();
         return new SwarmMetrics(
             _bots.Count,
             live,
@@ -276,9 +245,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             corrections,
             links / Math.Max(1, live),
             linkMessages / seconds,
-            linkBytes / seconds,
-            near,
-            far
+            linkBytes / seconds
         );
     }
 }

@@ -16,10 +16,7 @@ namespace Egregore.Bench.Net;
 internal static class InputDelay
 {
     public const int Players = 32;
-
-    private const string ServerAddress = "203.0.113.1";
-    private const string PlayersAddress = "203.0.113.2";
-    private const string Url = $"http://{ServerAddress}:5170";
+    public const double Loss = 0.02;
 
     // With 20 ticks a second, a run has over 10,000 inputs.
     private const int RunMs = 16_000;
@@ -38,11 +35,17 @@ internal static class InputDelay
         CancellationToken cancellation
     )
     {
-        await using var server = LossyLink.Start(ServerAddress, "bench-net", "server", data, $"{usesUdp}");
-        await using var players = LossyLink.Start(PlayersAddress, "bench-net", "players", $"{usesUdp}");
+        await using var server = LossyLink.Start(
+            LossyLink.ServerAddress,
+            [.. NetProgram.Command, "server", data, $"{usesUdp}"]
+        );
+        await using var players = LossyLink.Start(
+            LossyLink.PlayersAddress,
+            [.. NetProgram.Command, "players", $"{usesUdp}"]
+        );
         await server.ReadAsync("listening", NetProgram.Patience, cancellation).ConfigureAwait(false);
         await players.ReadAsync("waiting", NetProgram.Patience, cancellation).ConfigureAwait(false);
-        using var link = new LossyLink(server, players);
+        using var link = new LossyLink(server, players, Loss);
         await players.WriteAsync("").ConfigureAwait(false);
         await players.ReadAsync("playing", NetProgram.Patience, cancellation).ConfigureAwait(false);
 
@@ -82,7 +85,7 @@ internal static class InputDelay
     {
         var options = new ServerOptions
         {
-            Url = Url,
+            Url = LossyLink.Url,
             DataFolder = data,
             Udp = usesUdp,
         };
@@ -117,7 +120,7 @@ internal static class InputDelay
         Console.WriteLine("waiting");
         Console.ReadLine();
         var clients = await Task.WhenAll(
-                Enumerable.Range(0, Players).Select(_ => GameClient.JoinAsync(new Uri(Url), new CoinRush()))
+                Enumerable.Range(0, Players).Select(_ => GameClient.JoinAsync(new Uri(LossyLink.Url), new CoinRush()))
             )
             .ConfigureAwait(false);
         var clock = new MotionClock(clients[0].ClientCore.World.Motion!.TickRateHz);

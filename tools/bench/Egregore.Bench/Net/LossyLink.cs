@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -7,11 +8,16 @@ namespace Egregore.Bench.Net;
 /// The only link between two processes, each in a network namespace of its own. It carries IP packets between their tun
 /// devices, delays each, and drops some at random. Unlike netem, it needs no kernel module.
 /// </summary>
-/// <remarks>The namespaces have no names, so they end with their processes and this link.</remarks>
+/// <remarks>
+/// Packets that a process sends to its own address cross the link too, so one process can hold several players who are
+/// apart. The namespaces have no names, so they end with their processes and this link.
+/// </remarks>
 internal sealed class LossyLink : IDisposable
 {
     public const int DelayMs = 30;
-    public const double Loss = 0.02;
+    public const string ServerAddress = "203.0.113.1";
+    public const string PlayersAddress = "203.0.113.2";
+    public const string Url = $"http://{ServerAddress}:5170";
 
     private const string Device = "tun0";
     private const int Seed = 1;
@@ -21,22 +27,44 @@ internal sealed class LossyLink : IDisposable
     private readonly SafeFileHandle[] _ends;
     private readonly Thread _thread;
     private volatile bool _isStopped;
+    private volatile Egress _sent = new(0, 0, 0);
 
     /// <summary>Connects two processes of <see cref="Start"/>, once both have written a line.</summary>
-    public LossyLink(ChildProcess one, ChildProcess other)
+    /// <param name="server">It has <see cref="ServerAddress"/>.</param>
+    /// <param name="players">It has <see cref="PlayersAddress"/>.</param>
+    /// <param name="loss">The share of packets to drop.</param>
+    /// <param name="directMs">The delay between two players, one way.</param>
+    public LossyLink(ChildProcess server, ChildProcess players, double loss = 0, int directMs = 0)
     {
-        _ends = [OpenDevice(one), OpenDevice(other)];
-        _thread = new Thread(Run) { IsBackground = true, Name = "lossy link" };
+        _ends = [OpenDevice(server), OpenDevice(players)];
+        _thread = new Thread(() => Run(loss, directMs)) { IsBackground = true, Name = "lossy link" };
         _thread.Start();
     }
 
-    /// <summary>Starts the CLI in a new network namespace, with an address in a /24.</summary>
-    public static ChildProcess Start(string address, params string[] arguments)
+    /// <summary>All that the server's kernel has sent so far.</summary>
+    public Egress Sent => _sent;
+
+    /// <exception cref="BenchException">This machine cannot make such a link.</exception>
+    public static async Task RequireAsync(CancellationToken cancellation)
     {
-        var script =
-            $"ip link set lo up; ip tuntap add {Device} mode tun; ip address add {address}/24 dev {Device}; "
-            + $"ip link set {Device} up; exec \"$@\"";
-        return ChildProcess.Start("unshare", ["--net", "sh", "-ec", script, "sh", .. ChildProcess.Cli, .. arguments]);
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
+            throw new BenchException("this area creates network namespaces with tun devices: run it as root on Linux.");
+        await using var ip = ChildProcess.Start("ip", ["-Version"]);
+        await ip.EndsAsync(cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs a command in a new network namespace.</summary>
+    public static ChildProcess Start(string address, params string[] command)
+    {
+        // Linux looks up local addresses first. The rules put the route through the device before that.
+        var script = $"""
+            ip link set lo up; ip tuntap add {Device} mode tun; ip address add {address}/24 dev {Device}
+            ip link set {Device} up; ip route add default dev {Device}
+            ip rule add pref 2 lookup local; ip rule del pref 0; ip rule add pref 1 iif lo to {address} lookup main
+            echo 1 > /proc/sys/net/ipv4/conf/{Device}/accept_local
+            exec "$@"
+            """;
+        return ChildProcess.Start("unshare", ["--net", "sh", "-ec", script, "sh", .. command]);
     }
 
     public void Dispose()
@@ -70,27 +98,39 @@ internal sealed class LossyLink : IDisposable
             : throw new BenchException($"a tun device cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    private void Run()
+    private void Run(double loss, int directMs)
     {
         var random = new Random(Seed);
         var buffer = new byte[PacketBytesMax];
         var files = new Libc.PollFile[_ends.Length];
-        // All packets have the same delay, so the oldest is due first.
-        var flying = new Queue<(long DueUs, SafeFileHandle To, byte[] Packet)>();
+        var flying = new PriorityQueue<(SafeFileHandle To, byte[] Packet), long>();
         while (!_isStopped)
         {
             for (var i = 0; i < files.Length; i++)
                 files[i] = new((int)_ends[i].DangerousGetHandle(), Libc.PollIn);
-            Libc.WaitUntil(flying.TryPeek(out var next) ? next.DueUs : Libc.NowUs + IdleUs, files);
+            Libc.WaitUntil(flying.TryPeek(out _, out var dueUs) ? dueUs : Libc.NowUs + IdleUs, files);
             for (var i = 0; i < files.Length; i++)
             {
                 var length = files[i].Ready == 0 ? 0 : (int)Libc.read(_ends[i], buffer, buffer.Length);
-                if (length > 0 && random.NextDouble() >= Loss)
-                    flying.Enqueue((Libc.NowUs + (DelayMs * 1_000), _ends[1 - i], buffer[..length]));
+                // An IPv4 header has the version at 0, the protocol at 9, the source at 12 and the destination at 16.
+                if (length <= 0 || buffer[0] >> 4 != 4)
+                    continue;
+                if (i == 0)
+                    _sent = _sent.Add(length, isTcp: buffer[9] == (int)ProtocolType.Tcp);
+                var isDirect = buffer.AsSpan(12, 4).SequenceEqual(buffer.AsSpan(16, 4));
+                var (to, delayMs) = isDirect ? (_ends[i], directMs) : (_ends[1 - i], DelayMs);
+                if (random.NextDouble() >= loss)
+                    flying.Enqueue((to, buffer[..length]), Libc.NowUs + (delayMs * 1_000));
             }
 
-            for (; flying.TryPeek(out next) && next.DueUs <= Libc.NowUs; flying.Dequeue())
+            for (; flying.TryPeek(out var next, out dueUs) && dueUs <= Libc.NowUs; flying.Dequeue())
                 _ = Libc.write(next.To, next.Packet, next.Packet.Length);
         }
     }
+}
+
+/// <summary>A count of IP packets, with their headers.</summary>
+internal sealed record Egress(long Packets, long Bytes, long TcpBytes)
+{
+    public Egress Add(int bytes, bool isTcp) => new(Packets + 1, Bytes + bytes, TcpBytes + (isTcp ? bytes : 0));
 }

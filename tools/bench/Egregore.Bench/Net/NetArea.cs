@@ -19,18 +19,14 @@ public sealed class NetArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
-            throw new BenchException("this area creates network namespaces with tun devices: run it as root on Linux.");
-        await using (var ip = ChildProcess.Start("ip", ["-Version"]))
-            await ip.EndsAsync(cancellation).ConfigureAwait(false);
-
+        await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
         var (udp, socket) = await BothAsync("Playing", InputDelay.MeasureAsync).ConfigureAwait(false);
         yield return Inputs(
             "net.input_p99_ms",
             "ms",
             run => run.P99Ms,
             $"{InputDelay.Players} players at {Frames.RateHz} frames a second, {LossyLink.DelayMs} ms and "
-                + $"{LossyLink.Loss:0 %} loss each way; median and maximum {Delays(udp)}, beside {Delays(socket)}"
+                + $"{InputDelay.Loss:0 %} loss each way; median and maximum {Delays(udp)}, beside {Delays(socket)}"
         );
         yield return Inputs(
             "net.late",

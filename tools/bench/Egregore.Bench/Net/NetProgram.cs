@@ -1,16 +1,20 @@
 using System.Text.Json;
+using Egregore.Bench.Play;
 using Egregore.Server;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Bench.Net;
 
 /// <summary>
-/// The processes that the area <c>net</c> starts. Each writes a line when it is ready, answers each line of its input
-/// with a line of JSON, and ends with its input.
+/// The processes that the areas <c>net</c> and <c>play</c> start. Each writes a line when it is ready, answers each
+/// line of its input with a line of JSON, and ends with its input.
 /// </summary>
 public static class NetProgram
 {
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    /// <summary>The command line that comes before the arguments of <see cref="RunAsync"/>.</summary>
+    internal static string[] Command => [.. ChildProcess.Cli, "bench-net"];
 
     /// <summary>Runs one of them.</summary>
     public static Task RunAsync(string[] arguments) =>
@@ -19,6 +23,9 @@ public static class NetProgram
             ["server", var data, var udp] => InputDelay.ServeAsync(data, bool.Parse(udp)),
             ["players", var udp] => InputDelay.PlayAsync(bool.Parse(udp)),
             ["transport", var data] => TransportServer.RunAsync(data),
+            ["match", var setup, var data] => Setup.Parse(setup).ServeAsync(data),
+            ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
+            ["kicks", var setup] => Kicks.PlayAsync(Setup.Parse(setup)),
             _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
         };
 

@@ -1,0 +1,16 @@
+using Egregore;
+
+// Every measured kick starts from the same scene.
+public sealed partial class Football
+{
+    /// <summary>A central server that sends every tick needs no more interpolation delay than two of them.</summary>
+    public override int SmoothDelayMs => 2_000 / TicksPerSecond;
+
+    /// <summary>Lays the ball on the centre spot, within reach of seat 0. All other discs go home.</summary>
+    [Reducer]
+    private void PlaceBall(ReducerContext ctx)
+    {
+        KickOff();
+        Discs.Put(new Disc(0, new Vec(0.1f - KickReach, 0)));
+    }
+}

@@ -1,0 +1,68 @@
+using System.Diagnostics;
+using Egregore.Bench.Net;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>What one player costs the server.</summary>
+/// <param name="Bytes">IP bytes a second.</param>
+/// <param name="CpuMs">Milliseconds of CPU time a second.</param>
+/// <param name="Note">Both in words, and what the bots did.</param>
+internal sealed record Bill(double Bytes, double CpuMs, string Note)
+{
+    public const string Unit = "$/1000 player-hours";
+
+    private const double DollarsPerGigabyte = 0.09;
+    private const double DollarsPerCoreHour = 0.04;
+    private const int WarmUpMs = 12_000;
+    private const int WindowMs = 5_000;
+
+    // Replays come in bursts, so their match must be long enough for several goals.
+    private const int ReplayWindowMs = 20_000;
+
+    /// <summary>In <see cref="Unit"/>.</summary>
+    public double CpuDollars => CpuMs * DollarsPerCoreHour;
+
+    /// <summary>In <see cref="Unit"/>.</summary>
+    public double Dollars => (Bytes * 3_600 * 1_000 / 1e9 * DollarsPerGigabyte) + CpuDollars;
+
+    /// <summary>Lets bots play. The result is a mean, since the median of several windows would hide bursts.</summary>
+    public static Task<Bill> MeasureAsync(BenchContext context, Setup setup, CancellationToken cancellation)
+    {
+        return setup.RunAsync([.. NetProgram.Command, "bots", setup.Json], MeterAsync, cancellation);
+
+        async Task<Bill> MeterAsync(ChildProcess server, ChildProcess players, LossyLink link)
+        {
+            var windowMs = setup is { Part: PlayPart.Football, IsCentral: false, Unlinked: 0 }
+                ? ReplayWindowMs
+                : WindowMs;
+            var from = await ReadAfterAsync(WarmUpMs).ConfigureAwait(false);
+            var to = await ReadAfterAsync(context.Repeats * windowMs).ConfigureAwait(false);
+            var seconds = Stopwatch.GetElapsedTime(from.Stamp, to.Stamp).TotalSeconds;
+            var (bytes, cpuMs) = (Rate(to.Sent.Bytes - from.Sent.Bytes), Rate(to.CpuSeconds - from.CpuSeconds) * 1_000);
+            var counts = to
+                .Bots.Counts.OrderBy(count => count.Key, StringComparer.Ordinal)
+                .Select(count =>
+                    $"{Rate(count.Value - from.Bots.Counts.GetValueOrDefault(count.Key)):0.###} {count.Key}"
+                );
+            var note =
+                $"for each player and second of {seconds:0}: {bytes:0} bytes ({Rate(to.Sent.TcpBytes - from.Sent.TcpBytes):0} over TCP) "
+                + $"in {Rate(to.Sent.Packets - from.Sent.Packets):0.#} packets, {cpuMs:0.00} ms of CPU, {string.Join(", ", counts)}; "
+                + $"{to.Bots.Connected} of {setup.Players} players have kept their links";
+            context.Log($"{setup.Json}: {note}");
+            return new Bill(bytes, cpuMs, note);
+
+            double Rate(double amount) => amount / seconds / setup.Players;
+
+            async Task<(BotReport Bots, double CpuSeconds, Egress Sent, long Stamp)> ReadAfterAsync(int delayMs)
+            {
+                await Task.Delay(context.Scaled(delayMs), cancellation).ConfigureAwait(false);
+                return (
+                    await NetProgram.AskAsync<BotReport>(players, cancellation).ConfigureAwait(false),
+                    await NetProgram.AskAsync<double>(server, cancellation).ConfigureAwait(false),
+                    link.Sent,
+                    Stopwatch.GetTimestamp()
+                );
+            }
+        }
+    }
+}

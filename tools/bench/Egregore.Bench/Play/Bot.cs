@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using Egregore.Bench.Net;
+using Egregore.Client;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>A player at a keyboard. It runs 60 frames a second, and changes its mind about four times a second.</summary>
+internal abstract class Bot(GameClient client, int seed)
+{
+    private const int ReactionMsMin = 150;
+    private const int ReactionMsMax = 350;
+
+    // What all bots of this process have done, by name.
+    private static readonly ConcurrentDictionary<string, long> Counts = new();
+
+    private long _decidesAtMs;
+
+    protected GameClient Client => client;
+
+    protected Random Random { get; } = new(seed);
+
+    protected static long NowMs => Libc.NowUs / 1_000;
+
+    /// <summary>The players' process. It answers with a <see cref="BotReport"/>.</summary>
+    public static async Task PlayAsync(Setup setup)
+    {
+        Console.WriteLine("waiting");
+        Console.ReadLine();
+        var (bots, isConnected) = (new Bot?[setup.Players], new bool[setup.Players]);
+        // Those who have joined must not stall while the others do.
+        var frames = Frames.RunAsync(bots.Length, Frame, CancellationToken.None);
+        for (var i = 0; i < bots.Length; i++)
+        {
+            var client = await setup.JoinAsync(i).ConfigureAwait(false);
+            client.ClientCore.Rollback?.Replica.Differed = _ => Count("wrong checksums");
+            bots[i] = setup.Part switch
+            {
+                PlayPart.Football => new FootballBot(client, i),
+                PlayPart.Skirmish => new SkirmishBot(client, i),
+                _ => new RtsBot(client, i),
+            };
+        }
+
+        while (isConnected.Contains(false) && !frames.IsCompleted)
+            await Task.Delay(100).ConfigureAwait(false);
+        NetProgram.Answer("playing", () =>
+            frames.Exception is { } failure ? throw failure : new BotReport(isConnected.Count(one => one), new(Counts))
+        );
+
+        void Frame(int index)
+        {
+            if (bots[index] is not { } bot)
+                return;
+            if (NowMs >= bot._decidesAtMs)
+            {
+                bot._decidesAtMs = NowMs + bot.Random.Next(ReactionMsMin, ReactionMsMax);
+                bot.Decide();
+            }
+
+            bot.OnFrame();
+            bot.Client.Update();
+            isConnected[index] = setup.IsConnected(bot.Client, index);
+        }
+    }
+
+    protected static void Count(string what, long amount = 1) =>
+        Counts.AddOrUpdate(what, amount, (_, sum) => sum + amount);
+
+    /// <summary>The key to hold on one axis: -1, 0 or 1.</summary>
+    protected static sbyte Toward(double distance) => (sbyte)(Math.Abs(distance) < 0.4 ? 0 : Math.Sign(distance));
+
+    /// <summary>Calls a reducer, and counts the call once the server has accepted it.</summary>
+    protected void Call(string what, ReducerCall call) =>
+        client
+            .CallAsync(call)
+            .ContinueWith(
+                answer => Count(answer.Exception is null ? what : "rejected calls"),
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default
+            );
+
+    protected abstract void Decide();
+
+    protected virtual void OnFrame() { }
+}
+
+/// <summary>How many bots have all their links now, and what all of them have done so far.</summary>
+internal sealed record BotReport(int Connected, Dictionary<string, long> Counts);

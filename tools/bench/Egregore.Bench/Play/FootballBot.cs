@@ -1,0 +1,66 @@
+using Egregore.Client;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>
+/// The two players of a team who are nearest to the ball get behind it and kick, and the others follow at a distance.
+/// Like the page, each fetches a replay after a goal.
+/// </summary>
+internal sealed class FootballBot : Bot
+{
+    private const int BallId = 8;
+    private const int GoalX = 20;
+    private const int Chasers = 2;
+
+    // As in games/Football/wwwroot/main.js, whose 3.5 seconds are rounded up.
+    private const int ReplayAfterMs = 800;
+    private const int ReplaySeconds = 4;
+
+    private Football.Pad _pad;
+    private long _replaysAtMs = long.MaxValue;
+
+    public FootballBot(GameClient client, int seed)
+        : base(client, seed)
+    {
+        client.On<Football.Goal>(_ => _replaysAtMs = NowMs + ReplayAfterMs);
+        client.ClientCore.ReplayReceived += file => Count("replay bytes", file.Length);
+    }
+
+    protected override void Decide()
+    {
+        if (NowMs >= _replaysAtMs)
+        {
+            _replaysAtMs = long.MaxValue;
+            Count("goals seen");
+            Client.ClientCore.RequestReplay(ReplaySeconds);
+        }
+
+        var discs = Client.Table<Football.Disc, int>();
+        var seat = Client.Table<Football.Member, PeerId>().Find(Client.Self)?.Seat ?? -1;
+        if (discs.Find(seat) is not { } own || discs.Find(BallId) is not { } ball)
+            return;
+        if (Client.Table<Football.PowerUp, PeerId>().Contains(Client.Self) && Random.Next(40) == 0)
+            Call("power-ups", Football.Calls.UsePower());
+
+        var forward = seat % 2 == 0 ? 1 : -1;
+        var chases =
+            discs.Rows.Count(disc => disc.Id != BallId && disc.Id % 2 == seat % 2 && ToBall(disc) < ToBall(own))
+            < Chasers;
+        var (sin, cos) = Math.SinCos(Math.Atan2(-ball.At.Y, (forward * GoalX) - ball.At.X));
+        var isAimed = ((ball.At.X - own.At.X) * cos) + ((ball.At.Y - own.At.Y) * sin) > 0.6 * ToBall(own);
+        var behind =
+            !chases ? 5 + seat
+            : isAimed ? 0
+            : 2;
+        var (x, y) = (ball.At.X - (behind * cos), ball.At.Y - (behind * sin) + (chases ? 0 : (2 * seat) - 7));
+        var pad = new Football.Pad(
+            Toward(x - own.At.X),
+            Toward(y - own.At.Y),
+            isAimed && ToBall(own) < 4 ? (byte)1 : (byte)0
+        );
+        Count("key changes", pad == _pad ? 0 : 1);
+        Client.Move(_pad = pad);
+
+        double ToBall(Football.Disc disc) => double.Hypot(ball.At.X - disc.At.X, ball.At.Y - disc.At.Y);
+    }
+}

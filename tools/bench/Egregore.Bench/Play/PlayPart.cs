@@ -1,0 +1,20 @@
+namespace Egregore.Bench.Play;
+
+/// <summary>A part of <see cref="PlayArea"/> that can run alone.</summary>
+public enum PlayPart
+{
+    /// <summary>The cost of Football.</summary>
+    Football,
+
+    /// <summary>The cost of Skirmish.</summary>
+    Skirmish,
+
+    /// <summary>The cost of the strategy game.</summary>
+    Rts,
+
+    /// <summary>The latency of a kick, between native clients.</summary>
+    Outcome,
+
+    /// <summary>The latency of a kick, between pages.</summary>
+    Chromium,
+}

@@ -1,0 +1,23 @@
+using Egregore.Bench.Strategy;
+using Egregore.Client;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>About three times in two seconds, it selects 20 to 100 units around one, and sends them somewhere.</summary>
+internal sealed class RtsBot(GameClient client, int seed) : Bot(client, seed)
+{
+    protected override void Decide()
+    {
+        var team = Client.Table<Rts.Seat, PeerId>().Find(Client.Self)?.Team;
+        if (
+            Random.Next(8) >= 3
+            || Client.Table<Rts.Unit, int>().Rows.Where(unit => unit.Team == team).ToArray() is not { Length: > 0 } own
+        )
+            return;
+        var centre = own[Random.Next(own.Length)];
+        var ids = own.OrderBy(unit => Math.Abs(unit.X - centre.X) + Math.Abs(unit.Y - centre.Y))
+            .Take(Random.Next(20, 101))
+            .Select(unit => (ushort)unit.Id);
+        Call("orders", Rts.Calls.Command([.. ids], (ushort)Random.Next(Rts.MapSize), (ushort)Random.Next(Rts.MapSize)));
+    }
+}

@@ -1,0 +1,68 @@
+// Two pages of Football in Chromium, as Play/Kicks.cs has two native clients. For each line of its input, one presses the
+// space bar, and this prints when each page has drawn the ball in another place:
+//   {"KickerMs", "KickerFrames", "RivalMs", "IsLinked"}
+//
+//   node kicks.mjs URL SETUP_AS_JSON
+import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
+import { launch } from './browser.mjs';
+
+const SETTLE_MS = 300;
+const [url, { SnapshotHz }] = [process.argv[2], JSON.parse(process.argv[3])];
+const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+
+function watchBall() {
+  const [BALL_RADIUS, WHITE, VISIBLE_UNITS] = [0.5, '#ffffff', 0.05];
+  const { arc } = CanvasRenderingContext2D.prototype;
+  let [frames, onMoved] = [0, null];
+  addEventListener('keydown', ({ timeStamp }) => ([window.pressedMs, frames] = [performance.timeOrigin + timeStamp, 0]));
+  CanvasRenderingContext2D.prototype.arc = function (x, y, radius, ...angles) {
+    arc.call(this, x, y, radius, ...angles);
+    if (radius !== BALL_RADIUS || this.fillStyle !== WHITE) return;
+    frames++;
+    if (Math.abs(x) > VISIBLE_UNITS) onMoved?.({ atMs: performance.timeOrigin + performance.now(), frames });
+  };
+  window.watch = () => void (window.moved = new Promise((resolve) => (onMoved = resolve)));
+}
+
+async function open(name) {
+  // The processor draws, and a larger window would cost frames.
+  const page = await browser.newPage({ viewport: { width: 320, height: 200 } });
+  page.on('pageerror', (error) => console.error(error.message));
+  await page.addInitScript(watchBall);
+  await page.goto(`${url}/?room=bench&name=${name}`);
+  await page.getByText('You are').waitFor({ state: 'attached' });
+  await page.evaluate(async () => {
+    window.world = await (await import('/egregore.js')).join();
+    await world.loadRuntime();
+  });
+  return page;
+}
+
+console.log('waiting');
+await lines.next();
+const browser = await launch(
+  `--unsafely-treat-insecure-origin-as-secure=${url}`,
+  '--disable-features=WebRtcHideLocalIpsWithMdns', // the link carries no multicast
+  '--disable-gpu',
+);
+const pages = [await open('Kicker'), await open('Rival')];
+const [kicker, rival] = pages;
+const isLinked = () => world.players[1]?.way === 'direct';
+if (SnapshotHz === null) await rival.waitForFunction(isLinked);
+console.log('playing');
+
+while (!(await lines.next()).done) {
+  await kicker.evaluate(() => world.placeBall());
+  await setTimeout(SETTLE_MS);
+  await Promise.all(pages.map((page) => page.evaluate(() => watch())));
+  await setTimeout(50 + 50 * Math.random());
+  await kicker.keyboard.down('Space');
+  const [own, other] = await Promise.all(pages.map((page) => page.evaluate(() => moved)));
+  await kicker.keyboard.up('Space');
+  const pressedMs = await kicker.evaluate(() => pressedMs);
+  const [KickerMs, RivalMs] = [own.atMs - pressedMs, other.atMs - pressedMs];
+  if (Math.min(KickerMs, RivalMs) < 0) throw new Error('The ball does not rest before the kick: the machine is too busy.');
+  console.log(JSON.stringify({ KickerMs, KickerFrames: own.frames, RivalMs, IsLinked: await rival.evaluate(isLinked) }));
+}
+await browser.close();
