@@ -173,12 +173,12 @@ public sealed class TabArea : IBenchArea
         return JsonSerializer.Deserialize<Frames>(line, JsonSerializerOptions.Web)!;
     }
 
-    internal static void RequirePages(BenchContext context)
+    internal static void RequirePages(BenchContext context, string game = "VoxelArena")
     {
         var root = Path.GetFullPath(Path.Combine(context.PeersDirectory, "..", "..", ".."));
         if (
             !File.Exists(Path.Combine(root, "web", "dist", "egregore.js"))
-            || !File.Exists(Path.Combine(root, "games", "VoxelArena", "wwwroot", "index.html"))
+            || !File.Exists(Path.Combine(root, "games", game, "wwwroot", "index.html"))
             || !Directory.Exists(Path.Combine(root, "artifacts", "tab"))
         )
         {

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { launch } from './browser.mjs';
 
-const SETTLE_MS = 300;
+const [SETTLE_MS, RELEASE_MS] = [300, 100];
 const [url, { SnapshotHz }] = [process.argv[2], JSON.parse(process.argv[3])];
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
@@ -60,6 +60,7 @@ while (!(await lines.next()).done) {
   await kicker.keyboard.down('Space');
   const [own, other] = await Promise.all(pages.map((page) => page.evaluate(() => moved)));
   await kicker.keyboard.up('Space');
+  await setTimeout(RELEASE_MS);
   const pressedMs = await kicker.evaluate(() => pressedMs);
   const [KickerMs, RivalMs] = [own.atMs - pressedMs, other.atMs - pressedMs];
   if (Math.min(KickerMs, RivalMs) < 0) throw new Error('The ball does not rest before the kick: the machine is too busy.');

@@ -54,12 +54,15 @@ internal sealed class FootballBot : Bot
             : 2;
         var (x, y) = (ball.At.X - (behind * cos), ball.At.Y - (behind * sin) + (chases ? 0 : (2 * seat) - 7));
         var pad = new Football.Pad(
-            Toward(x - own.At.X),
-            Toward(y - own.At.Y),
+            Toward(x - own.At.X + Error()),
+            Toward(y - own.At.Y + Error()),
             isAimed && ToBall(own) < 4 ? (byte)1 : (byte)0
         );
         Count("key changes", pad == _pad ? 0 : 1);
         Client.Move(_pad = pad);
+
+        // A person misjudges the way, and corrects it with the next key.
+        double Error() => (Random.NextDouble() - 0.5) * 2 * double.Hypot(x - own.At.X, y - own.At.Y);
 
         double ToBall(Football.Disc disc) => double.Hypot(ball.At.X - disc.At.X, ball.At.Y - disc.At.Y);
     }

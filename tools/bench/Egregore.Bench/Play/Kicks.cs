@@ -12,12 +12,18 @@ namespace Egregore.Bench.Play;
 internal sealed class Kicks(GameClient[] clients)
 {
     private const int KicksPerRepeat = 10;
-    private const int WarmUpKicks = 6;
+    private const int WarmUpKicks = 12;
     private const int BallId = 8;
     private const int FrameUs = 1_000_000 / Frames.RateHz;
 
+    // Screens are in step neither with each other nor with the ticks.
+    private const int DriftUs = 100;
+
     // The ball glides to its place. By then, both players draw it at rest.
     private const int SettleUs = 300_000;
+
+    // A key that is still down would kick the ball as soon as it is placed.
+    private const int ReleaseUs = 100_000;
 
     // About a pixel in a window that is 1,000 pixels wide.
     private const float VisibleUnits = 0.05f;
@@ -64,16 +70,11 @@ internal sealed class Kicks(GameClient[] clients)
 
     private Kick Play()
     {
-        // Screens are in step neither with each other nor with the ticks.
-        for (var i = 0; i < clients.Length; i++)
-            _frameAtUs[i] = Libc.NowUs + _random.Next(FrameUs);
-        clients[0].Move(default(SetPiece.Pad));
         var placed = clients[0].CallAsync(SetPiece.Calls.PlaceBall());
-        while (!placed.IsCompleted)
+        while (!placed.IsCompleted || _isMoved.Contains(true))
             RunFrame();
         var pressedUs = Libc.NowUs + SettleUs + _random.Next(FrameUs);
-        while (_frameAtUs.Min() < pressedUs)
-            RunFrame();
+        RunUntil(pressedUs);
         if (_isMoved.Contains(true))
             throw new BenchException("the ball does not rest before the kick: the machine is too busy to measure.");
 
@@ -88,7 +89,15 @@ internal sealed class Kicks(GameClient[] clients)
             seenMs[index] = _isMoved[index] ? (Libc.NowUs - pressedUs) / 1_000.0 : 0;
         }
 
+        clients[0].Move(default(SetPiece.Pad));
+        RunUntil(Libc.NowUs + ReleaseUs);
         return new Kick(seenMs[0], kickerFrames, seenMs[1], clients[1].DirectLinkCount > 0);
+    }
+
+    private void RunUntil(long endUs)
+    {
+        while (_frameAtUs.Min() < endUs)
+            RunFrame();
     }
 
     /// <summary>Waits for the next frame of either player, runs it, and returns whose it was.</summary>
@@ -96,7 +105,8 @@ internal sealed class Kicks(GameClient[] clients)
     {
         var index = _frameAtUs[0] <= _frameAtUs[1] ? 0 : 1;
         Libc.WaitUntil(_frameAtUs[index]);
-        _frameAtUs[index] = Math.Max(_frameAtUs[index], Libc.NowUs - FrameUs) + FrameUs;
+        _frameAtUs[index] =
+            Math.Max(_frameAtUs[index], Libc.NowUs - FrameUs) + FrameUs + (index == 0 ? DriftUs : -DriftUs);
         clients[index].Update();
         _isMoved[index] = clients[index]
             .Smoothed<SetPiece.Disc, int>()

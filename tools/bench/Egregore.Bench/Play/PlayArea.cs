@@ -97,7 +97,7 @@ public sealed class PlayArea : IBenchArea
         var hasPages = setup.Part == PlayPart.Chromium;
         if (hasPages)
         {
-            TabArea.RequirePages(context);
+            TabArea.RequirePages(context, "Football");
             await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         }
 

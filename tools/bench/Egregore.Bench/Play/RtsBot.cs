@@ -6,13 +6,20 @@ namespace Egregore.Bench.Play;
 /// <summary>About three times in two seconds, it selects 20 to 100 units around one, and sends them somewhere.</summary>
 internal sealed class RtsBot(GameClient client, int seed) : Bot(client, seed)
 {
+    private Dictionary<int, Rts.Unit> _seen = [];
+    private long _seenAtMs = NowMs;
+
     protected override void Decide()
     {
+        var units = Client.Table<Rts.Unit, int>().Rows.ToDictionary(unit => unit.Id);
+        var moving = units.Values.Count(unit =>
+            _seen.TryGetValue(unit.Id, out var was) && (was.X, was.Y) != (unit.X, unit.Y)
+        );
+        Count("seconds of a unit's movement", moving * (NowMs - _seenAtMs) / 1_000);
+        (_seen, _seenAtMs) = (units, NowMs);
+
         var team = Client.Table<Rts.Seat, PeerId>().Find(Client.Self)?.Team;
-        if (
-            Random.Next(8) >= 3
-            || Client.Table<Rts.Unit, int>().Rows.Where(unit => unit.Team == team).ToArray() is not { Length: > 0 } own
-        )
+        if (Random.Next(8) >= 3 || units.Values.Where(unit => unit.Team == team).ToArray() is not { Length: > 0 } own)
             return;
         var centre = own[Random.Next(own.Length)];
         var ids = own.OrderBy(unit => Math.Abs(unit.X - centre.X) + Math.Abs(unit.Y - centre.Y))

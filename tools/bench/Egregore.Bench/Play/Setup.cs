@@ -19,6 +19,9 @@ internal sealed record Setup(PlayPart Part)
     // Production compiles a method again after 1,000 calls. After 30, the warm-up is enough to reach the same code.
     private const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
 
+    // The thread that does so would end when it is idle, and take the record of its CPU time with it.
+    private const string LastingCompiler = "DOTNET_TC_BackgroundWorkerTimeoutMs=0xFFFFFFF";
+
     /// <summary>The snapshots a second of a central server; null for rollback with direct links.</summary>
     public int? SnapshotHz { get; init; }
 
@@ -49,7 +52,16 @@ internal sealed record Setup(PlayPart Part)
         var data = Directory.CreateTempSubdirectory("egregore-bench-");
         try
         {
-            string[] serve = ["env", EarlyTiering, .. NetProgram.Command, "match", Json, data.FullName];
+            string[] serve =
+            [
+                "env",
+                EarlyTiering,
+                LastingCompiler,
+                .. NetProgram.Command,
+                "match",
+                Json,
+                data.FullName,
+            ];
             await using var server = LossyLink.Start(LossyLink.ServerAddress, serve);
             await using var players = LossyLink.Start(LossyLink.PlayersAddress, command);
             await server.ReadAsync("listening", NetProgram.Patience, cancellation).ConfigureAwait(false);
@@ -95,7 +107,7 @@ internal sealed record Setup(PlayPart Part)
         }
 
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
-        NetProgram.Answer("listening", () => Environment.CpuUsage.TotalTime.TotalSeconds);
+        NetProgram.Answer("listening", () => Environment.CpuUsage.TotalTime.TotalSeconds - CompilerSeconds());
     }
 
     /// <summary>A player who cannot link still exchanges datagrams with the server.</summary>
@@ -106,6 +118,26 @@ internal sealed record Setup(PlayPart Part)
     public bool IsConnected(GameClient client, int index) =>
         client.ClientCore.UsesDatagrams
         && client.DirectLinkCount == (IsCentral || index < Unlinked ? 0 : Players - Unlinked - 1);
+
+    /// <summary>The CPU time of tiered compilation, which a server spends only in its first minutes.</summary>
+    private static double CompilerSeconds() =>
+        Directory
+            .GetDirectories("/proc/self/task")
+            .Where(thread => Read($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal))
+            .Sum(thread => long.Parse(Read($"{thread}/schedstat").Split(' ')[0], provider: null) / 1e9);
+
+    /// <summary>Empty if the thread has just ended.</summary>
+    private static string Read(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
 
     private Game CreateGame() =>
         Part switch
