@@ -36,28 +36,44 @@ public sealed class BenchCommandTests
     [Fact]
     public async Task The_area_net_measures_both_transports_or_says_that_it_needs_root()
     {
-        string[] arguments = ["bench", "net", "--json", "--quick", "--repeats", "1"];
-
-        (var exit, var output) = await RunAsync(arguments, Environment.GetEnvironmentVariable("PATH"), seconds: 300);
-
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
-        {
-            Assert.Equal(69, exit);
-            Assert.Contains("run it as root", output, StringComparison.Ordinal);
+        if (await RunInNamespacesAsync("net") is not { } lines)
             return;
-        }
 
-        Assert.True(exit == 0, output);
-        var lines = output.Trim().Split('\n').Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToArray();
-        Assert.Equal(
-            ["net.input_p99_ms", "net.late", "net.packet_us"],
-            lines.Select(line => line.GetProperty("name").GetString())
-        );
+        Assert.Equal(["net.input_p99_ms", "net.late", "net.packet_us"], lines.Keys);
         // No input is faster than the link.
-        Assert.True(lines[0].GetProperty("value").GetDouble() >= 30, output);
-        Assert.True(lines[0].GetProperty("peerValue").GetDouble() >= 30, output);
+        Assert.InRange(lines["net.input_p99_ms"].Value!.Value, 30, double.MaxValue);
+        Assert.InRange(lines["net.input_p99_ms"].PeerValue!.Value, 30, double.MaxValue);
         // An input whose arrival was not matched counts as late.
-        Assert.True(lines[1].GetProperty("value").GetDouble() < 1, output);
+        Assert.True(lines["net.late"].Value < 1, lines["net.late"].Note);
+    }
+
+    [Theory]
+    [InlineData("football")]
+    [InlineData("skirmish")]
+    [InlineData("rts")]
+    public async Task The_area_play_prices_bytes_and_CPU_time_or_says_that_it_needs_root(string game)
+    {
+        if (await RunInNamespacesAsync("play", "--part", game) is not { } lines)
+            return;
+
+        var (egress, cpu, bill) = (lines[$"play.{game}_egress"], lines[$"play.{game}_cpu"], lines[$"play.{game}_bill"]);
+        Assert.All(lines.Values, line => Assert.True(line is { Value: > 0, PeerValue: > 0 }, line.ToString()));
+        // A byte a second is 3.6 MB in 1,000 hours.
+        Assert.Equal((egress.Value!.Value * 0.0036 * 0.09) + cpu.Value!.Value, bill.Value!.Value, tolerance: 0.01);
+        Assert.Contains($"play.{game}_bill_unlinked", lines.Keys);
+    }
+
+    [Theory]
+    [InlineData("outcome", "play.outcome_ms")]
+    [InlineData("chromium", "play.chromium_outcome_ms")]
+    public async Task The_area_play_times_a_kick_or_says_that_it_needs_root(string part, string name)
+    {
+        if (await RunInNamespacesAsync("play", "--part", part) is not { } lines)
+            return;
+
+        // No kick is faster than the direct link, or than the way through the server.
+        Assert.InRange(lines[name].Value!.Value, 20, double.MaxValue);
+        Assert.InRange(lines[name].PeerValue!.Value, 60, double.MaxValue);
     }
 
     [Fact]
@@ -84,6 +100,26 @@ public sealed class BenchCommandTests
         Assert.Equal(fields, line.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((2, 1, 3), (line["value"].GetDouble(), line["low"].GetDouble(), line["high"].GetDouble()));
         Assert.Equal((4, 2), (line["peerValue"].GetDouble(), line["ratio"].GetDouble()));
+    }
+
+    /// <summary>The lines of a quick run, by name; null if it has said that it needs root.</summary>
+    private static async Task<Dictionary<string, Measure>?> RunInNamespacesAsync(params string[] area)
+    {
+        string[] arguments = ["bench", .. area, "--json", "--quick", "--repeats", "1"];
+        (var exit, var output) = await RunAsync(arguments, Environment.GetEnvironmentVariable("PATH"), seconds: 300);
+        if (!Environment.IsPrivilegedProcess || !File.Exists("/dev/net/tun"))
+        {
+            Assert.Equal(69, exit);
+            Assert.Contains("run it as root", output, StringComparison.Ordinal);
+            return null;
+        }
+
+        Assert.True(exit == 0, output);
+        return output
+            .Trim()
+            .Split('\n')
+            .Select(line => JsonSerializer.Deserialize<Measure>(line, JsonSerializerOptions.Web)!)
+            .ToDictionary(line => line.Name);
     }
 
     /// <summary>Runs the command line on a machine without any other program.</summary>

@@ -28,7 +28,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["bench cluster"] = new("--repeats 1 --quick"),
         ["bench"] = new("--repeats 1", Says: """(?m)^(\w+\.\w+ +\d|\{"name":.*"value":\d)"""),
         // Its first measure takes minutes, so it only starts.
-        ["bench room"] = new(Says: "each figure is the median"),
+        ["bench play"] = new(Says: "each figure is the median"),
         ["bots"] = new("--count 2 --seconds 2", Bare: "URL"),
         ["browser"] = new(),
         ["call crowd_village"] = new("--url URL --data DATA", HasVillage: true),

@@ -86,7 +86,8 @@ public sealed partial class Rts : Game
         {
             var (x, y, hits) = ((int)unit.X, (int)unit.Y, 0);
             var (wayX, wayY) = (unit.ToX - x, unit.ToY - y);
-            if ((int)MathF.Sqrt(((float)wayX * wayX) + ((float)wayY * wayY)) is > Speed and var distance)
+            var distance = DeterministicMath.ToInt(MathF.Sqrt(((float)wayX * wayX) + ((float)wayY * wayY)));
+            if (distance > Speed)
                 (x, y) = (x + (wayX * Speed / distance), y + (wayY * Speed / distance));
             for (var at = first[CellOf(unit)]; at != 0; at = next[at - 1])
             {

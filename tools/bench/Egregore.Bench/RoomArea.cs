@@ -62,7 +62,7 @@ public sealed class RoomArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 440);
+        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 480);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(

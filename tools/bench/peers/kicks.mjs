@@ -1,5 +1,5 @@
-// Two pages of Football in Chromium, as Play/Kicks.cs has two native clients. For each line of its input, one presses the
-// space bar, and this prints when each page has drawn the ball in another place:
+// Two pages of Football in Chromium, as Play/Kicks.cs has two native clients. For each line of its input, one presses
+// the space bar, and this prints when each page has drawn the ball in another place:
 //   {"KickerMs", "KickerFrames", "RivalMs", "IsLinked"}
 //
 //   node kicks.mjs URL SETUP_AS_JSON
@@ -15,7 +15,10 @@ function watchBall() {
   const [BALL_RADIUS, WHITE, VISIBLE_UNITS] = [0.5, '#ffffff', 0.05];
   const { arc } = CanvasRenderingContext2D.prototype;
   let [frames, onMoved] = [0, null];
-  addEventListener('keydown', ({ timeStamp }) => ([window.pressedMs, frames] = [performance.timeOrigin + timeStamp, 0]));
+  addEventListener(
+    'keydown',
+    ({ timeStamp }) => ([window.pressedMs, frames] = [performance.timeOrigin + timeStamp, 0]),
+  );
   CanvasRenderingContext2D.prototype.arc = function (x, y, radius, ...angles) {
     arc.call(this, x, y, radius, ...angles);
     if (radius !== BALL_RADIUS || this.fillStyle !== WHITE) return;
@@ -50,10 +53,13 @@ const pages = [await open('Kicker'), await open('Rival')];
 const [kicker, rival] = pages;
 const isLinked = () => world.players[1]?.way === 'direct';
 if (SnapshotHz === null) await rival.waitForFunction(isLinked);
+// The rival runs to and fro, so that there are rollbacks as in a match.
+await rival.evaluate(() => world.move(() => ({ x: 0, y: performance.now() % 500 < 250 ? 1 : -1, kick: 0 })));
 console.log('playing');
 
 while (!(await lines.next()).done) {
   await kicker.evaluate(() => world.placeBall());
+  await Promise.all(pages.map((page) => page.waitForFunction(() => Math.abs(world.discs.get(8)?.at.x) < 0.01)));
   await setTimeout(SETTLE_MS);
   await Promise.all(pages.map((page) => page.evaluate(() => watch())));
   await setTimeout(50 + 50 * Math.random());
@@ -63,7 +69,10 @@ while (!(await lines.next()).done) {
   await setTimeout(RELEASE_MS);
   const pressedMs = await kicker.evaluate(() => pressedMs);
   const [KickerMs, RivalMs] = [own.atMs - pressedMs, other.atMs - pressedMs];
-  if (Math.min(KickerMs, RivalMs) < 0) throw new Error('The ball does not rest before the kick: the machine is too busy.');
-  console.log(JSON.stringify({ KickerMs, KickerFrames: own.frames, RivalMs, IsLinked: await rival.evaluate(isLinked) }));
+  if (Math.min(KickerMs, RivalMs) < 0)
+    throw new Error('The ball does not rest before the kick: the machine is too busy.');
+  console.log(
+    JSON.stringify({ KickerMs, KickerFrames: own.frames, RivalMs, IsLinked: await rival.evaluate(isLinked) }),
+  );
 }
 await browser.close();

@@ -13,8 +13,8 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
 
     private const double DollarsPerGigabyte = 0.09;
     private const double DollarsPerCoreHour = 0.04;
-    private const int WarmUpMs = 12_000;
-    private const int WindowMs = 5_000;
+    private const int WarmUpMs = 10_000;
+    private const int WindowMs = 4_000;
 
     // Replays come in bursts, so their match must be long enough for several goals.
     private const int ReplayWindowMs = 20_000;
@@ -44,11 +44,15 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
                 .Select(count =>
                     $"{Rate(count.Value - from.Bots.Counts.GetValueOrDefault(count.Key)):0.###} {count.Key}"
                 );
+            var (tcpBytes, packets) = (
+                Rate(to.Sent.TcpBytes - from.Sent.TcpBytes),
+                Rate(to.Sent.Packets - from.Sent.Packets)
+            );
             var note =
-                $"for each player and second of {seconds:0}: {bytes:0} bytes ({Rate(to.Sent.TcpBytes - from.Sent.TcpBytes):0} over TCP) "
-                + $"in {Rate(to.Sent.Packets - from.Sent.Packets):0.#} packets, {cpuMs:0.00} ms of CPU, {string.Join(", ", counts)}; "
+                $"for each player and second, over {seconds:0} s: {bytes:0} bytes ({tcpBytes:0} over TCP) "
+                + $"in {packets:0.#} packets, {cpuMs:0.00} ms of CPU, {string.Join(", ", counts)}; "
                 + $"{to.Bots.Connected} of {setup.Players} players have kept their links";
-            context.Log($"{setup.Json}: {note}");
+            context.Log($"{setup}: {note}");
             return new Bill(bytes, cpuMs, note);
 
             double Rate(double amount) => amount / seconds / setup.Players;

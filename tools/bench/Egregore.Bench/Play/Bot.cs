@@ -4,7 +4,7 @@ using Egregore.Client;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>A player at a keyboard. It runs 60 frames a second, and changes its mind about four times a second.</summary>
+/// <summary>A player at a keyboard. It runs 60 frames a second, and decides about four times a second.</summary>
 internal abstract class Bot(GameClient client, int seed)
 {
     private const int ReactionMsMin = 150;

@@ -11,10 +11,12 @@ namespace Egregore.Bench.Play;
 /// </summary>
 internal sealed class Kicks(GameClient[] clients)
 {
-    private const int KicksPerRepeat = 10;
-    private const int WarmUpKicks = 12;
+    private const int KicksPerRepeat = 8;
     private const int BallId = 8;
     private const int FrameUs = 1_000_000 / Frames.RateHz;
+
+    // The stalls of a start raise the lead, which falls slowly. Pages stall longer, and get twice as many.
+    private const int WarmUpKicks = 12;
 
     // Screens are in step neither with each other nor with the ticks.
     private const int DriftUs = 100;
@@ -24,6 +26,9 @@ internal sealed class Kicks(GameClient[] clients)
 
     // A key that is still down would kick the ball as soon as it is placed.
     private const int ReleaseUs = 100_000;
+
+    // The rival runs to and fro, so that there are rollbacks as in a match.
+    private const int TurnUs = 250_000;
 
     // About a pixel in a window that is 1,000 pixels wide.
     private const float VisibleUnits = 0.05f;
@@ -40,12 +45,12 @@ internal sealed class Kicks(GameClient[] clients)
                 : [.. NetProgram.Command, "kicks", setup.Json],
             async (_, players, _) =>
             {
-                var warmUps = context.Scaled(WarmUpKicks);
+                var warmUps = context.Scaled(setup.Part == PlayPart.Chromium ? 2 * WarmUpKicks : WarmUpKicks);
                 var kicks = new Kick[warmUps + context.Scaled(context.Repeats * KicksPerRepeat)];
                 for (var i = 0; i < kicks.Length; i++)
                     kicks[i] = await NetProgram.AskAsync<Kick>(players, cancellation).ConfigureAwait(false);
                 context.Log(
-                    $"{setup.Json}: {string.Join(' ', kicks.Select(one => $"{one.KickerMs:0}/{one.RivalMs:0}"))}"
+                    $"{setup}, ms of kicker/rival: {string.Join(' ', kicks.Select(one => $"{one.KickerMs:0}/{one.RivalMs:0}"))}"
                 );
                 return kicks[warmUps..];
             },
@@ -107,6 +112,7 @@ internal sealed class Kicks(GameClient[] clients)
         Libc.WaitUntil(_frameAtUs[index]);
         _frameAtUs[index] =
             Math.Max(_frameAtUs[index], Libc.NowUs - FrameUs) + FrameUs + (index == 0 ? DriftUs : -DriftUs);
+        clients[1].Move(new SetPiece.Pad(0, (sbyte)(Libc.NowUs / TurnUs % 2 == 0 ? 1 : -1), 0));
         clients[index].Update();
         _isMoved[index] = clients[index]
             .Smoothed<SetPiece.Disc, int>()

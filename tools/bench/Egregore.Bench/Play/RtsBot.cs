@@ -3,7 +3,7 @@ using Egregore.Client;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>About three times in two seconds, it selects 20 to 100 units around one, and sends them somewhere.</summary>
+/// <summary>About 1.5 times a second, it selects 20 to 100 units around one, and sends them somewhere.</summary>
 internal sealed class RtsBot(GameClient client, int seed) : Bot(client, seed)
 {
     private Dictionary<int, Rts.Unit> _seen = [];
