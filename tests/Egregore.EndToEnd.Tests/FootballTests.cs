@@ -118,6 +118,12 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
                 "world.replay({ file: new Blob(['x']) }).catch((e) => `${e.code}: ${e.message}`)"
             )
         );
+
+        // A live replay plays on beyond the file that it began with.
+        var endMs = await bob.EvaluateAsync<double>(
+            "world.replay({ live: true }).then((one) => (window.live = one).endMs)"
+        );
+        await bob.UntilAsync($"live.timeMs > {endMs + 5_000} && live.isPlaying && live.discs.size === 5");
         Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
         Assert.Empty(bob.Errors);
     }

@@ -10,7 +10,8 @@ public sealed partial class Football
     [Reducer]
     private void PlaceBall(ReducerContext ctx)
     {
-        KickOff();
-        Discs.Put(new Disc(0, new Vec(0.1f - KickReach, 0)));
+        foreach (var disc in Discs.Rows)
+            Discs.Put(AtHome(disc.Id));
+        Discs.Put(AtHome(0) with { At = new Vec(-1.5f, 0) });
     }
 }

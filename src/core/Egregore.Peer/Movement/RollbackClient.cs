@@ -22,10 +22,14 @@ public sealed class RollbackClient
     private const double DelaySlewRate = 0.02;
     private const int AveragedRollbacks = 8;
 
+    // After this long without a rollback, earlier ones no longer call for input delay.
+    private const int QuietMs = 3_000;
+
     private readonly ClientCore _client;
     private readonly Func<PeerId, bool> _isOnTime;
     private readonly byte[] _payload;
     private double _depthMs;
+    private long _rolledBackMs;
 
     internal RollbackClient(ClientCore client)
     {
@@ -61,6 +65,8 @@ public sealed class RollbackClient
     internal void Advance(double nowMs, double passedMs)
     {
         var (player, stepMs) = (_client.Player, DelaySlewRate * passedMs);
+        if (_client.NowMs - _rolledBackMs > QuietMs)
+            _depthMs = 0;
         var delayMs = Math.Clamp(_depthMs - DepthMsMax, 0, InputDelayMsMax);
         InputDelayMs += Math.Clamp(delayMs - InputDelayMs, -stepMs, stepMs);
         Run(Math.Min(player.Tick, _client.Clock.TickAt((long)(nowMs + player.Lead.OffsetMs - InputDelayMs))));
@@ -119,7 +125,7 @@ public sealed class RollbackClient
             // No input is honestly later than the server's copy, so a peer cannot impose more delay than that.
             var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _client.TruthRttMs + (2 * TickMs));
             _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
-            (Rollbacks, RepeatedTicks) = (Rollbacks + 1, RepeatedTicks + ticks);
+            (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _client.NowMs);
             Replica.Advance(Replica.Tick);
             _client.Cache.RaiseChanges(-_client.Clock.TimeOf(Replica.Tick));
         }

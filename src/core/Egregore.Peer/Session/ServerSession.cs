@@ -208,7 +208,8 @@ internal sealed class ServerSession(ClientCore client)
         if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)nowMs)
             return;
         var rtt = Math.Max(0, nowMs - (long)pong.Sent);
-        RttMs = RttMs < 0 ? rtt : RttMs + ((rtt - RttMs) / 4);
+        // A page that stalls while it starts inflates the first samples, and pings are rare.
+        RttMs = RttMs < 0 || 2 * rtt < RttMs ? rtt : RttMs + ((rtt - RttMs) / 4);
         // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
         var most = (long)pong.Received - (long)pong.Sent;
         client.Player.Lead.AddSample(most);

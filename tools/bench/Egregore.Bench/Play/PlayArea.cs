@@ -20,7 +20,7 @@ public sealed class PlayArea : IBenchArea
         new(
             "the bill and the latency of three games, beside a central server",
             "Linux, root, ip, Node, Chromium, built pages",
-            Seconds: 480
+            Seconds: 540
         );
 
     /// <inheritdoc/>
@@ -32,9 +32,12 @@ public sealed class PlayArea : IBenchArea
         await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
         foreach (var part in context.PlayPart is { } only ? [only] : Enum.GetValues<PlayPart>())
         {
-            var measures = part is PlayPart.Outcome or PlayPart.Chromium
-                ? LatencyAsync(context, new Setup(part), cancellation)
-                : CostAsync(context, new Setup(part), cancellation);
+            var measures = part switch
+            {
+                PlayPart.Outcome or PlayPart.Chromium => LatencyAsync(context, new Setup(part), cancellation),
+                PlayPart.Resimulate => Resimulation.RunAsync(context, cancellation),
+                _ => CostAsync(context, new Setup(part), cancellation),
+            };
             await foreach (var measure in measures.ConfigureAwait(false))
                 yield return measure;
         }

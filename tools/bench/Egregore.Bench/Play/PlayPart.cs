@@ -17,4 +17,7 @@ public enum PlayPart
 
     /// <summary>The latency of a kick, between pages.</summary>
     Chromium,
+
+    /// <summary>The time that a rollback takes in a page.</summary>
+    Resimulate,
 }

@@ -77,6 +77,17 @@ internal sealed record Setup(PlayPart Part)
         }
     }
 
+    public static ServerOptions OptionsOf(Game game, string url, string data, string pages) =>
+        ServerOptions.Read(new ConfigurationBuilder().Build(), ServerModules.Of(game), pages) with
+        {
+            Url = url,
+            DataFolder = data,
+            Log = false,
+            // All clients have one address, and join at once.
+            RequestUnitsPerSecond = 1_000_000,
+            ConnectionsPerAddressMax = 2 * game.PlayersMax,
+        };
+
     /// <summary>The server's process. It reports its CPU time in seconds.</summary>
     public async Task ServeAsync(string data)
     {
@@ -85,15 +96,7 @@ internal sealed record Setup(PlayPart Part)
             Part == PlayPart.Chromium
                 ? Path.GetFullPath("../../../games/Football/wwwroot", BenchContext.FindPeers(AppContext.BaseDirectory))
                 : "";
-        var options = ServerOptions.Read(new ConfigurationBuilder().Build(), ServerModules.Of(game), pages) with
-        {
-            Url = LossyLink.Url,
-            DataFolder = data,
-            Log = false,
-            // All clients have one address, and join at once.
-            RequestUnitsPerSecond = 1_000_000,
-            ConnectionsPerAddressMax = 2 * Players,
-        };
+        var options = OptionsOf(game, LossyLink.Url, data, pages);
         if (SnapshotHz is { } rateHz)
         {
             // As with `serve --full-rate`, each snapshot has every player in sight.

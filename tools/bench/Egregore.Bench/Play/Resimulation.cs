@@ -1,0 +1,62 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Egregore.Bench.Net;
+using Egregore.Bench.Strategy;
+using Egregore.Client;
+using Egregore.Server;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>
+/// How long a page takes to roll back eight ticks, repeat them, and collect the changed rows. It runs the interpreter
+/// in Chromium, in a full room; tools/bench/peers/resimulate.mjs drives it.
+/// </summary>
+internal static class Resimulation
+{
+    private const int Ticks = 8;
+
+    public static async IAsyncEnumerable<Measure> RunAsync(
+        BenchContext context,
+        [EnumeratorCancellation] CancellationToken cancellation
+    )
+    {
+        TabArea.RequirePages(context, "Football");
+        await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
+        yield return await MeasureAsync(() => new Football(), context, cancellation).ConfigureAwait(false);
+        yield return await MeasureAsync(() => new Rts(), context, cancellation).ConfigureAwait(false);
+    }
+
+    private static async Task<Measure> MeasureAsync(Func<Game> create, BenchContext context, CancellationToken stop)
+    {
+        var (game, data) = (create(), Directory.CreateTempSubdirectory("egregore-bench-"));
+        var others = new List<GameClient>();
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            var options = Setup.OptionsOf(game, "http://127.0.0.1:0", data.FullName, pages: "");
+            await using var server = await EgregoreServer.StartAsync(game, options, null, stop).ConfigureAwait(false);
+            while (others.Count < game.PlayersMax - 1)
+                others.Add(await GameClient.JoinAsync(server.Address, create(), null, stop).ConfigureAwait(false));
+            var frames = Frames.RunAsync(others.Count, index => others[index].Update(), ended.Token);
+            string[] arguments = ["resimulate.mjs", $"{server.Address}", $"{Ticks}", $"{context.Scaled(10_000)}"];
+            await using var page = ChildProcess.Start("node", arguments, context.PeersDirectory);
+            var line = await page.ReadAsync("[", NetProgram.Patience, stop).ConfigureAwait(false);
+            await ended.CancelAsync().ConfigureAwait(false);
+            await frames.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            foreach (var other in others)
+                await other.DisposeAsync().ConfigureAwait(false);
+            var times = JsonSerializer.Deserialize<double[]>(line)!;
+            return Measure.Alone(
+                $"play.{game.Name}_resimulate_ms",
+                "ms",
+                Figure.Of(times),
+                $"{Ticks} ticks with {game.PlayersMax} players, in Chromium's interpreter; {times.Length} samples"
+            );
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            data.Delete(recursive: true);
+        }
+    }
+}
