@@ -49,9 +49,8 @@ internal sealed class Kicks(GameClient[] clients)
                 var kicks = new Kick[warmUps + context.Scaled(context.Repeats * KicksPerRepeat)];
                 for (var i = 0; i < kicks.Length; i++)
                     kicks[i] = await NetProgram.AskAsync<Kick>(players, cancellation).ConfigureAwait(false);
-                context.Log(
-                    $"{setup}, ms of kicker/rival: {string.Join(' ', kicks.Select(one => $"{one.KickerMs:0}/{one.RivalMs:0}"))}"
-                );
+                var times = kicks.Select(one => $"{one.KickerMs:0}/{one.RivalMs:0}");
+                context.Log($"{setup}, ms of kicker/rival: {string.Join(' ', times)}");
                 return kicks[warmUps..];
             },
             cancellation

@@ -20,7 +20,7 @@ public sealed class PlayArea : IBenchArea
         new(
             "the bill and the latency of three games, beside a central server",
             "Linux, root, ip, Node, Chromium, built pages",
-            Seconds: 480
+            Seconds: 510
         );
 
     /// <inheritdoc/>
