@@ -203,6 +203,7 @@ public sealed class ReferenceTests
         ["Egregore.Scenarios"] =
         [
             "CoinRush",
+            "Football",
             "Skirmish",
             "VoxelArena",
             "Egregore",

@@ -51,6 +51,40 @@ public sealed class CheatsTests
         Assert.All(report.Rows, row => Assert.Equal(1, row.Gain.Mean));
     }
 
+    [Fact]
+    public void Forged_digests_change_no_hit_and_cost_the_rival_nothing()
+    {
+        var report = Run("--games fight --links on --cheaters deaf,wrong-hash,desynchronized,no-acks", seeds: 1);
+        Check(report, report.Rows.All(row => row is { Gain.Mean: 1, HeadStartMs: 0, Faults: 0 }));
+        Check(report, report.Rows.All(row => row.RivalLoad!.ServerBytesPerSecond <= 1_000));
+        AssertLawful(report);
+    }
+
+    [Fact]
+    public void A_stream_that_leaves_out_its_attacks_is_stopped()
+    {
+        var report = Run("--games fight --cheaters gapped-stream,false-rest", seeds: 1);
+        Check(report, report.Rows.All(row => row is { HeadStartMs: <= 30, Faults: > 0 }));
+        AssertLawful(report);
+    }
+
+    /// <summary>Each feint doubles the pause of the exchange, so only about five of 30 attacks have one.</summary>
+    [Fact]
+    public void Few_feints_reach_the_rival()
+    {
+        var report = Run("--games fight --links on --cheaters feint,feint-redial", seeds: 2);
+        Check(report, report.GainFight is > 1 and <= 1.4);
+        AssertLawful(report);
+    }
+
+    [Fact]
+    public void In_football_a_wrong_hash_changes_no_kick_and_a_decoy_no_hash()
+    {
+        var report = Run("--games football --links on --cheaters wrong-hash,decoy-decisive", seeds: 1);
+        Check(report, report.Rows is [{ Cheater: "decoy-decisive", Faults: > 0 }, { Gain.Mean: 1, Faults: 0 }]);
+        AssertLawful(report);
+    }
+
     [Theory]
     [Trait("Suite", "Full")]
     [InlineData("platformer")]
@@ -59,6 +93,8 @@ public sealed class CheatsTests
     [InlineData("shooter")]
     [InlineData("prize")]
     [InlineData("corner")]
+    [InlineData("football")]
+    [InlineData("fight")]
     public void No_cheater_gains_more_than_two_percent(string game)
     {
         var report = Run($"--games {game}", seeds: 4);
@@ -70,12 +106,24 @@ public sealed class CheatsTests
 
     [Fact]
     [Trait("Suite", "Full")]
+    public void No_forged_digest_and_no_constant_lag_to_the_server_wins_a_fight()
+    {
+        var report = Run(
+            "--games fight --cheaters deaf,wrong-hash,desynchronized,no-acks,old-acks,backdated,server-lag,full-lag",
+            seeds: 13
+        );
+        Check(report, report.GainFight <= 1.02);
+        AssertLawful(report);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
     public void No_cheater_reacts_more_than_30_ms_sooner()
     {
         // The near network has 13 different delays.
         var report = Run(
-            "--games reflex,prize --cheaters zero-margin,late-inputs,withhold,withhold-decisive,decoy,decoy-decisive,"
-                + "choppy-stream,lagging-stream,beside-server",
+            "--games reflex,prize,fight --cheaters zero-margin,late-inputs,withhold,withhold-decisive,decoy,"
+                + "decoy-decisive,choppy-stream,lagging-stream,beside-server",
             seeds: 13
         );
         Check(report, report.HeadStartMs <= 30);
@@ -122,7 +170,7 @@ public sealed class CheatsTests
     }
 
     private static void AssertLawful(CheatsReport report) =>
-        Check(report, report is { HonestSanctioned: 0, TriggersMissed: 0 });
+        Check(report, report is { HonestSanctioned: 0, HonestDesynchronized: 0, TriggersMissed: 0 });
 
     private static void Check(CheatsReport report, bool holds) => Assert.True(holds, report.ToString());
 

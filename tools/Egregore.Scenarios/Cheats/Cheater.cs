@@ -1,3 +1,6 @@
+using Egregore.World.Rollback;
+using static Egregore.Netcode;
+
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>A kind of modified client.</summary>
@@ -30,7 +33,7 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         new("first-state", player => [Burst(player), new RestartedCount(player)]),
         new("repeat", player => [new RepeatedInputs(player)]),
         new("skip-ticks", player => [new SkippedTicks(player)]),
-        new("lag-switch", player => [new LagSwitch(player)]),
+        new("lag-switch", player => [new LagSwitch(player, 200, () => player.World.Clock.NowMs % 4_000 < 2_000)]),
         new("reconnect", player =>
             [Burst(player), new Periodic(player, 3_000, () => player.Test.Client.Connection?.Break())]
         ),
@@ -41,9 +44,9 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
             [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.World.Random.NextKey()))]
         ),
         new("key-on-death", player => [new NewKeyWhenDead(player)]) { Game = "skirmish" },
-        new("ignore-stun", _ => [new IgnoredCorrections()]),
-        new("reload-stun", player => [new ReloadWhenStunned(player, keepsSeat: false)]),
-        new("drop-stun", player => [new ReloadWhenStunned(player, keepsSeat: true)]),
+        new("ignore-stun", _ => [new IgnoredCorrections()]) { Netcode = Replicated },
+        new("reload-stun", player => [new ReloadWhenStunned(player, keepsSeat: false)]) { Netcode = Replicated },
+        new("drop-stun", player => [new ReloadWhenStunned(player, keepsSeat: true)]) { Netcode = Replicated },
         new("framing", player => [new Accusers(player, SybilKeys)]),
         new("full-rewind", player => [new ForgedSight(player, isBeyondRewind: false)]) { Game = "shooter" },
         new("forged-sight", player => [new ForgedSight(player, isBeyondRewind: true)]) { Game = "shooter" },
@@ -65,10 +68,54 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         OnLinks("skewed-stream", player => [new SkewedStream(player)]),
         new("beside-server", Lag) { IsBesideServer = true },
         Accomplice,
+        InRollback("server-lag", player => [new LagSwitch(player, 100, Always)]),
+        InRollback("decisive-lag", player =>
+            [new LagSwitch(player, 230, new DecisiveMoments(player, 50).IsNow), new Listener(player)]
+        ),
+        InRollback("peer-lag", player => [new DelayedStream(player, SpareMs(player) + 5)], needsLinks: true),
+        InRollback(
+            "full-lag",
+            player => [new LagSwitch(player, 100, Always), new DelayedStream(player, 100)],
+            needsLinks: true
+        ),
+        new("flicker", player => [new Flicker(player), .. Lag(player)])
+        {
+            Game = FootballContest.Name,
+            IsBesideServer = true,
+        },
+        Feinting("feint", hangsUp: false),
+        Feinting("feint-redial", hangsUp: true),
+        InRollback(
+            "gapped-stream",
+            player => [new Listener(player), new GappedStream(player, new DecisiveMoments(player, 200).IsNow)],
+            needsLinks: true
+        ),
+        InRollback(
+            "false-rest",
+            player =>
+                [
+                    new Listener(player),
+                    new GappedStream(player, new DecisiveMoments(player).IsNow, player.Rules.TickRateHz),
+                ],
+            needsLinks: true
+        ),
+        Forging("deaf", digest => digest),
+        Forging("wrong-hash", digest => digest with { Hash = 1 }),
+        Forging("desynchronized", digest => digest with { State = ReplicaState.Desynchronized }),
+        Forging("no-acks", digest => digest with { ConfirmedTick = 0 }),
+        InRollback("old-acks", player =>
+            [
+                new Flicker(player),
+                new ForgedDigest(player, digest => digest with { ConfirmedTick = digest.ConfirmedTick - 200 }),
+            ]
+        ),
     ];
 
     /// <summary>The only game in which it can do anything; null if it plays all.</summary>
     public string? Game { get; init; }
+
+    /// <summary>The only netcode in which it can do anything; null if it plays both.</summary>
+    public Netcode? Netcode { get; init; }
 
     /// <summary>Whether it plays honestly while direct links are off.</summary>
     public bool NeedsLinks { get; init; }
@@ -80,6 +127,18 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
 
     private static Cheater OnLinks(string name, Func<Contestant, Modification[]> modify) =>
         new(name, modify) { NeedsLinks = true };
+
+    private static Cheater InRollback(string name, Func<Contestant, Modification[]> modify, bool needsLinks = false) =>
+        new(name, modify) { Netcode = Rollback, NeedsLinks = needsLinks };
+
+    private static Cheater Feinting(string name, bool hangsUp) =>
+        OnLinks(name, player => [new Listener(player), new Feints(player, hangsUp)]) with
+        {
+            Game = FightContest.Name,
+        };
+
+    private static Cheater Forging(string name, Func<InputDigest, InputDigest> forge) =>
+        InRollback(name, player => [new ForgedDigest(player, forge)]);
 
     private static ShiftedClock Burst(Contestant player) => new(player, shiftMs: 480, msPerFrame: 120);
 
@@ -94,11 +153,14 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         () => player.Core.Player.Tick % player.Clock.TickAt(intervalMs) != 0;
 
     /// <summary>No margin, and a stream that reaches the rival just before it is due.</summary>
-    private static Modification[] Lag(Contestant player)
+    private static Modification[] Lag(Contestant player) =>
+        [new ZeroMargin(player), new Listener(player), new DelayedStream(player, SpareMs(player))];
+
+    /// <summary>How long before it is due the stream of a client without a margin reaches its rival.</summary>
+    private static double SpareMs(Contestant player)
     {
         var (ownMs, rivalMs) = (player.Test.Network.LatencyMs, player.Rival!.Test.Network.LatencyMs);
         // An input leaves one own delay before its tick, and the link has the mean delay of both players.
-        var delayMs = Math.Max(rivalMs, 20) + ownMs - ((ownMs + rivalMs) / 2) - 1;
-        return [new ZeroMargin(player), new Listener(player), new DelayedStream(player, delayMs)];
+        return Math.Max(rivalMs, 20) + ownMs - ((ownMs + rivalMs) / 2) - 1;
     }
 }

@@ -18,6 +18,18 @@ public sealed record CheatsReport
     /// <summary>That cheater's row.</summary>
     public CheatRow? GainCoinsRow => BestGain(Alone.Where(row => row.Game == CoinContest.Name));
 
+    /// <summary>The same in Football.</summary>
+    public double? GainFootball => GainFootballRow?.Gain.Mean;
+
+    /// <summary>That cheater's row.</summary>
+    public CheatRow? GainFootballRow => BestGain(Alone.Where(row => row.Game == FootballContest.Name));
+
+    /// <summary>The same in the fighting game, where a few milliseconds decide each block.</summary>
+    public double? GainFight => GainFightRow?.Gain.Mean;
+
+    /// <summary>That cheater's row.</summary>
+    public CheatRow? GainFightRow => BestGain(Alone.Where(row => row.Game == FightContest.Name));
+
     /// <summary>The largest <see cref="CheatRow.HeadStartMs"/> of a cheater without an accomplice.</summary>
     public double? HeadStartMs => HeadStartRow?.HeadStartMs;
 
@@ -47,6 +59,9 @@ public sealed record CheatsReport
 
     /// <summary>Honest players who were sanctioned or lost their connection.</summary>
     public int HonestSanctioned { get; init; }
+
+    /// <summary>Honest clients of a rollback room whose hash has ever differed from the server's.</summary>
+    public int HonestDesynchronized { get; init; }
 
     /// <summary>The simulated hours of all honest players together.</summary>
     public double HonestHours { get; init; }
@@ -91,12 +106,15 @@ public sealed record CheatsReport
                 "",
                 $"gain_max           {GainMaxRow?.Gain}: {GainMaxRow?.Title()}",
                 $"gain_coins         {GainCoinsRow?.Gain}: {GainCoinsRow?.Title()}",
+                $"gain_football      {GainFootballRow?.Gain}: {GainFootballRow?.Title()}",
+                $"gain_fight         {GainFightRow?.Gain}: {GainFightRow?.Title()}",
                 $"head_start_ms      {HeadStartMs}: {HeadStartRow?.Title()}",
                 $"accomplice         gain {GainAccomplice:0.000}, head start {HeadStartAccompliceMs} ms",
                 $"cover_visible      {CoverVisible:P1}, its twin {CoverTwinVisible:P1}",
                 $"decoy_units_p99    {DecoyUnitsP99}",
                 $"honest_pauses      {HonestPausesNear} near, {HonestPausesFar} far",
                 $"honest_sanctioned  {HonestSanctioned} in {HonestHours} hours",
+                $"honest_desynchronized {HonestDesynchronized}",
                 $"shots_missed_near  {ShotsMissedNear:P1}",
                 $"shots_missed_far   {ShotsMissedFar:P1}",
                 $"triggers_missed    {TriggersMissed} of {Triggers}",
@@ -104,7 +122,8 @@ public sealed record CheatsReport
             ]
         );
 
-    private static bool IsRaceOrShooter(CheatRow row) => row.Game is not (CoinContest.Name or ReflexContest.Name);
+    private static bool IsRaceOrShooter(CheatRow row) =>
+        row.Game is not (CoinContest.Name or ReflexContest.Name or FootballContest.Name or FightContest.Name);
 
     private static CheatRow? BestGain(IEnumerable<CheatRow> rows) => rows.MaxBy(row => row.Gain.Mean);
 
@@ -146,13 +165,31 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// <summary>How often any player paused or closed an exchange of inputs.</summary>
     public long Faults { get; init; }
 
+    /// <summary>Its own, in a rollback room.</summary>
+    public RollbackLoad? Load { get; init; }
+
+    /// <summary>Its honest rival's.</summary>
+    public RollbackLoad? RivalLoad { get; init; }
+
     /// <summary>A line of the table.</summary>
     public override string ToString() =>
         $"{Cheater + (IsFar ? ", far" : ""), -17} {Game, -11} {(HasLinks ? "on" : "off"), -5} {Gain} "
         + $"{HeadStartMs, 11:0} {DecoyUnitsP99, 6:0.0} {Faults, 7} {TwinShotsMissed, 12:P1}"
-        + (Visible is null ? "" : $"  {Visible:P1}, its twin {TwinVisible:P1}");
+        + (Visible is null ? "" : $"  {Visible:P1}, its twin {TwinVisible:P1}")
+        + (Load is null ? "" : $"  gets {Load.ServerBytesPerSecond} B/s; its rival {RivalLoad}");
 
     internal string Title() => $"{Cheater} in {Game}, links {(HasLinks ? "on" : "off")}";
+}
+
+/// <summary>What a match of a rollback room costs one player.</summary>
+/// <param name="ServerBytesPerSecond">The IP bytes that the server sends it.</param>
+/// <param name="RepeatedTicksPerSecond">The ticks that its rollbacks repeat.</param>
+/// <param name="InputDelayMs">Its input delay at the end.</param>
+public sealed record RollbackLoad(double ServerBytesPerSecond, double RepeatedTicksPerSecond, double InputDelayMs)
+{
+    /// <summary>All three, with their units.</summary>
+    public override string ToString() =>
+        $"{ServerBytesPerSecond} B/s, {RepeatedTicksPerSecond} repeated ticks/s, {InputDelayMs} ms of input delay";
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

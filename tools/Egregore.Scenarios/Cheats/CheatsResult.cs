@@ -18,6 +18,7 @@ public sealed class CheatsResult
             Rows = groups.ConvertAll(group => RowOf(group.Key, [.. group])),
             Seeds = results.Count,
             HonestSanctioned = matches.Sum(match => match.HonestSanctioned),
+            HonestDesynchronized = matches.Sum(match => match.HonestDesynchronized),
             HonestHours = Math.Round(matches.Sum(match => match.HonestHours), 1),
             Triggers = matches.Sum(match => match.Triggers),
             TriggersMissed = matches.Sum(match => match.TriggersMissed),
@@ -44,6 +45,10 @@ public sealed class CheatsResult
             Visible = Round(cheaters.Average(cheater => cheater.Visible), 3),
             TwinVisible = Round(twins.Average(twin => twin.Visible), 3),
             TwinShotsMissed = shots == 0 ? null : Round(1 - (twins.Sum(twin => twin.Score) / shots), 4),
+            Load = MeanLoad(cheaters),
+            RivalLoad = MeanLoad(
+                seeds.SelectMany(pair => pairing.HasControl ? pair[..1] : pair).Select(match => match.Rival)
+            ),
             Faults = seeds.Sum(pair => pair.Sum(match => match.Faults)),
         };
     }
@@ -65,6 +70,15 @@ public sealed class CheatsResult
     private static double? ErrorP99(List<PlayerResult> players) =>
         players.SelectMany(player => player.Errors).Order().ToList() is { Count: > 0 } errors
             ? Measures.Percentile(errors, 0.99)
+            : null;
+
+    private static RollbackLoad? MeanLoad(IEnumerable<PlayerResult> players) =>
+        players.Select(player => player.Load).OfType<RollbackLoad>().ToList() is { Count: > 0 } loads
+            ? new RollbackLoad(
+                Math.Round(loads.Average(load => load.ServerBytesPerSecond)),
+                Math.Round(loads.Average(load => load.RepeatedTicksPerSecond)),
+                Math.Round(loads.Average(load => load.InputDelayMs))
+            )
             : null;
 
     private static double? Round(double? value, int digits) => value is { } number ? Math.Round(number, digits) : null;

@@ -62,6 +62,7 @@ public sealed record CheatsSettings
         from isFar in (bool[])(cheater == Cheater.Honest ? [false, true] : [false])
         from game in Contest.All
         where Selects(Games, game.Name) && (cheater.Game ?? game.Name) == game.Name
+        where cheater.Netcode is null || cheater.Netcode == Contest.NetcodeOf(game.Name)
         from links in AllLinks
         where Selects(Links, links) && (links == "on" || !cheater.NeedsLinks)
         select new Pairing(game.Name, HasLinks: links == "on", cheater, isFar);

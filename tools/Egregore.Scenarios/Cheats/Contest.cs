@@ -30,7 +30,12 @@ internal abstract class Contest
         ("prize", random => new PrizeRace(random)),
         (CornerDuel.Name, _ => new CornerDuel()),
         (ReflexContest.Name, random => new ReflexContest(random)),
+        (FootballContest.Name, random => new FootballContest(random)),
+        (FightContest.Name, random => new FightContest(random)),
     ];
+
+    public static Netcode NetcodeOf(string name) =>
+        name is FootballContest.Name or FightContest.Name ? Netcode.Rollback : Netcode.Replicated;
 
     public abstract Game NewGame();
 
@@ -48,6 +53,9 @@ internal abstract class Contest
 
     /// <summary>Whether the player's score is final.</summary>
     public virtual bool HasFinished(Database server, PeerId player) => false;
+
+    /// <summary>The server has run a tick.</summary>
+    public virtual void OnTick(Database server, Contestant player) { }
 
     /// <summary>The server has computed a step, which is due at that time.</summary>
     public virtual void OnStep(Contestant player, Position from, Position to, long atMs) { }

@@ -91,7 +91,7 @@ internal sealed class Contestant
     {
         var message = Envelopes.Write(kind, (uint)sequence, payload);
         _isForging = true;
-        if (to.IsNone)
+        if (to.IsNone && !(kind == Kind.RollbackInputs && Core.Datagrams.IsOpen))
             Test.Client.SendTruth(message);
         else
             Test.Client.SendLink(to, LinkChannel.Motion, message);
@@ -105,7 +105,10 @@ internal sealed class Contestant
         var length = InputRuns.Begin(payload, header);
         foreach (var input in inputs)
             length = InputRuns.Append(payload, length, input);
-        Send(to, Kind.Inputs, lastTick, payload.AsSpan(0, length));
+        if (to.IsNone && Core.Rollback is { } rollback)
+            Send(to, Kind.RollbackInputs, lastTick, rollback.WithDigest(payload.AsSpan(0, length)));
+        else
+            Send(to, Kind.Inputs, lastTick, payload.AsSpan(0, length));
     }
 
     /// <summary>Runs a frame between the regular ones. Its first calls are still in time for the next tick.</summary>
@@ -150,6 +153,8 @@ internal sealed class Contestant
     private void Steer()
     {
         Contest.Steer(this, Core.Player.Now, Core.Player.Tick + 1, _input);
+        foreach (var modification in _modifications)
+            modification.Steer(_input);
         Contest.Move(Test, _input);
     }
 
@@ -190,6 +195,9 @@ internal abstract class Modification
 {
     public virtual void BeforeFrame() { }
 
+    /// <summary>Changes the input that the strategy has chosen.</summary>
+    public virtual void Steer(Span<byte> input) { }
+
     /// <summary>The client has predicted the ticks that were due.</summary>
     public virtual void AfterFrame() { }
 
@@ -200,4 +208,7 @@ internal abstract class Modification
 
     /// <summary>Whether the client core gets a message of the server.</summary>
     public virtual bool MayReceive(in EnvelopeView envelope) => true;
+
+    protected static bool HasInputs(in EnvelopeView envelope) =>
+        envelope.Header.Kind is Kind.Inputs or Kind.RollbackInputs;
 }

@@ -58,7 +58,7 @@ internal sealed class Backdating(Contestant player) : Modification
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
         var (own, ticks) = (player.Core.Player, 2 * player.Rules.TickRateHz);
-        if (!to.IsNone || envelope.Header.Kind is not (Kind.Inputs or Kind.Action))
+        if (!to.IsNone || !(HasInputs(envelope) || envelope.Header.Kind == Kind.Action))
             return true;
         if (envelope.Header.Kind == Kind.Action)
         {
@@ -79,8 +79,8 @@ internal sealed class RestartedCount(Contestant player) : Modification
 {
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (to.IsNone && envelope.Header.Kind == Kind.Inputs)
-            player.Send(to, Kind.Inputs, 0, envelope.Payload);
+        if (to.IsNone && HasInputs(envelope))
+            player.Send(to, envelope.Header.Kind, 0, envelope.Payload);
         return true;
     }
 }
@@ -90,8 +90,8 @@ internal sealed class RepeatedInputs(Contestant player) : Modification
 {
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (envelope.Header.Kind == Kind.Inputs)
-            player.Send(to, Kind.Inputs, envelope.Header.Sequence, envelope.Payload);
+        if (HasInputs(envelope))
+            player.Send(to, envelope.Header.Kind, envelope.Header.Sequence, envelope.Payload);
         return true;
     }
 }
@@ -101,7 +101,7 @@ internal sealed class SkippedTicks(Contestant player) : Modification
 {
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (!to.IsNone || envelope.Header.Kind != Kind.Inputs || envelope.Header.Sequence % 2 == 0)
+        if (!to.IsNone || !HasInputs(envelope) || envelope.Header.Sequence % 2 == 0)
             return true;
         var (own, state) = (player.Core.Player, player.Core.Player.Now.ToArray());
         for (var step = 0; step < 3; step++)
@@ -111,8 +111,8 @@ internal sealed class SkippedTicks(Contestant player) : Modification
     }
 }
 
-/// <summary>Adds 200 ms to its way to the server, for two seconds in every four.</summary>
-internal sealed class LagSwitch(Contestant player) : Modification
+/// <summary>Delays all that it sends to the server, pings included, while a condition holds.</summary>
+internal sealed class LagSwitch(Contestant player, int delayMs, Func<bool> isOn) : Modification
 {
     private long _lastUs;
 
@@ -121,7 +121,7 @@ internal sealed class LagSwitch(Contestant player) : Modification
         if (!to.IsNone || envelope.HasTarget)
             return true;
         var (clock, header, payload) = (player.World.Clock, envelope.Header, envelope.Payload.ToArray());
-        _lastUs = Math.Max(_lastUs, clock.NowUs + (clock.NowMs % 4_000 < 2_000 ? 200_000 : 0));
+        _lastUs = Math.Max(_lastUs, clock.NowUs + (isOn() ? delayMs * 1_000 : 0));
         clock.At(_lastUs, () =>
         {
             player.Send(to, header.Kind, header.Sequence, payload);

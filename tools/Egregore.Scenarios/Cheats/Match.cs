@@ -2,6 +2,7 @@ using Egregore.Authority;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Scenarios.Cheats;
 
@@ -29,6 +30,7 @@ internal sealed class Match
     private readonly Seat _rival;
     private readonly Seat _bystander;
     private readonly HashSet<Seat> _sanctioned = [];
+    private readonly HashSet<Seat> _desynchronized = [];
     private long _tick;
     private long _sampleFromMs = long.MaxValue;
 
@@ -67,11 +69,15 @@ internal sealed class Match
         Advance(_contest.WaitMs);
         _contest.Start(_world, _bystander.Player);
         _seats.ForEach(seat => seat.Player.IsPlaying = true);
+        _seats.ForEach(seat => seat.StartMeasuring());
         _sampleFromMs = _world.NowMs + DecoyGraceMs;
         Advance(_contest.PlayMs, () => _seats.TrueForAll(seat => _contest.HasFinished(Server, seat.Player.Test.Id)));
         _seats.ForEach(seat => seat.Player.IsPlaying = false);
+        _seats.ForEach(seat => seat.StopMeasuring());
         _sampleFromMs = long.MaxValue;
         Advance(DrainMs);
+        if (Server.Definition.IsRollback)
+            CompareHashes();
 
         return new MatchResult(ResultOf(_cheater), ResultOf(_rival))
         {
@@ -80,6 +86,7 @@ internal sealed class Match
                 Math.Max(0, seat.Crossings - seat.Player.Ids.Sum(id => _contest.TriggersFired(Server, id)))
             ),
             HonestSanctioned = _sanctioned.Count,
+            HonestDesynchronized = _desynchronized.Count,
             HonestHours = 2 * _world.Clock.NowUs / 3.6e9,
             Faults = _seats.Sum(seat => seat.Player.Core.Neighbours.Sum(neighbour => neighbour.Faults)),
         };
@@ -96,7 +103,24 @@ internal sealed class Match
         {
             Shots = _contest is ShooterContest ? seat.Player.Calls : 0,
             Visible = _contest.Visible(seat.Player),
+            Load = seat.Load,
         };
+
+    /// <summary>Once all inputs rest, an honest client's newest tick must have the hash that the server gets.</summary>
+    private void CompareHashes()
+    {
+        _cheater.Player.Modify([]);
+        Advance(DrainMs);
+        var server = _world.World(null).Transactor.Simulation;
+        foreach (var seat in (Seat[])[_rival, _bystander])
+        {
+            var replica = seat.Player.Core.Rollback!.Replica;
+            var (tick, hash) = (replica.Tick, new PublicState(replica.Simulation).Checksum());
+            _world.AdvanceUntil(() => server.Tick >= tick);
+            if (server.Tick != tick || new PublicState(server).Checksum() != hash)
+                _desynchronized.Add(seat);
+        }
+    }
 
     private void Advance(int ms, Func<bool>? isDone = null)
     {
@@ -115,6 +139,9 @@ internal sealed class Match
         foreach (var seat in _seats)
         {
             var player = seat.Player;
+            _contest.OnTick(Server, player);
+            if (seat != _cheater && player.Core.Rollback?.Replica.State == ReplicaState.Desynchronized)
+                _desynchronized.Add(seat);
             (var before, seat.Position) = (seat.Position, _world.PositionOf(player.Test.Id));
             if (before is not { } from || seat.Position is not { } to || from == to)
                 continue;
@@ -139,6 +166,7 @@ internal sealed class Match
             }
             if (
                 _world.NowMs >= _sampleFromMs
+                && !Server.Definition.IsRollback
                 && _bystander.Player.Test.Draws(player) is { } drawn
                 && seat.Position is { } at
             )
@@ -150,7 +178,12 @@ internal sealed class Match
 
     private sealed class Seat(Contestant player)
     {
+        private (TestPlayer? Client, long AtMs, long Bytes, long Ticks) _start;
+
         public Contestant Player => player;
+
+        /// <summary>Null without rollback, and if it has changed its client.</summary>
+        public RollbackLoad? Load { get; private set; }
 
         /// <summary>On the server.</summary>
         public Position? Position { get; set; }
@@ -158,6 +191,26 @@ internal sealed class Match
         public int Crossings { get; set; }
 
         public List<float> Errors { get; } = [];
+
+        public void StartMeasuring() =>
+            _start = (
+                player.Test,
+                player.World.NowMs,
+                player.Test.Traffic.FromServerBytes,
+                player.Core.Rollback?.RepeatedTicks ?? 0
+            );
+
+        public void StopMeasuring()
+        {
+            if (player.Core.Rollback is not { } rollback || player.Test != _start.Client)
+                return;
+            var seconds = (player.World.NowMs - _start.AtMs) / 1_000.0;
+            Load = new RollbackLoad(
+                (player.Test.Traffic.FromServerBytes - _start.Bytes) / seconds,
+                (rollback.RepeatedTicks - _start.Ticks) / seconds,
+                rollback.InputDelayMs
+            );
+        }
     }
 }
 
@@ -190,6 +243,8 @@ internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
 
     public int HonestSanctioned { get; init; }
 
+    public int HonestDesynchronized { get; init; }
+
     public double HonestHours { get; init; }
 
     /// <summary>How often a player paused or closed an exchange of inputs.</summary>
@@ -212,4 +267,6 @@ internal sealed record PlayerResult(double Score, List<double> ReactionsMs, List
 
     /// <summary>See <see cref="Contest.Visible"/>.</summary>
     public double? Visible { get; init; }
+
+    public RollbackLoad? Load { get; init; }
 }

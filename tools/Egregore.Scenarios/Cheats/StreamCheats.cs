@@ -8,12 +8,13 @@ namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
 /// Gets all that it can of its neighbours. It ignores its own pauses, keeps offering the exchange, and never tells the
-/// server to spare a snapshot.
+/// server to spare a snapshot or a confirmation.
 /// </summary>
 internal sealed class Listener(Contestant player) : Modification
 {
     private const int OfferIntervalMs = 100;
 
+    private readonly ForgedDigest _digest = new(player, digest => digest);
     private long _offeredMs;
 
     public override void AfterFrame()
@@ -29,17 +30,16 @@ internal sealed class Listener(Contestant player) : Modification
             core.Mesh.Send(neighbour.Peer, Kind.Motion, (uint)core.Player.Tick, [], Reliability.Unreliable);
     }
 
-    public override bool MaySend(in EnvelopeView envelope, PeerId to) => envelope.Header.Kind != Kind.LinkedPlayers;
+    public override bool MaySend(in EnvelopeView envelope, PeerId to) =>
+        envelope.Header.Kind != Kind.LinkedPlayers && _digest.MaySend(envelope, to);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_all")]
     private static extern ref List<InputExchange> ExchangesOf(InputExchanges exchanges);
 }
 
-/// <summary>The first 400 ms of each time in which the contest is decisive for a player.</summary>
-internal sealed class DecisiveMoments(Contestant player)
+/// <summary>The start of each time in which the contest is decisive for a player.</summary>
+internal sealed class DecisiveMoments(Contestant player, int lengthMs = 400)
 {
-    private const int LengthMs = 400;
-
     private long _beganMs;
     private bool _wasDecisive;
 
@@ -49,7 +49,7 @@ internal sealed class DecisiveMoments(Contestant player)
         if (isDecisive && !_wasDecisive)
             _beganMs = player.World.NowMs;
         _wasDecisive = isDecisive;
-        return player.World.NowMs - _beganMs < LengthMs;
+        return player.World.NowMs - _beganMs < lengthMs;
     }
 }
 

@@ -1,0 +1,104 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using Egregore.Testing;
+using Egregore.World;
+
+namespace Egregore.Scenarios.Cheats;
+
+/// <summary>
+/// Football's own rules. Both players get behind the ball and kick it. They expect it to roll on as their client showed
+/// it a human reaction time ago. Goals are too rare to compare, so the score is the number of kicks.
+/// </summary>
+internal sealed class FootballContest(DeterministicRandom random) : Contest
+{
+    public const string Name = "football";
+
+    private const int BallId = 8;
+    private const int GoalX = 20;
+
+    // People change their keys at most about ten times a second.
+    private const int DecisionTicks = 6;
+
+    // One for each second, from 190 to 310 ms.
+    private readonly int[] _reactionsMs = [.. Enumerable.Range(0, 30).Select(_ => 190 + random.Next(120))];
+    private readonly Mind[] _minds = [new(), new()];
+
+    public override int PlayMs => _reactionsMs.Length * 1_000;
+
+    public override Game NewGame() => new Football();
+
+    public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
+    {
+        input.Clear();
+        if (player.Rival is null || !player.IsPlaying || DiscOf(player.Rows, player) is not { } disc)
+            return;
+        var mind = _minds[player.Seat];
+        var noticedMs = player.World.NowMs - _reactionsMs[(player.World.Clock.NowMs / 1_000) % _reactionsMs.Length];
+        while (mind.Shown.TryPeek(out var sight) && sight.AtMs <= noticedMs)
+            mind.Noticed = mind.Shown.Dequeue();
+        if (tick / DecisionTicks != mind.Decision && mind.Noticed is var (_, seenTick, ball))
+        {
+            var expected = ball.At + (ball.Velocity * (tick - seenTick));
+            (mind.Decision, mind.Pad) = (tick / DecisionTicks, Chase(disc, new(expected.X, expected.Y)));
+        }
+
+        MemoryMarshal.Write(input, mind.Pad);
+    }
+
+    public override void Act(Contestant player)
+    {
+        if (player.Rival is not null && player.Rows.Table<Football.Disc, int>().Find(BallId) is { } ball)
+            _minds[player.Seat].Shown.Enqueue(new Sight(player.World.NowMs, player.Core.Rollback!.Replica.Tick, ball));
+    }
+
+    public override bool IsDecisive(Contestant player) => _minds[player.Seat].Pad.Kick != 0;
+
+    public override void OnTick(Database server, Contestant player)
+    {
+        if (player.Rival is null || DiscOf(server, player) is not { } disc)
+            return;
+        var mind = _minds[player.Seat];
+        mind.Kicks += disc.KickTicks > mind.KickTicks ? 1 : 0;
+        mind.KickTicks = disc.KickTicks;
+    }
+
+    public override double Score(Database server, Contestant player) => _minds[player.Seat].Kicks;
+
+    public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
+        player.Move(MemoryMarshal.Read<Football.Pad>(input));
+
+    private static Football.Disc? DiscOf(Database rows, Contestant player) =>
+        rows.Table<Football.Member, PeerId>().Find(player.Test.Id) is { } member
+            ? rows.Table<Football.Disc, int>().Find(member.Seat)
+            : null;
+
+    private static Football.Pad Chase(Football.Disc disc, Vector2 ball)
+    {
+        var toBall = ball - new Vector2(disc.At.X, disc.At.Y);
+        var toGoal = Vector2.Normalize(new Vector2(disc.Id % 2 == 0 ? GoalX : -GoalX, 0) - ball);
+        var isBehind = Vector2.Dot(toBall, toGoal) > 0;
+        var way = toBall - (toGoal * (isBehind ? 0.5f : 1.8f));
+        return new Football.Pad(Toward(way.X), Toward(way.Y), isBehind && toBall.Length() < 3 ? (byte)1 : default);
+
+        static sbyte Toward(float distance) => (sbyte)(Math.Abs(distance) > 0.3f ? Math.Sign(distance) : 0);
+    }
+
+    private sealed record Sight(long AtMs, long Tick, Football.Disc Ball);
+
+    private sealed class Mind
+    {
+        /// <summary>The frames to which the player has not reacted yet.</summary>
+        public Queue<Sight> Shown { get; } = new();
+
+        public Sight? Noticed { get; set; }
+
+        public long Decision { get; set; }
+
+        public Football.Pad Pad { get; set; }
+
+        /// <summary>Its disc's, on the server.</summary>
+        public int KickTicks { get; set; }
+
+        public int Kicks { get; set; }
+    }
+}
