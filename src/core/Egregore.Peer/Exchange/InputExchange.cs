@@ -194,7 +194,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
 
     /// <summary>
     /// In a rollback room, the server has confirmed the ticks after one. The first whose input differs from the
-    /// stream's is audited, so that no decoy passes between two audits.
+    /// stream's is audited, so that no decoy passes between two audits. In a tick that the stream has left out, this
+    /// client has shown the input before it.
     /// </summary>
     public void OnConfirmed(Neighbour neighbour, Replica replica, long from)
     {
@@ -204,7 +205,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         for (var tick = from + 1; tick <= replica.ConfirmedTick && _auditedTick == 0; tick++)
         {
             var input = replica.ConfirmedInput(peer, tick);
-            if (Stream.At(tick) is not { IsEmpty: false } sent || sent.SequenceEqual(input))
+            if (Stream.HeldAt(tick) is not { IsEmpty: false } held || held.SequenceEqual(input))
                 continue;
             _auditedTick = tick;
             input.CopyTo(_audited.AsSpan(^input.Length));
@@ -261,7 +262,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (isSilent && shown is null)
             Stop();
         else if (isSilent)
-            Fault(Offence.Delay, SilencePoints);
+            Fault(Offence.Delay, client.IsDirect(peer) ? SilencePoints : 1);
         else if (shown is not null && FindUnconfirmed(stream, shown) is { } tick)
             FaultAt(tick, Offence.Delay);
         else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
@@ -300,7 +301,11 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             if (!Matches(earlier))
                 continue;
             _suspectTick = tick;
-            OnMismatch(tick);
+            // With rollback, it has shown an outcome that never happened. That may have been a feint.
+            if (client.Rollback is not null)
+                Fault(Offence.Delay, 1);
+            else
+                OnMismatch(tick);
             return;
         }
 

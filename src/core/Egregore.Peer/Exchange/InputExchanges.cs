@@ -150,7 +150,8 @@ internal sealed class InputExchanges(ClientCore client)
         foreach (var exchange in _all)
         {
             var neighbour = client.Nearby.Find(exchange.Peer);
-            if (neighbour is null || !MayExchange(neighbour))
+            // A rollback room keeps all its links, so hanging up counts as silence, and escapes no audit.
+            if (neighbour is null || !(client.Rollback is null ? MayExchange(neighbour) : IsAdmitted(neighbour)))
                 exchange.Stop();
             exchange.Update(shown: neighbour is { IsInSight: true } ? neighbour : null);
             if (neighbour is null)
@@ -206,13 +207,12 @@ internal sealed class InputExchanges(ClientCore client)
             client.Stats.ReportsDropped++;
     }
 
-    private bool MayExchange(Neighbour neighbour) =>
-        client.IsDirect(neighbour.Peer)
-        && (
-            neighbour.IsInSight
-                ? !neighbour.Marks.HasFlag(AvatarMarks.ServerOnly)
-                : !client.Server.IsLive || client.NowMs - _welcome.AtMs < ReturnMs
-        );
+    private bool MayExchange(Neighbour neighbour) => client.IsDirect(neighbour.Peer) && IsAdmitted(neighbour);
+
+    private bool IsAdmitted(Neighbour neighbour) =>
+        neighbour.IsInSight
+            ? !neighbour.Marks.HasFlag(AvatarMarks.ServerOnly)
+            : !client.Server.IsLive || client.NowMs - _welcome.AtMs < ReturnMs;
 
     /// <summary>While the server is away, an offer goes to every link, and says where the player is.</summary>
     private void Offer()
