@@ -202,6 +202,7 @@ public sealed class ReferenceTests
         ["Egregore.Scenarios"] =
         [
             "CoinRush",
+            "Football",
             "Skirmish",
             "VoxelArena",
             "Egregore",
