@@ -22,6 +22,16 @@ public sealed class FootballTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Bots_alone_keep_scoring()
+    {
+        var world = new TestWorld<Football>();
+        var ada = world.Join("Ada");
+        ada.Move(new Football.Pad(0, 1, 0));
+        for (var goals = 1; goals <= 10; goals++)
+            world.AdvanceUntil(() => ada.Events<Football.Goal>().Count == goals, secondsMax: 300);
+    }
+
+    [Fact]
     public void A_power_up_is_secret_until_it_is_used()
     {
         var world = new TestWorld<Football>();
@@ -34,6 +44,10 @@ public sealed class FootballTests(ITestOutputHelper output)
         world.Advance(seconds: 0.1);
         Assert.Equal(power, bob.Sees<Football.Disc>(0)!.Power);
         Assert.Throws<ReducerRejectedException>(() => ada.Call(Football.Calls.UsePower()));
+
+        world.Restart();
+        world.Advance(seconds: 1);
+        Assert.Equal([bob.Id], world.Rows<Football.PowerUp>().Select(owned => owned.Player));
     }
 
     [Fact]
