@@ -135,6 +135,8 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await ada.Page.Mouse.DownAsync();
         await ada.Page.Mouse.MoveAsync(220, 400);
         await ada.UntilAsync("world.discs.get(0)?.at.y > 5");
+        var knob = (await ada.Page.Locator("#stick i").BoundingBoxAsync())!;
+        Assert.Equal((180, 400), (Math.Round(knob.X + (knob.Width / 2)), Math.Round(knob.Y + (knob.Height / 2))));
         await ada.Page.TapAsync("#power");
         await ada.UntilAsync("(world.discs.get(0)?.power ?? 'None') !== 'None'");
         await ada.PictureAsync("football-phone");

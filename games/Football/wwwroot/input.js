@@ -1,4 +1,5 @@
 // Keyboard, gamepad and touch. Directions have eight values, so an input changes only a few times a second.
+const STICK_PX = 30;
 const keys = new Set();
 let stick = null;
 let isKickPressed = false;
@@ -6,7 +7,7 @@ let isKickPressed = false;
 const held = (...codes) => codes.some((code) => keys.has(code));
 
 /** Returns a function that reads the pad. `toPitch` turns a direction on the screen into one on the pitch. */
-export function listen(canvas, kickButton, usePower, toPitch) {
+export function listen(stickView, kickButton, usePower, toPitch) {
   addEventListener('keydown', (event) => {
     if (event.code === 'KeyE' && !event.repeat) usePower();
     // The space bar must not press the button that has the focus.
@@ -16,17 +17,27 @@ export function listen(canvas, kickButton, usePower, toPitch) {
   addEventListener('keyup', (event) => keys.delete(event.code));
   addEventListener('blur', () => keys.clear());
 
-  // A finger drags from wherever it lands.
-  canvas.onpointerdown = ({ pointerId, x, y }) => {
-    canvas.setPointerCapture(pointerId);
+  // A finger drags from wherever it lands, and the stick on the screen moves there.
+  addEventListener('pointerdown', ({ target, pointerId, x, y }) => {
+    if (stick || !target.closest('main, #stick')) return;
+    const rest = stickView.getBoundingClientRect();
+    stickView.style.translate = `${x - rest.x - rest.width / 2}px ${y - rest.y - rest.height / 2}px`;
+    target.setPointerCapture(pointerId);
     stick = { pointerId, fromX: x, fromY: y, x: 0, y: 0 };
-  };
-  canvas.onpointermove = ({ pointerId, x, y }) => {
-    if (stick?.pointerId === pointerId) Object.assign(stick, { x: (x - stick.fromX) / 30, y: (y - stick.fromY) / 30 });
-  };
-  canvas.onlostpointercapture = () => (stick = null);
+  });
+  addEventListener('pointermove', ({ pointerId, x, y }) => {
+    if (stick?.pointerId !== pointerId) return;
+    const length = Math.max(STICK_PX, Math.hypot(x - stick.fromX, y - stick.fromY));
+    Object.assign(stick, { x: (x - stick.fromX) / length, y: (y - stick.fromY) / length });
+    stickView.style.setProperty('--tilt', `${stick.x * STICK_PX}px ${stick.y * STICK_PX}px`);
+  });
+  addEventListener('lostpointercapture', ({ pointerId }) => {
+    if (stick?.pointerId !== pointerId) return;
+    stick = null;
+    stickView.style.cssText = '';
+  });
   kickButton.onpointerdown = () => (isKickPressed = true);
-  kickButton.onpointerup = kickButton.onpointerleave = () => (isKickPressed = false);
+  kickButton.onpointerup = kickButton.onpointerleave = kickButton.onpointercancel = () => (isKickPressed = false);
 
   let wasPowerPressed = false;
   return () => {

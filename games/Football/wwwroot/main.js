@@ -44,13 +44,13 @@ if (world.isSpectator) {
 const usePower = () => world.usePower().catch((error) => announce(error.message, 2));
 $('#power').onclick = usePower;
 $('#invite').onclick = () => share(`?room=${world.room}`);
-world.move(listen($('canvas'), $('#kick'), usePower, pitch.toPitch));
+world.move(listen($('#stick'), $('#kick'), usePower, pitch.toPitch));
 
 // The same code draws the live match and a replay.
 world.onFrame(() => {
   const shown = replays.shown ?? world;
   const names = new Map([...shown.members].map(({ seat, player }) => [seat, shown.nameOf(player)]));
-  pitch.draw([...shown.discs], names, ownSeat());
+  pitch.draw([...shown.discs], names, shown.members.get(world.self)?.seat);
 });
 
 // A kick plays as soon as it is predicted. A goal waits for the server.
@@ -77,7 +77,7 @@ function showPanels() {
   const { blue = 0, red = 0 } = (replays.shown ?? world).scores.get(0) ?? {};
   [$('#score .blue').textContent, $('#score .red').textContent] = [blue, red];
   const career = world.careers.get(world.self);
-  $('#you').textContent = career ? `${name} · ${career.wins} wins · rating ${Math.round(40 * career.rating.mu)}` : name;
+  $('#you').textContent = career ? `${name} · ${career.wins} won · rating ${Math.round(40 * career.rating.mu)}` : name;
   const power = world.powerUps.get(world.self)?.power;
   Object.assign($('#power'), { disabled: !power, textContent: power ? `Use ${power}` : 'No power-up' });
 

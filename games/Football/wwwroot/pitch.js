@@ -2,6 +2,8 @@
 const [HALF_WIDTH, HALF_HEIGHT, HALF_GOAL, BALL] = [20, 11, 3.5, 8];
 const COLOURS = ['#4c9aff', '#ff5f54'];
 const RING_MS = 250;
+const TRAIL_TICKS = 8;
+const NAME_PX_MIN = 11;
 
 export class Pitch {
   /** For each seat, when it has last kicked. */
@@ -31,8 +33,11 @@ export class Pitch {
     pen.setTransform(scale, 0, 0, scale, width / 2, height / 2);
     if (isUpright) pen.rotate(-Math.PI / 2);
     this.#drawGround();
-    for (const disc of discs) this.#drawDisc(disc, disc.id === ownSeat);
-    for (const disc of discs) if (disc.id !== BALL) this.#drawName(disc, names.get(disc.id));
+    const [players, ball] = [discs.filter(({ id }) => id !== BALL), discs.find(({ id }) => id === BALL)];
+    const nameSize = Math.max(0.7, (NAME_PX_MIN * devicePixelRatio) / scale);
+    for (const disc of players) this.#drawName(disc, names.get(disc.id), nameSize);
+    for (const disc of players) this.#drawPlayer(disc, disc.id === ownSeat);
+    if (ball) this.#drawBall(ball);
   }
 
   #drawGround() {
@@ -50,26 +55,46 @@ export class Pitch {
     pen.strokeRect(0, -HALF_HEIGHT, 0, 2 * HALF_HEIGHT);
     this.#circle(0, 0, 3.5);
     pen.stroke();
-    for (const side of [-1, 1]) {
-      pen.strokeRect(side * HALF_WIDTH, -6, -side * 5, 12);
-      pen.fillStyle = `${COLOURS[side < 0 ? 0 : 1]}90`;
-      pen.fillRect(side * HALF_WIDTH, -HALF_GOAL - 0.5, side * 2, 2 * HALF_GOAL + 1);
-      pen.strokeRect(side * HALF_WIDTH, -HALF_GOAL - 0.5, side * 2, 2 * HALF_GOAL + 1);
+    this.#dot(0, 0, 0.2, pen.strokeStyle);
+    for (const colour of COLOURS) {
+      this.#drawEnd(colour);
+      pen.rotate(Math.PI);
     }
   }
 
-  #drawDisc({ id, at, power }, isOwn) {
+  /** The left penalty area and its goal. */
+  #drawEnd(colour) {
     const { pen } = this;
-    const radius = id === BALL ? 0.5 : power === 'Giant' ? 1.5 : 0.75;
-    pen.fillStyle = '#0004';
-    this.#circle(at.x + 0.1, at.y + 0.15, radius);
-    pen.fill();
-    pen.fillStyle = id === BALL ? '#fff' : COLOURS[id % 2];
-    pen.strokeStyle = power !== 'None' ? '#ffd257' : isOwn ? '#fff' : '#10201880';
-    pen.lineWidth = isOwn || power !== 'None' ? 0.2 : 0.1;
-    this.#circle(at.x, at.y, radius);
-    pen.fill();
+    pen.save();
+    pen.translate(-HALF_WIDTH, 0);
+    pen.strokeRect(0, -6, 5, 12);
+    this.#dot(3.5, 0, 0.15, pen.strokeStyle);
+    pen.beginPath();
+    pen.arc(3.5, 0, 3, -Math.PI / 3, Math.PI / 3);
     pen.stroke();
+    const post = HALF_GOAL + 0.5;
+    pen.fillStyle = `${colour}b0`;
+    pen.fillRect(-2, -post, 2, 2 * post);
+    pen.strokeRect(-2, -post, 2, 2 * post);
+    Object.assign(pen, { strokeStyle: '#fff6', lineWidth: 0.04 });
+    pen.beginPath();
+    for (let y = -post; y < post; y += 1) pen.rect(-2, y, 2, 0.5);
+    for (const x of [-2, -1]) pen.rect(x, -post, 0.5, 2 * post);
+    pen.stroke();
+    for (const y of [-post, post]) this.#dot(0, y, 0.22, '#fff');
+    pen.restore();
+  }
+
+  #drawPlayer({ id, at, power }, isOwn) {
+    const { pen } = this;
+    const radius = power === 'Giant' ? 1.5 : 0.75;
+    if (power !== 'None') this.#dot(at.x, at.y, radius + 0.5, '#ffd25760');
+    this.#dot(at.x + 0.1, at.y + 0.15, radius, '#0004');
+    this.#dot(at.x, at.y, radius, COLOURS[id % 2]);
+    pen.strokeStyle = isOwn ? '#fff' : '#10201880';
+    pen.lineWidth = isOwn ? 0.2 : 0.1;
+    pen.stroke();
+    this.#dot(at.x, at.y, radius * 0.55, '#ffffff38');
     const age = (performance.now() - this.kicks.get(id)) / RING_MS;
     if (!(age < 1)) return;
     pen.strokeStyle = `rgb(255 255 255 / ${1 - age})`;
@@ -77,16 +102,42 @@ export class Pitch {
     pen.stroke();
   }
 
-  #drawName({ at, power }, name) {
+  #drawBall({ at, velocity }) {
+    const { pen } = this;
+    for (let ticks = 1; ticks <= TRAIL_TICKS; ticks++)
+      this.#dot(at.x - ticks * velocity.x, at.y - ticks * velocity.y, 0.5 - ticks * 0.03, '#ffffff18');
+    this.#dot(at.x + 0.1, at.y + 0.15, 0.5, '#0004');
+    this.#dot(at.x, at.y, 0.5, '#fff');
+    pen.save();
+    pen.clip();
+    // The patches turn as the ball moves.
+    pen.translate(at.x, at.y);
+    pen.rotate(at.x + at.y);
+    this.#dot(0, 0, 0.16, '#1b2430');
+    for (let patch = 0; patch < 5; patch++) {
+      this.#dot(0.48, 0, 0.15, '#1b2430');
+      pen.rotate((2 * Math.PI) / 5);
+    }
+    pen.restore();
+  }
+
+  #drawName({ at, power }, name, size) {
     const { pen } = this;
     pen.save();
     pen.translate(at.x, at.y);
     if (this.isUpright) pen.rotate(Math.PI / 2);
+    pen.translate(0, (power === 'Giant' ? 1.7 : 0.95) + size);
     // Browsers round tiny font sizes.
-    pen.scale(0.05, 0.05);
-    Object.assign(pen, { font: '600 14px system-ui', textAlign: 'center', fillStyle: name ? '#fff' : '#fff8' });
-    pen.fillText(name ?? 'Bot', 0, power === 'Giant' ? 48 : 32);
+    pen.scale(size / 16, size / 16);
+    Object.assign(pen, { font: '600 16px system-ui', textAlign: 'center', fillStyle: name ? '#fff' : '#fff9' });
+    pen.fillText(name ?? 'Bot', 0, 0);
     pen.restore();
+  }
+
+  #dot(x, y, radius, colour) {
+    this.pen.fillStyle = colour;
+    this.#circle(x, y, radius);
+    this.pen.fill();
   }
 
   #circle(x, y, radius) {
