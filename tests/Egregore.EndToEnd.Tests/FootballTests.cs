@@ -123,6 +123,20 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
     }
 
     [Fact]
+    public async Task Compiling_ahead_of_time_without_the_workload_names_what_to_install()
+    {
+        using var maker = new Maker();
+        await maker.NewGameAsync();
+        await maker.RunAsync("publish", "MyGame");
+
+        // The SDK finds no workload in this case, even if the machine has one.
+        maker.Variables["MSBuildEnableWorkloadResolver"] = "false";
+        using var publish = maker.Start("publish", "-p:EgregoreAot=true");
+        Assert.NotEqual(0, await publish.ExitAsync());
+        Assert.Contains("Run `dotnet workload install wasm-tools`", publish.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_player_on_a_phone_finds_a_match_runs_by_dragging_and_uses_a_power_up()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"));
