@@ -51,6 +51,14 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         Assert.Empty(ada.Errors);
     }
 
+    [Fact]
+    public async Task C_clients_play_in_a_rollback_room()
+    {
+        var program = await games.BuildCAsync(await games.ExportAsync("Football", "c"), "tests/engines/football.c");
+        using var server = await games.ServeAsync("Football");
+        await games.RunAsync(program, server.Address);
+    }
+
     [Theory]
     [InlineData("values")]
     [InlineData("misuse")]

@@ -2,7 +2,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
 /// Games that a maker builds from the packages and exports, each at most once: CoinRush from the template, for .NET 8,
-/// and tests/engines/Pantry.cs.
+/// Football from its template, and tests/engines/Pantry.cs.
 /// </summary>
 public sealed class ExportedGames : IAsyncLifetime, IDisposable
 {
@@ -16,6 +16,7 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         await _maker.NewGameAsync();
+        await _maker.RunAsync("new", "egregore-football", "-n", "Football");
         Directory.CreateDirectory(PathOf("Pantry"));
         File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Pantry/Pantry.csproj"));
         File.Copy(Source("tests/engines/Pantry.cs"), PathOf("Pantry/Pantry.cs"));
