@@ -109,7 +109,8 @@ public sealed partial class Football : Game
             discs[seat] = Steer(ctx, DiscOf(seat), pads[seat] ?? Think(DiscOf(seat), ball), ref ball);
         for (var seat = seats; seat < Seats; seat++)
             Discs.Delete(seat);
-        discs[seats] = ball with { At = ball.At + ball.Velocity, Velocity = ball.Velocity * 0.988f };
+        var damping = Math.Abs(ball.At.X) > HalfWidth + 1 ? 0.5f : 0.988f; // The net stops the ball.
+        discs[seats] = ball with { At = ball.At + ball.Velocity, Velocity = ball.Velocity * damping };
         for (var i = 0; i < discs.Length; i++)
         {
             for (var k = i + 1; k < discs.Length; k++)
