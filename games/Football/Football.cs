@@ -81,14 +81,12 @@ public sealed partial class Football : Game
     {
         var free = Enumerable.Range(0, Seats).Except(Members.Rows.Select(member => member.Seat));
         Members.Put(Members.Find(ctx.Sender) ?? new(ctx.Sender, free.First()));
-        Deal(ctx, ctx.Sender);
+        // Leaving and joining again must not bring another one.
+        if (!PowerUps.Contains(ctx.Sender))
+            Deal(ctx, ctx.Sender);
     }
 
-    protected override void OnLeave(ReducerContext ctx)
-    {
-        Members.Delete(ctx.Sender);
-        PowerUps.Delete(ctx.Sender);
-    }
+    protected override void OnLeave(ReducerContext ctx) => Members.Delete(ctx.Sender);
 
     // The server and every client run it, so it reads only public tables.
     protected override void OnTick(ReducerContext ctx)
@@ -97,10 +95,6 @@ public sealed partial class Football : Game
         foreach (var (player, pad) in ctx.Inputs<Pad>())
             pads[Members.Find(player)!.Seat] = pad;
         var lastSeat = Array.FindLastIndex(pads, pad => pad is not null);
-        // A match without players waits, as after a restart.
-        if (lastSeat < 0)
-            return;
-
         // The teams have the same size, and at least two players.
         var seats = Math.Max(4, (lastSeat / 2 * 2) + 2);
         var score = Scores.Find(0) ?? new(0, PauseTicks: 1);
@@ -133,8 +127,9 @@ public sealed partial class Football : Game
     [Reducer]
     private void UsePower(ReducerContext ctx)
     {
-        var owned = PowerUps.Find(ctx.Sender) ?? throw ctx.Reject("You get another power-up after the next goal.");
-        PowerUps.Delete(ctx.Sender);
+        if (PowerUps.Find(ctx.Sender) is not { Power: not Power.None } owned)
+            throw ctx.Reject("You get another power-up after the next goal.");
+        PowerUps.Put(owned with { Power = Power.None });
         Discs.Put(DiscOf(Members.Find(ctx.Sender)!.Seat) with { Power = owned.Power, PowerTicks = 5 * TicksPerSecond });
     }
 
@@ -142,7 +137,7 @@ public sealed partial class Football : Game
     [Reducer(Internal = true)]
     private void AfterGoal(ReducerContext ctx, int team, bool hasWon)
     {
-        foreach (var member in Members.Rows.Where(member => !PowerUps.Contains(member.Player)))
+        foreach (var member in Members.Rows.Where(member => PowerUps.Find(member.Player)!.Power == Power.None))
             Deal(ctx, member.Player);
         Career[][] teams = [CareersOf(team), CareersOf(1 - team)];
         // Wins against bots alone do not count.

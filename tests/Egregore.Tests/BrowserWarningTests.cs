@@ -40,6 +40,9 @@ public sealed class BrowserWarningTests
 
     [Theory]
     [InlineData("", "_ = |ctx.Random;", "use ctx.PredictableRandom")]
+    [InlineData("", "|ctx.LockRoom();", "no ctx.LockRoom")]
+    [InlineData("", "_ = |ctx.MatchedPlayers();", "OnServer")]
+    [InlineData("", "|ctx.Kick(ctx.Sender, null);", "OnServer")]
     [InlineData("void H(ReducerContext c) => |c.Schedule(default, 0);", "H(ctx);", "H runs on every client")]
     [InlineData("[Table(Private = true)] public partial record Coin([Key] int Id);", "_ = |Coins;", "no table Coins")]
     [InlineData("[Table(Scope = Scope.Game)] public partial record Coin([Key] int Id);", "_ = |Coins;", "OnServer")]

@@ -326,8 +326,8 @@ export interface Members {
   loadRuntime(): Promise<void>;
   /**
    * Opens a replay of a rollback game, and starts to play it: the room's match as far as it is kept, only its last
-   * `seconds`, or a `file`. It closes the replay before. The live game goes on meanwhile. With `live`, it starts near the
-   * end and follows the match, which is how spectators watch a game with `SpectatorDelaySeconds`.
+   * `seconds`, or a `file`. It closes the replay before. The live game goes on meanwhile. With `live`, it starts near
+   * the end and follows the match, which is how spectators watch a game with `SpectatorDelaySeconds`.
    */
   replay(options?: { seconds?: number | undefined; file?: Blob; live?: boolean }): Promise<Replay>;
   /** Whether this page only watches. */

@@ -47,7 +47,10 @@ public sealed class FootballTests(ITestOutputHelper output)
 
         world.Restart();
         world.Advance(seconds: 1);
-        Assert.Equal([bob.Id], world.Rows<Football.PowerUp>().Select(owned => owned.Player));
+        ada.Leave();
+        world.Advance(seconds: 1);
+        ada = ada.Reload();
+        Assert.Equal(Football.Power.None, ada.Sees<Football.PowerUp>(ada.Id)!.Power);
     }
 
     [Fact]

@@ -78,8 +78,9 @@ function showPanels() {
   [$('#score .blue').textContent, $('#score .red').textContent] = [blue, red];
   const career = world.careers.get(world.self);
   $('#you').textContent = career ? `${name} · ${career.wins} won · rating ${Math.round(40 * career.rating.mu)}` : name;
-  const power = world.powerUps.get(world.self)?.power;
-  Object.assign($('#power'), { disabled: !power, textContent: power ? `Use ${power}` : 'No power-up' });
+  const { power = 'None' } = world.powerUps.get(world.self) ?? {};
+  const isSpent = power === 'None';
+  Object.assign($('#power'), { disabled: isSpent, textContent: isSpent ? 'No power-up' : `Use ${power}` });
 
   const ms = (time) => (time === null ? '…' : `${Math.round(time)} ms`);
   const { serverMs, viaServerMs } = world.figures();

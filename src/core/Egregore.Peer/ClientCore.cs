@@ -34,6 +34,7 @@ public sealed class ClientCore
     private const int JitterMs = 10;
 
     private readonly MeshOutput _meshOutput;
+    private uint? _wantedReplaySeconds;
     private readonly ServerMessages _serverMessages;
     private uint _request;
     private long _second;
@@ -358,13 +359,17 @@ public sealed class ClientCore
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
     public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
 
-    /// <summary>Asks for at least the last seconds of the match. It replaces a request that still waits.</summary>
-    /// <returns>False if there is no session, or the game has no rollback.</returns>
+    /// <summary>
+    /// Asks for at least the last seconds of the match, also across reconnects. It replaces a request that still waits.
+    /// </summary>
+    /// <returns>False if the game has no rollback.</returns>
     public bool RequestReplay(uint seconds)
     {
-        if (!Server.IsLive || !World.IsRollback)
+        if (!World.IsRollback)
             return false;
-        Server.Send(Kind.Replay, BitConverter.GetBytes(seconds));
+        _wantedReplaySeconds = seconds;
+        if (Server.IsLive)
+            Server.Send(Kind.Replay, BitConverter.GetBytes(seconds));
         return true;
     }
 
@@ -554,6 +559,8 @@ public sealed class ClientCore
         Interest.OnWelcome(NowMs);
         Pacer.OnWelcome(welcome, isSameSession, NowMs);
         Modules.AskForTrust();
+        if (_wantedReplaySeconds is { } seconds)
+            RequestReplay(seconds);
         RaiseIceServers(Permissions.OnWelcome(welcome));
         Welcomed?.Invoke(welcome);
     }
@@ -572,7 +579,11 @@ public sealed class ClientCore
 
     internal void RaiseIceServers(IceServers servers) => IceServersTold?.Invoke(servers);
 
-    internal void RaiseReplayReceived(byte[] file) => ReplayReceived?.Invoke(file);
+    internal void RaiseReplayReceived(byte[] file)
+    {
+        _wantedReplaySeconds = null;
+        ReplayReceived?.Invoke(file);
+    }
 
     internal void RaiseRefused(Refusal refusal) => RefusedByTruth?.Invoke(refusal);
 

@@ -74,11 +74,11 @@ public sealed class ReplayViewer
         TimeMs = _replica.Tick > tick ? _clock.TimeOf(_replica.Tick) : timeMs;
     }
 
-    /// <summary>Appends what a newer file of the same match adds, and forgets what lies before the last keyframe.</summary>
+    /// <summary>Appends what a newer file of the match adds, and forgets what lies before the last keyframe.</summary>
     public void Extend(ReplayFile file)
     {
         var passed = Math.Max(0, _next - 1);
-        while (_parts[passed].Keyframe.IsEmpty)
+        while (passed > 0 && (_parts[passed].Keyframe.IsEmpty || _clock.TimeOf(_parts[passed].Tick) > TimeMs))
             passed--;
         _parts.RemoveRange(0, passed);
         _next -= passed;

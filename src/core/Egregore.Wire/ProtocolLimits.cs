@@ -16,7 +16,10 @@ public static class ProtocolLimits
     public const int DatagramHeadBytes = 5;
 
     /// <summary>The server acknowledges inputs that came as datagrams at least this often, in milliseconds.</summary>
-    public const int InputAckMs = 250;
+    public const int InputAckMs = 200;
+
+    /// <summary>The same in a rollback room, where these confirmations are most of the server's traffic.</summary>
+    public const int ConfirmationMs = 250;
 
     /// <summary>A client acknowledges a snapshot within this many milliseconds.</summary>
     public const int SnapshotAckMs = 100;

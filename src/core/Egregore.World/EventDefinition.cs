@@ -43,6 +43,9 @@ internal readonly struct EmittedEvent(byte[] message, EventAudience audience)
     /// <summary>Whether the clients of a rollback room emit it themselves.</summary>
     public bool IsSimulated { get; init; }
 
+    /// <summary>Whether they then wait for its tick's confirmation.</summary>
+    public bool IsHeldBack { get; init; }
+
     public static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
         new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), MemoryMarshal.Read<EventAudience>(bytes));
 

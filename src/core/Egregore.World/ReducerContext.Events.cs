@@ -52,7 +52,7 @@ public sealed partial class ReducerContext
     private void Emit<TEvent>(TEvent value, EventAudience audience)
         where TEvent : class, IFlatTable<TEvent>
     {
-        var name = Db.Definition.EventOf<TEvent>()?.Name
+        var definition = Db.Definition.EventOf<TEvent>()
             ?? throw new InvalidOperationException(
                 $"{typeof(TEvent).Name} is not an event of this game or its modules: declare it with [Event]."
             );
@@ -60,12 +60,12 @@ public sealed partial class ReducerContext
         {
             return;
         }
-        var message = new ModuleMessage { Name = name, Body = value.ToArray() }.ToArray();
+        var message = new ModuleMessage { Name = definition.Name, Body = value.ToArray() }.ToArray();
         if (message.Length > EventBytesMax - EventBytes)
         {
             throw new ReducerRejectedException($"more than {EventBytesMax} bytes of events in one transaction");
         }
         EventBytes += message.Length;
-        Events.Add(new EmittedEvent(message, audience));
+        Events.Add(new EmittedEvent(message, audience) { IsHeldBack = definition.IsHeldBack });
     }
 }

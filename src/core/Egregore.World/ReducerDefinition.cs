@@ -23,6 +23,9 @@ public abstract class ReducerDefinition
     /// <summary>Whether only the server may start it (lifecycle and scheduled reducers).</summary>
     public bool IsInternal { get; private protected set; }
 
+    /// <summary>Its name in messages to the maker.</summary>
+    internal string Title => Name == Simulation.TickName ? "OnTick" : Name;
+
     /// <summary>Whether spectators may call it too.</summary>
     public bool IsForSpectators { get; private set; }
 

@@ -24,8 +24,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     private static readonly DiagnosticDescriptor InternalReducer = Describe(
         "EGGAME202",
         "An internal reducer would reach browsers",
-        "the code of the internal reducer {1} would be sent to browsers, because {0}: schedule it instead, or remove "
-            + "Predicted"
+        "the code of the internal reducer {1} would be sent to browsers, because {0}: schedule it instead, call it "
+            + "with ctx.OnServer, or remove Predicted"
     );
 
     private static readonly DiagnosticDescriptor Secret = Describe(
@@ -284,6 +284,11 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     /// <summary>Whether it is a table whose rows are hidden or shared, or a secret of the context.</summary>
     private static bool IsServerState(ISymbol symbol)
     {
+        if (symbol is IMethodSymbol { IsExtensionMethod: true, ContainingType: var owner })
+        {
+            return owner
+                is { ContainingNamespace.Name: "Egregore", Name: "Matches" or "Rooms" or "Sanctions" or "Saves" };
+        }
         if (!IsTable(symbol))
         {
             return symbol

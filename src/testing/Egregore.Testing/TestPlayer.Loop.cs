@@ -25,7 +25,7 @@ public sealed partial class TestPlayer
     /// <summary>
     /// Fetches a file with at least the last seconds of a rollback room's match, and advances time until it is here.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It is not connected, or the room keeps no replay.</exception>
+    /// <exception cref="InvalidOperationException">The room keeps no replay.</exception>
     public byte[] FetchReplay(uint seconds = uint.MaxValue)
     {
         byte[]? file = ClientCore.RequestReplay(seconds) ? null : [];
@@ -34,7 +34,9 @@ public sealed partial class TestPlayer
         ClientCore.ReplayReceived -= Keep;
         return file!.Length > 0
             ? file
-            : throw new InvalidOperationException("A replay needs a connection, Netcode.Rollback and ReplaySeconds.");
+            : throw new InvalidOperationException(
+                "A replay needs Netcode.Rollback, ReplaySeconds, and SpectatorDelaySeconds that fit into its 1 MiB."
+            );
 
         void Keep(byte[] bytes) => file = bytes;
     }

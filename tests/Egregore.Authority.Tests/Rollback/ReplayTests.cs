@@ -84,8 +84,13 @@ public sealed class ReplayTests
     public void A_delayed_spectator_learns_nothing_of_the_present_but_names()
     {
         var world = Rink.Start(() => new Rink { DelaySeconds = 20 });
-        var (ada, startMs) = (world.Join("Ada"), world.NowMs);
-        var eve = world.Spectate("Eve");
+        var (eve, startMs) = (world.Spectate("Eve"), world.NowMs);
+        var answers = 0;
+        eve.ClientCore.ReplayReceived += _ => answers++;
+        eve.ClientCore.RequestReplay(seconds: 5);
+        world.Advance(seconds: 0.5);
+        Assert.Equal(0, answers);
+        var ada = world.Join("Ada");
 
         // The first answer waits until the match is old enough.
         var first = world.LoadReplay(eve.FetchReplay());
@@ -96,8 +101,9 @@ public sealed class ReplayTests
         ada.Call(Rink.Calls.Choose(1));
         world.Restart();
         world.AdvanceUntil(() => eve.IsConnected && ada.IsConnected);
+        world.Advance(seconds: 1);
         ada.Call(Rink.Calls.Place(8));
-        world.Advance(seconds: 10);
+        world.Advance(seconds: 9);
         Assert.Empty(eve.ClientCore.Cache.Db.Rows<Rink.Mark>());
         Assert.Empty(eve.ClientCore.Cache.Db.Rows<Rink.Puck>());
         Assert.Empty(eve.ClientCore.Neighbours);
@@ -132,11 +138,27 @@ public sealed class ReplayTests
                 ada.Call(Rink.Calls.Place(i));
             world.Advance(seconds: 3);
             viewer.Extend(new ReplayFile(eve.FetchReplay(seconds: 5)));
-            viewer.MoveTo(viewer.EndMs, isSeek: false);
+            Assert.InRange(viewer.TimeMs, viewer.StartMs, viewer.EndMs);
+            viewer.MoveTo(viewer.EndMs - 500, isSeek: false);
         }
 
         Assert.Equal(Enumerable.Range(1, 20), events.OfType<Rink.Ping>().Select(ping => ping.Value));
         Assert.InRange(viewer.EndMs - viewer.StartMs, 1, 15_000);
+    }
+
+    [Fact]
+    public void A_request_that_a_restart_has_lost_is_repeated()
+    {
+        var world = Rink.Start();
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 3);
+        List<byte[]> files = [];
+        ada.ClientCore.ReplayReceived += files.Add;
+        ada.ClientCore.RequestReplay(seconds: 5);
+        world.Restart();
+        world.Advance(seconds: 5);
+
+        Assert.NotEmpty(Assert.Single(files));
     }
 
     [Theory]

@@ -128,7 +128,7 @@ internal sealed partial class Rink : Game
     }
 
     [Reducer]
-    private void Travel(ReducerContext ctx, int x) => ctx.Teleport(ctx.Sender, Position.At(x, 10));
+    private void Travel(ReducerContext ctx, int x) => ctx.Teleport(ctx.Sender, Position.At(Math.Min(x, Size), 10));
 
     [Reducer]
     private void Fill(ReducerContext ctx, int count)

@@ -131,6 +131,54 @@ public sealed class RollbackTests
         AssertAgree(world);
     }
 
+    [Theory]
+    [InlineData(4, 0)]
+    [InlineData(14, 4)]
+    public void After_a_restart_the_match_waits_ten_seconds_for_its_players(int awaySeconds, int playedSeconds)
+    {
+        var (world, ada, bob) = StartPair();
+        bob.IsOffline = true;
+        world.Restart();
+        var ticks = PuckOf(world).Ticks;
+        world.Advance(awaySeconds);
+        Assert.True(ada.IsConnected);
+        Assert.Equal(playedSeconds, (PuckOf(world).Ticks - ticks) / 60.0, tolerance: playedSeconds / 10.0);
+
+        bob.IsOffline = false;
+        world.AdvanceUntil(() => bob.IsConnected);
+        Play(world, seconds: 2);
+        AssertAgree(world);
+    }
+
+    [Fact]
+    public void A_room_without_players_does_not_run_its_tick_rule()
+    {
+        var (world, ada, bob) = StartPair();
+        ada.Leave();
+        bob.Leave();
+        world.Advance(seconds: 1);
+        var ticks = PuckOf(world).Ticks;
+        world.Advance(seconds: 5);
+        world.Join("Cy");
+
+        Assert.InRange(PuckOf(world).Ticks - ticks, 0, 20);
+    }
+
+    [Fact]
+    public void A_held_event_of_a_short_outage_plays_when_the_player_is_back()
+    {
+        var (world, ada, bob) = StartPair();
+        ada.IsOffline = true;
+        bob.Move(new TopDownInput(0, 9));
+        world.Advance(seconds: 0.5);
+        ada.IsOffline = false;
+        world.Advance(seconds: 3);
+
+        Assert.Equal(bob.Events<Rink.Bell>(), ada.Events<Rink.Bell>());
+        Assert.Contains(new Rink.Bell(9), ada.Events<Rink.Bell>());
+        Assert.Empty(world.Log);
+    }
+
     [Fact]
     public void Prediction_stops_while_the_server_is_away()
     {

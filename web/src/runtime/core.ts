@@ -27,6 +27,7 @@ const RECOVER_MS = 250;
 /** The server paces long replays, so the next one can take half a minute. */
 const REPLAY_WAIT_MS = 45_000;
 const REPLAY_SECONDS_MAX = 86_400;
+const NO_REPLAY = 'This room has no replay. It needs ReplaySeconds, and SpectatorDelaySeconds that fit into its 1 MiB.';
 
 /** The C# client core, which adds prediction, queries, the mesh and client modules. A page runs one at a time. */
 export class RuntimeCore implements Core {
@@ -124,8 +125,9 @@ export class RuntimeCore implements Core {
 
   #requestReplay(seconds: number): Promise<Uint8Array<ArrayBuffer>> {
     return new Promise((resolve, reject) => {
-      if (this.#isStopped || !this.tab.requestReplay(seconds))
-        throw new EgregoreError('bad-replay', 'A replay needs a live connection to a game with Netcode.Rollback.');
+      if (this.#isStopped) throw new EgregoreError('left', 'You have left.');
+      if (!this.tab.requestReplay(seconds))
+        throw new EgregoreError('bad-replay', 'Only a game with Netcode.Rollback has replays.');
       const timer = setTimeout(
         () => reject(new EgregoreError('timeout', 'The replay did not arrive.')),
         REPLAY_WAIT_MS,
@@ -133,10 +135,7 @@ export class RuntimeCore implements Core {
       this.#reader.onReplay = (file) => {
         clearTimeout(timer);
         if (file.length > 0) resolve(file);
-        else
-          reject(
-            new EgregoreError('bad-replay', 'This room has no replay. A game keeps one if it sets ReplaySeconds.'),
-          );
+        else reject(new EgregoreError('bad-replay', NO_REPLAY));
       };
     });
   }

@@ -131,8 +131,12 @@ export class Replay {
     this.#nextFetchMs = Infinity;
     // Without a connection it waits at its end, and world.status says why.
     const file = await fetchNewest().catch(() => undefined);
-    if (file && !this.isClosed) [this.startMs, this.endMs] = [...this.#tab.extendReplay(file)] as [number, number];
     this.#nextFetchMs = nowMs + LIVE_LEFT_MS / 2;
+    if (!file || this.isClosed) return;
+    [this.startMs, this.endMs] = [...this.#tab.extendReplay(file)] as [number, number];
+    // After a pause or an outage, it catches up.
+    const liveMs = this.endMs - 1000 * LIVE_SECONDS;
+    if (this.#timeMs < liveMs - LIVE_LEFT_MS) this.seek(liveMs);
   }
 
   #moveTo(timeMs: number, isSeek: boolean): void {

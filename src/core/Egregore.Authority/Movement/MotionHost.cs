@@ -263,11 +263,12 @@ internal sealed partial class MotionHost
                 ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - (_options.Movement.OutageSeconds * 1_000L))
             : null;
         SetState(session, _simulation.Avatars.Find(session.Peer));
-        _world.Transactor.Sessions.Find(session.Id)!.Feed.Simulates = false;
         // OnJoin may have moved the player.
         session.MovedSinceKept |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
         Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
+        _world.Transactor.Sessions.Find(session.Id)!.Feed.Simulates =
+            session is { IsThin: false, Inputs.Viewer: not null };
     }
 
     /// <summary>The tick after which a session's <see cref="Session.LastState"/> holds.</summary>
@@ -411,6 +412,8 @@ internal sealed partial class MotionHost
     /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
     private bool LookAround(Session session, long nowMs)
     {
+        if (session.IsSpectator && _world.Game.SpectatorDelaySeconds > 0)
+            return false;
         var intervalMs =
             _mustCheckVisibility || _crowd.AttendedCount(session.Handle) == 0 ? 0
             : HidesPlayers ? VisibilityMs
@@ -487,10 +490,8 @@ internal sealed partial class MotionHost
     private bool IsVisible(ushort viewerHandle, ushort targetHandle)
     {
         var (viewer, target) = (_byHandle[viewerHandle]!, _byHandle[targetHandle]!);
-        if (target.IsSpectator || (viewer.IsSpectator && _world.Game.SpectatorDelaySeconds > 0))
-            return false;
-        if (_visibility is null)
-            return true;
+        if (target.IsSpectator || _visibility is null)
+            return !target.IsSpectator;
         var outer = ReducerContext.Enter(_world.Transactor.Db.Reading);
         try
         {

@@ -34,11 +34,16 @@ internal sealed class RollbackHost
 
     private const int PartBytesMax = 32 * 1024;
 
+    // After a restart, the match waits this long for its players. A client's pause between two attempts is shorter.
+    private const int ReturnMsMax = 10_000;
+
     private readonly WorldAuthority _world;
     private readonly TickRunner _ticks;
     private readonly MatchJournal _journal;
     private readonly PartWriter _message = new();
     private readonly byte[] _part = new byte[1 + PartBytesMax];
+    private readonly List<PeerId> _awaited = [];
+    private long _awaitedUntilMs;
 
     public RollbackHost(WorldAuthority world, TickRunner ticks, Action<long> runCalls)
     {
@@ -65,9 +70,22 @@ internal sealed class RollbackHost
     {
         foreach (var avatar in _journal.Recover()?.All ?? [])
         {
-            if (_world.Transactor.Sessions.Find(avatar.Id) is not null)
-                motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
+            if (_world.Transactor.Sessions.Find(avatar.Id) is null)
+                continue;
+            motion.Keep(_world.Transactor, avatar.Id, avatar.State, nowMs);
+            if (avatar.IsPresent)
+                _awaited.Add(avatar.Id);
         }
+
+        _awaitedUntilMs = nowMs + ReturnMsMax;
+    }
+
+    /// <summary>Whether the recovered match is still paused, so that no player misses a part of it.</summary>
+    public bool AwaitsPlayers(long nowMs)
+    {
+        while (_awaited is [.., var player] && (nowMs >= _awaitedUntilMs || _world.Sessions.Find(player) is not null))
+            _awaited.RemoveAt(_awaited.Count - 1);
+        return _awaited.Count > 0;
     }
 
     /// <summary>Takes the digest from a validated message, and returns the inputs that follow it.</summary>
@@ -126,7 +144,7 @@ internal sealed class RollbackHost
             || isWrong
             || viewer.NeedsSocket
             || NewsTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
-            || nowMs - viewer.SentMs >= ProtocolLimits.InputAckMs;
+            || nowMs - viewer.SentMs >= ProtocolLimits.ConfirmationMs;
         var header = new SnapshotHeader((uint)Recorder.Tick);
         // With the ticks up to a keyframe, a client can tell what it had wrong.
         if (isCovered && _ticks.Acknowledge(session, ref header, isDue, nowMs))
@@ -146,7 +164,7 @@ internal sealed class RollbackHost
 
         if (!needsKeyframe)
             return;
-        if (viewer.WantsKeyframe)
+        if (viewer is { WantsKeyframe: true, HasLoaded: true })
             _world.Log.ChecksumDiffered(session.Peer, viewer.AckedTick, nowMs);
         _message.Clear();
         Recorder.WriteKeyframe(_message);
@@ -160,7 +178,7 @@ internal sealed class RollbackHost
     {
         _message.Clear();
         var delayMs = session.IsSpectator ? _world.Game.SpectatorDelaySeconds * 1_000L : 0;
-        var isWritten = _journal.TryWriteReplay(seconds, delayMs > 0 ? nowMs - delayMs : long.MaxValue, _message);
+        var isWritten = _journal.TryWriteReplay(seconds, delayMs > 0 ? nowMs - delayMs : null, _message);
         session.NextReplayMs = nowMs + Math.Max(1_000, _message.Length * 1_000L / ReplayBytesPerSecond);
         // A delayed spectator waits for the start of the match.
         if (!isWritten)

@@ -103,6 +103,8 @@ internal sealed class TickRunner
                 : _simulation.Tick;
         session.Inputs = new PlayerInputs(session, _motion, _simulation, tick)
         {
+            // The ticks that the last connection has missed come before the keyframe, so that their events play.
+            Viewer = session.Inputs?.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null,
             CatchUp =
                 tick < _simulation.Tick
                     ? new CatchUp(nowMs + CatchUpMs, outageEndMs is { } endMs ? _clock.TickAt(endMs) : null)
@@ -201,7 +203,8 @@ internal sealed class TickRunner
     public void RunUntil(long untilMs, bool isSlow)
     {
         var due = _clock.TickAt(untilMs);
-        _simulation.Tick = Math.Max(_simulation.Tick, HasTicks ? due - _clock.TickAt(MissedMsMax) : due);
+        var runs = HasTicks && Rollback?.AwaitsPlayers(untilMs) != true;
+        _simulation.Tick = Math.Max(_simulation.Tick, runs ? due - _clock.TickAt(MissedMsMax) : due);
         if (_simulation.Tick >= due)
             return;
 
@@ -250,7 +253,7 @@ internal sealed class TickRunner
     {
         if (session is not { Inputs: { } inputs, Connection: { } connection, IsThin: false })
             return isDue;
-        isDue |= inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
+        isDue |= Rollback is null && inputs.IsOwedAck && nowMs - inputs.AckSentMs >= ProtocolLimits.InputAckMs;
         var timingIntervalMs =
             inputs.Closest?.EarlyMs <= 0 ? CorrectionIntervalMs
             : isDue || (connection.BytesWaiting > 0 && connection.Datagrams?.IsOpen != true) ? TimingIntervalMs

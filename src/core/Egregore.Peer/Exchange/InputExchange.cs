@@ -202,6 +202,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (Stream is null || replica.ConfirmedInput(peer, replica.ConfirmedTick) is not { IsEmpty: false } newest)
             return;
         newest.CopyTo(neighbour.ServerState.AsSpan(^newest.Length));
+        if (client.Exchanges.IsReturning)
+            return;
         for (var tick = from + 1; tick <= replica.ConfirmedTick && _auditedTick == 0; tick++)
         {
             var input = replica.ConfirmedInput(peer, tick);

@@ -3,6 +3,7 @@ using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
@@ -32,6 +33,7 @@ internal sealed class InputExchanges(ClientCore client)
     private readonly List<ushort> _told = [];
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(client.Rules.InputSizeBytes)];
     private (uint Crowd, long Tick, long AtMs) _welcome;
+    private long _loadingMs;
     private bool _mustTell;
     private long _updatedMs;
     private long _offeredMs;
@@ -40,6 +42,12 @@ internal sealed class InputExchanges(ClientCore client)
     private long _signedTick;
 
     public CryptoQueue Crypto { get; } = new(client, client.Options.CryptoPendingMax);
+
+    /// <summary>
+    /// Whether this client has just reconnected to a rollback room. After a restart its neighbours do too, and their
+    /// first inputs miss their ticks.
+    /// </summary>
+    public bool IsReturning => client.NowMs - _loadingMs < ReturnMs;
 
     public InputExchange? Find(PeerId peer)
     {
@@ -147,13 +155,16 @@ internal sealed class InputExchanges(ClientCore client)
         ExcuseStall();
         _updatedMs = client.NowMs;
         _used.Clear();
+        // Until its next keyframe, a rollback client has no copy of the server's to compare with.
+        var isLoading = client.Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 };
+        _loadingMs = isLoading ? client.NowMs : _loadingMs;
         foreach (var exchange in _all)
         {
             var neighbour = client.Nearby.Find(exchange.Peer);
             // A rollback room keeps all its links, so hanging up counts as silence, and escapes no audit.
             if (neighbour is null || !(client.Rollback is null ? MayExchange(neighbour) : IsAdmitted(neighbour)))
                 exchange.Stop();
-            exchange.Update(shown: neighbour is { IsInSight: true } ? neighbour : null);
+            exchange.Update(shown: !isLoading && neighbour is { IsInSight: true } ? neighbour : null);
             if (neighbour is null)
                 continue;
             Apply(exchange, neighbour);

@@ -76,8 +76,8 @@ internal sealed class InputSender(ClientCore client)
         var player = client.Player;
         if (!client.Server.IsLive || client.IsSpectator || client.Rules is Still || _doneTick >= player.Tick)
             return;
-        var silenceMsMax =
-            client.Server.RttMs + (MissedAcksMax * ProtocolLimits.InputAckMs) + (2_000 / client.Server.SendRateHz);
+        var ackMs = client.Rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
+        var silenceMsMax = client.Server.RttMs + (MissedAcksMax * ackMs) + (2_000 / client.Server.SendRateHz);
         if (client.Datagrams.IsOpen && client.NowMs - _awaited?.AtMs > silenceMsMax)
             client.Datagrams.Close();
         if (client.Datagrams.IsOpen && TrySendDatagram())

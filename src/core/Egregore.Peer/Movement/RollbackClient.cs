@@ -102,7 +102,7 @@ public sealed class RollbackClient
         if (!MemoryMarshal.TryRead(payload, out SnapshotHeader header))
             return false;
         var (from, tick) = (Replica.ConfirmedTick, MotionClock.Expand(header.Number, Replica.ConfirmedTick));
-        if (Replica.State == ReplicaState.Loading || tick < from)
+        if (Replica.Tick == 0 || tick < from)
             return true;
         _client.Inputs.OnReport(tick, header);
         if (!Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))

@@ -111,8 +111,14 @@ public sealed class ClientCache
         // A watcher may start a call, whose prediction raises the rest of these changes.
         var outerTimeMs = SmoothTimeMs;
         SmoothTimeMs = smoothTimeMs == 0 ? outerTimeMs : smoothTimeMs;
-        _watches.ForEach(static watch => watch.Raise());
-        SmoothTimeMs = outerTimeMs;
+        try
+        {
+            _watches.ForEach(static watch => watch.Raise());
+        }
+        finally
+        {
+            SmoothTimeMs = outerTimeMs;
+        }
     }
 
     /// <summary>

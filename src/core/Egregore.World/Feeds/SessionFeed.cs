@@ -15,7 +15,7 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>Whether its client runs a rollback room's simulation, and so emits the events of that itself.</summary>
     public bool Simulates { get; set; }
 
-    /// <summary>For a delayed spectator, who gets no events: the tables that look empty to it. Otherwise null.</summary>
+    /// <summary>For a delayed spectator, who gets no events: the tables that look empty. Otherwise null.</summary>
     public Predicate<TableDefinition>? IsWithheld { get; set; }
 
     /// <summary>

@@ -64,18 +64,21 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
         recorder.HasChanges = false;
     }
 
-    /// <summary>
-    /// Writes the file with at least the last seconds up to a time, as far as they are kept; nothing if none are.
-    /// Returns false if the match began after that time.
-    /// </summary>
-    public bool TryWriteReplay(uint seconds, long untilMs, PartWriter to)
+    /// <summary>Writes the file with at least the last seconds, as far as they are kept; nothing if none are.</summary>
+    /// <param name="seconds">How many.</param>
+    /// <param name="untilMs">For a delayed spectator, the time at which the file ends.</param>
+    /// <param name="to">Gets the file.</param>
+    /// <returns>False if no part is old enough yet, but there is room for one to become so.</returns>
+    public bool TryWriteReplay(uint seconds, long? untilMs, PartWriter to)
     {
-        Store();
-        var clock = new MotionClock(_rateHz);
-        MatchPart[] parts = [.. _parts.Rows.TakeWhile(part => clock.TimeOf(part.Tick) <= untilMs)];
-        if (replaySeconds > 0 && parts.Length > 0 && parts[^1].Rules == _rules)
-            ReplayFile.Write(transactor.Definition, parts.AsSpan(FindStart(parts, seconds)), to);
-        return parts.Length > 0 || !_parts.Contains(1);
+        if (untilMs is null)
+            Store();
+        var lastTick = untilMs is { } ms ? new MotionClock(_rateHz).TickAt(ms) : long.MaxValue;
+        MatchPart[] parts = [.. _parts.Rows.TakeWhile(part => part.Tick <= lastTick)];
+        if (replaySeconds == 0 || parts.Length == 0 || parts[^1].Rules != _rules)
+            return untilMs is null || _parts.Rows.Sum(SizeOf) > ReplayBytesMax / 2;
+        ReplayFile.Write(transactor.Definition, parts.AsSpan(FindStart(parts, seconds)), to);
+        return true;
     }
 
     /// <summary>
@@ -121,7 +124,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
         var (start, bytes) = (-1, 0);
         for (var i = parts.Length - 1; i >= 0 && parts[i].Rules == _rules; i--)
         {
-            bytes += PartOverheadBytes + parts[i].Confirmation.Length + parts[i].Keyframe.Length + parts[i].Rows.Length;
+            bytes += SizeOf(parts[i]);
             if (start >= 0 && (bytes > ReplayBytesMax || parts[^1].Tick - parts[start].Tick >= seconds * _rateHz))
                 break;
             start = parts[i].Keyframe.IsEmpty ? start : i;
@@ -129,6 +132,9 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
 
         return start;
     }
+
+    private static int SizeOf(MatchPart part) =>
+        PartOverheadBytes + part.Confirmation.Length + part.Keyframe.Length + part.Rows.Length;
 
     private byte[] Encode(Action<PartWriter> write)
     {

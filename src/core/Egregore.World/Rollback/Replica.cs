@@ -84,7 +84,7 @@ public sealed class Replica : ISimulationHost
 
     bool ISimulationHost.RunsLoops => true;
 
-    /// <summary>The connection has ended. Confirmations are ignored until the next one brings a keyframe.</summary>
+    /// <summary>The connection has ended. It takes no inputs until the next one brings a keyframe.</summary>
     public void Disconnect() => State = ReplicaState.Loading;
 
     /// <summary>Replaces the whole state. Returns false if the keyframe is malformed.</summary>
@@ -133,7 +133,7 @@ public sealed class Replica : ISimulationHost
     {
         var reader = new PartReader(confirmation);
         var (from, checksum) = (tick - reader.Byte(), reader.UInt32());
-        if (reader.Failed || State == ReplicaState.Loading || from > ConfirmedTick || tick <= ConfirmedTick)
+        if (reader.Failed || Tick == 0 || from > ConfirmedTick || tick <= ConfirmedTick)
             return false;
 
         var (slots, next) = (reader.Byte(), 0);
@@ -421,7 +421,7 @@ public sealed class Replica : ISimulationHost
         {
             _simulation.Rollback();
             if (e is not ReducerRejectedException && _simulation.Db.UsedSecret is null)
-                Failed?.Invoke(reducer.Name == Simulation.TickName ? "OnTick" : reducer.Name, e);
+                Failed?.Invoke(reducer.Title, e);
             return;
         }
 

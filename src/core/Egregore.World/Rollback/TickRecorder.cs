@@ -88,7 +88,7 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>The running tick, or else the last one.</summary>
     public long Tick { get; private set; }
 
-    /// <summary>The newest tick that has more than inputs.</summary>
+    /// <summary>The newest tick that has more than inputs, or an event that waits for its confirmation.</summary>
     public long EntryTick { get; private set; }
 
     /// <summary>Whether a public row or an avatar has changed since this was cleared.</summary>
@@ -168,7 +168,10 @@ internal sealed class TickRecorder : ISimulationHost
         if (db.UsedSecret is { } secret && call.Reducer?.Name == Simulation.TickName)
             TickUsedSecret?.Invoke(secret);
         for (var i = 0; _wasSimulated && i < events.Count; i++)
+        {
             events[i] = events[i] with { IsSimulated = true };
+            EntryTick = events[i].IsHeldBack ? Tick : EntryTick;
+        }
         if (_wasSimulated && _isInStep)
             _events.AddRange(events);
         caller = _wasSimulated ? caller : null;

@@ -19,7 +19,7 @@ namespace Egregore.World;
 /// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
 /// <item>one step of each avatar, with one input;</item>
 /// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
-/// <item>the game's <c>OnTick</c>.</item>
+/// <item>the game's <c>OnTick</c>, except in a rollback room without players.</item>
 /// </list>
 /// <para>
 /// This is the fixed command frame of Overwatch (Ford, GDC 2017). A game without a motion has no ticks: its host runs
@@ -178,7 +178,8 @@ public sealed class Simulation
 
         Tick = tick;
         FireCrossings(tick, host);
-        if (TickRule is { } rule && host.RunsLoops)
+        var isPaused = Db.Definition.IsRollback && !Avatars.All.Exists(static avatar => avatar.IsPresent);
+        if (TickRule is { } rule && !isPaused && host.RunsLoops)
             host.RunLoop(rule, WorldTimeMs);
     }
 

@@ -125,7 +125,7 @@ public sealed class CallScheduler : ISimulationHost
         {
             loop.QuietUntilMs = dueMs + LoopReportEveryMs;
             if (outcome.Code == RefusalCode.Rejected)
-                _output.ReducerRejected(reducer.Name == Simulation.TickName ? "OnTick" : reducer.Name, outcome.Text);
+                _output.ReducerRejected(reducer.Title, outcome.Text);
         }
     }
 

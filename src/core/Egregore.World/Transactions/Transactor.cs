@@ -261,7 +261,7 @@ public sealed class Transactor
     {
         ReducersFailed++;
         if (!call.IsQuiet)
-            _output.ReducerFailed(call.Reducer?.Name ?? "", exception);
+            _output.ReducerFailed(call.Reducer?.Title ?? "", exception);
         PenaltyMs = exception switch
         {
             StepBudgetException => Db.Meter.LastPenaltyMs,

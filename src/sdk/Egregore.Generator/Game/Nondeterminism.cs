@@ -16,7 +16,8 @@ internal static class Nondeterminism
     private static readonly DiagnosticDescriptor Randomness = Describe(
         "EGGAME102",
         "A reducer uses randomness that is not recorded",
-        "{0} uses {1}, which differs from run to run, so a replay would give other rows: use ctx.Random"
+        "{0} uses {1}, which differs from run to run, so a replay would give other rows: use ctx.Random, or "
+            + "ctx.PredictableRandom in OnTick of a rollback game"
     );
 
     private static readonly DiagnosticDescriptor InputOutput = Describe(

@@ -39,7 +39,8 @@ internal sealed class FootballBot : Bot
         var seat = Client.Table<Football.Member, PeerId>().Find(Client.Self)?.Seat ?? -1;
         if (discs.Find(seat) is not { } own || discs.Find(BallId) is not { } ball)
             return;
-        if (Client.Table<Football.PowerUp, PeerId>().Contains(Client.Self) && Random.Next(40) == 0)
+        var power = Client.Table<Football.PowerUp, PeerId>().Find(Client.Self)?.Power;
+        if (power > Football.Power.None && Random.Next(40) == 0)
             Call("power-ups", Football.Calls.UsePower());
 
         var forward = seat % 2 == 0 ? 1 : -1;

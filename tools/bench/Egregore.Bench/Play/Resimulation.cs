@@ -34,9 +34,15 @@ internal static class Resimulation
         try
         {
             var options = Setup.OptionsOf(game, "http://127.0.0.1:0", data.FullName, pages: "");
-            await using var server = await EgregoreServer.StartAsync(game, options, null, stop).ConfigureAwait(false);
+            await using var server = await EgregoreServer
+                .StartAsync(game, options, cancellationToken: stop)
+                .ConfigureAwait(false);
             while (others.Count < game.PlayersMax - 1)
-                others.Add(await GameClient.JoinAsync(server.Address, create(), null, stop).ConfigureAwait(false));
+            {
+                var joining = GameClient.JoinAsync(server.Address, create(), cancellationToken: stop);
+                others.Add(await joining.ConfigureAwait(false));
+            }
+
             var frames = Frames.RunAsync(others.Count, index => others[index].Update(), ended.Token);
             string[] arguments = ["resimulate.mjs", $"{server.Address}", $"{Ticks}", $"{context.Scaled(10_000)}"];
             await using var page = ChildProcess.Start("node", arguments, context.PeersDirectory);
