@@ -264,7 +264,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (isSilent && shown is null)
             Stop();
         else if (isSilent)
-            Fault(Offence.Delay, client.IsDirect(peer) ? SilencePoints : 1);
+            Fault(Offence.Delay, client.Rollback is null || client.IsDirect(peer) ? SilencePoints : 1);
         else if (shown is not null && FindUnconfirmed(stream, shown) is { } tick)
             FaultAt(tick, Offence.Delay);
         else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
