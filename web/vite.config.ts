@@ -58,6 +58,7 @@ const client: Plugin = {
       `./${this.getFileName(this.emitFile({ type: 'asset', name, source: await bundle(entry) }))}`;
     const BUNDLES = {
       runtime: await emit('runtime.js', 'src/runtime/main.ts'),
+      replay: await emit('replay.js', 'src/runtime/replay.ts'),
       distance: await emit('distance.js', 'src/edge/distance.ts'),
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });

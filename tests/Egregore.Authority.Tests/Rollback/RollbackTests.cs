@@ -180,6 +180,20 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_crash_does_not_take_back_a_held_event_that_has_played()
+    {
+        var (world, ada, bob) = StartPair();
+        for (sbyte turn = 1; turn <= 5; turn++)
+        {
+            bob.Move(new TopDownInput(0, turn));
+            world.AdvanceUntil(() => ada.Events<Rink.Bell>().Contains(new Rink.Bell(turn)));
+            world.Restart();
+            Assert.Equal(turn, world.Rows<Rink.Mark>().Single(mark => mark.Id == -1).Value);
+            world.Advance(seconds: 5.2);
+        }
+    }
+
+    [Fact]
     public void Prediction_stops_while_the_server_is_away()
     {
         var world = Rink.Start();

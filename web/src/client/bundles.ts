@@ -1,5 +1,6 @@
 interface Bundles {
   runtime: typeof import('../runtime/main');
+  replay: typeof import('../runtime/replay');
   distance: typeof import('../edge/distance');
 }
 

@@ -6,6 +6,7 @@ import { storeOnDegraded } from '../edge/store';
 import type { StateTrace, TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
 import type { Replay, ReplayOptions } from '../runtime/replay';
+import { importBundle } from './bundles';
 import { showBanner } from './banner';
 import { Connection, type Login } from './connection';
 import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from './core';
@@ -263,7 +264,9 @@ export class World {
   /** Watches the room's match again, or its last seconds, or a file. The live game goes on meanwhile. */
   async replay(options: ReplayOptions = {}): Promise<Replay> {
     await this.loadRuntime();
-    return this.#cores.runtime!.replay(options);
+    const { Replay } = await importBundle('replay');
+    this.#throwIfEnded();
+    return this.#cores.runtime!.replay(Replay, options);
   }
 
   /** The own player, ahead of the server. */

@@ -10,7 +10,7 @@ import type { Booted } from './boot';
 import type { TabExports } from './frame';
 import { Glide } from './glide';
 import { FrameReader } from './records';
-import { LIVE_SECONDS, Replay, type ReplayOptions } from './replay';
+import { LIVE_SECONDS, type Replay, type ReplayOptions } from './replay';
 import { canTakeOver, writeTakeover } from './takeover';
 
 /** The types of the records that C# drains: `Socket` in Egregore.Browser. */
@@ -98,8 +98,9 @@ export class RuntimeCore implements Core {
     if (!this.#isStopped) this.#startModules();
   }
 
-  /** Opens the last seconds of a file, or of the room's match, and closes the replay before. */
-  async replay({ live, file, seconds = live ? LIVE_SECONDS : REPLAY_SECONDS_MAX }: ReplayOptions): Promise<Replay> {
+  /** Opens the last seconds of a file or of the match, and closes the replay before. `Viewer` is loaded on demand. */
+  async replay(Viewer: typeof Replay, options: ReplayOptions): Promise<Replay> {
+    const { live, file, seconds = live ? LIVE_SECONDS : REPLAY_SECONDS_MAX } = options;
     if (live && file) throw new EgregoreError('bad-arguments', 'A live replay cannot come from a file.');
     if (!(seconds > 0 && seconds <= REPLAY_SECONDS_MAX))
       throw new EgregoreError('bad-arguments', `A replay has more than 0 and at most ${REPLAY_SECONDS_MAX} seconds.`);
@@ -112,7 +113,7 @@ export class RuntimeCore implements Core {
       });
     if (this.#isStopped) throw new EgregoreError('left', 'You have left.');
     this.#replay?.close();
-    this.#replay = new Replay(this.tab, this.#identity, this.#host, bytes, seconds);
+    this.#replay = new Viewer(this.tab, this.#identity, this.#host, bytes, seconds);
     if (live) this.#replay.follow(() => this.#fetchReplay(LIVE_SECONDS));
     return this.#replay;
   }

@@ -123,6 +123,8 @@ internal sealed class RollbackHost
     {
         if (Recorder.HasLostState)
             return;
+        if (Recorder.HasHeldEvent)
+            Store();
         foreach (var session in _world.Sessions.All)
         {
             if (session is { WantedReplaySeconds: { } seconds, Connection: not null } && nowMs >= session.NextReplayMs)

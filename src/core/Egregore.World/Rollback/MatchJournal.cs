@@ -8,8 +8,8 @@ namespace Egregore.World.Rollback;
 /// through a <see cref="Replica"/>.
 /// </summary>
 /// <remarks>
-/// The ticks are stored once a second, and with every other write to the journal. So a durable result, such as a
-/// prize, is never stored without the tick that has caused it, and is not paid again.
+/// The ticks are stored once a second, after a confirmed event, and with every other write to the journal. So a durable
+/// result, such as a prize, is never stored without the tick that has caused it, and is not paid again.
 /// </remarks>
 /// <param name="transactor">The room's.</param>
 /// <param name="recorder">Has the ticks.</param>
@@ -61,7 +61,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
                 _parts.Drop(old);
         });
         (_storedTick, _keyframeTick) = (part.Tick, hasKeyframe ? part.Tick : _keyframeTick);
-        recorder.HasChanges = false;
+        recorder.HasChanges = recorder.HasHeldEvent = false;
     }
 
     /// <summary>Writes the file with at least the last seconds, as far as they are kept; nothing if none are.</summary>

@@ -94,6 +94,9 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>Whether a public row or an avatar has changed since this was cleared.</summary>
     public bool HasChanges { get; set; }
 
+    /// <summary>Whether an event that waits for its confirmation was emitted since this was cleared.</summary>
+    public bool HasHeldEvent { get; set; }
+
     /// <summary>Told what <c>OnTick</c> has used that only the server has.</summary>
     public Action<string>? TickUsedSecret { get; init; }
 
@@ -170,7 +173,8 @@ internal sealed class TickRecorder : ISimulationHost
         for (var i = 0; _wasSimulated && i < events.Count; i++)
         {
             events[i] = events[i] with { IsSimulated = true };
-            EntryTick = events[i].IsHeldBack ? Tick : EntryTick;
+            if (events[i].IsHeldBack)
+                (EntryTick, HasHeldEvent, HasChanges) = (Tick, true, true);
         }
         if (_wasSimulated && _isInStep)
             _events.AddRange(events);
