@@ -147,7 +147,7 @@ public sealed class ClientCoreTests
         ada.Tell(Kind.Delta, delta.ToArray());
         Assert.Equal([Body.Schema.Hash, 0], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
         Assert.Equal((3u, "bodies", 2), (ada.Subscribes[1].Id, ada.Subscribes[1].TableName, ada.Subscribes[1].Radius));
-        Assert.Equal(1, ada.ClientCore.Cache.UnreadTables);
+        Assert.Equal(1, ada.ClientCore.Cache.Subscriptions.UnreadTables);
     }
 
     [Fact]

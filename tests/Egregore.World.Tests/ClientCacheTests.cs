@@ -19,7 +19,7 @@ public sealed class ClientCacheTests
         _cache.Watch(_world.Game.Blocks, (before, after) => _changes.Add((before, after)));
         _world.Output.Caches[_session] = _cache;
         var subscribe = new Subscribe { Id = 1, TableName = "block" };
-        _cache.Subscribed(subscribe);
+        _cache.Subscriptions.Add(subscribe);
         _world.Subscribe(_session, subscribe);
         _world.Settle();
     }
@@ -135,7 +135,7 @@ public sealed class ClientCacheTests
     [Fact]
     public void A_refused_subscription_does_not_keep_a_resync_waiting()
     {
-        _cache.Subscribed(new Subscribe { Id = 7, TableName = "no-such-table" });
+        _cache.Subscriptions.Add(new Subscribe { Id = 7, TableName = "no-such-table" });
         _world.Act(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
         _world.Settle();
         _world.Act(_session, 2, "put-block", new PutBlock { Key = 2, Kind = 2 });

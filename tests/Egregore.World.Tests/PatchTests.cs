@@ -121,7 +121,7 @@ public sealed class PatchTests
         );
         _world.Settle();
         Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
-        Assert.Equal(0, _cache.UnreadTables);
+        Assert.Equal(0, _cache.Subscriptions.UnreadTables);
     }
 
     [Theory]
@@ -162,7 +162,7 @@ public sealed class PatchTests
             Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
         }
         Assert.InRange(patches, 200, int.MaxValue);
-        Assert.Equal(0, _cache.UnreadTables);
+        Assert.Equal(0, _cache.Subscriptions.UnreadTables);
     }
 
     [Fact]
@@ -176,11 +176,11 @@ public sealed class PatchTests
         delta = delta with { Tables = [table with { Patched = table.Patched + 1 }] };
         Assert.Equal(RefusalCode.None, _cache.Receive(Kind.Delta, delta.ToArray()));
         Assert.Equal(1, Rows.Find(7)!.Count);
-        Assert.Equal(1, _cache.UnreadTables);
+        Assert.Equal(1, _cache.Subscriptions.UnreadTables);
 
         _world.Output.Caches[_session] = _cache;
-        var again = Assert.Single(_cache.TakeAgain());
-        Assert.Empty(_cache.TakeAgain());
+        var again = Assert.Single(_cache.Subscriptions.TakeAgain());
+        Assert.Empty(_cache.Subscriptions.TakeAgain());
         Assert.Equal((1u, 0ul), (again.Id, again.RowSchema));
         _world.Subscribe(_session, again);
         _world.Output.Sent.Clear();
@@ -256,11 +256,11 @@ public sealed class PatchTests
         _world.Transactor.Replicator.Subscribe(session, subscribes[1]);
         _world.Settle();
         Assert.Equal(_world.Transactor.Db.Table(_world.Game.Items).Rows, Rows);
-        Assert.Equal(0, _cache.UnreadTables);
+        Assert.Equal(0, _cache.Subscriptions.UnreadTables);
     }
 
     private void Subscribe(Subscribe subscribe) =>
-        Assert.Equal(RefusalCode.None, _world.Subscribe(_session, _cache.Subscribed(subscribe)));
+        Assert.Equal(RefusalCode.None, _world.Subscribe(_session, _cache.Subscriptions.Add(subscribe)));
 
     private void Put(ulong id, int count, string name) =>
         Act(

@@ -258,7 +258,7 @@ public sealed partial class SubscriptionTests
             if (_connected && _wanted.Remove(id, out var known))
             {
                 var cancel = known with { Cancel = true };
-                _cache.Subscribed(cancel);
+                _cache.Subscriptions.Add(cancel);
                 if (!_dumb)
                 {
                     _world.Subscribe(_session, cancel);
@@ -288,7 +288,7 @@ public sealed partial class SubscriptionTests
                 _wanted.ContainsKey(7) && _world.Game.SeesSecret(_peer, secret, _world.Transactor.Db)
             );
             Assert.Equal(_cache.Db.Table(_world.Game.Blocks).Rows.Select(block => block.Key), _mirror.Keys.Order());
-            Assert.Equal(0, _cache.UnreadTables);
+            Assert.Equal(0, _cache.Subscriptions.UnreadTables);
         }
 
         private void Want(Subscribe subscribe)
@@ -296,7 +296,7 @@ public sealed partial class SubscriptionTests
             if (_connected)
             {
                 _wanted[subscribe.Id] = subscribe;
-                subscribe = _cache.Subscribed(subscribe);
+                subscribe = _cache.Subscriptions.Add(subscribe);
                 if (!_dumb)
                 {
                     Assert.Equal(RefusalCode.None, _world.Subscribe(_session, subscribe));

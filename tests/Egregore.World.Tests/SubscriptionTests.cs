@@ -35,11 +35,11 @@ public sealed partial class SubscriptionTests
         var world = new World();
         var session = world.Open(1);
         var cache = Attach(world, session, 1);
-        world.Subscribe(session, cache.Subscribed(new Subscribe { Id = 1, TableName = "item" }));
+        world.Subscribe(session, cache.Subscriptions.Add(new Subscribe { Id = 1, TableName = "item" }));
         world.Transactor.Replicator.Flush();
-        Assert.False(cache.IsComplete(1));
+        Assert.False(cache.Subscriptions.IsComplete(1));
         world.Settle();
-        Assert.True(cache.IsComplete(1));
+        Assert.True(cache.Subscriptions.IsComplete(1));
         Assert.NotNull(cache.Db.Table(world.Game.Items).Find(1_000_001));
     }
 
@@ -270,6 +270,6 @@ public sealed partial class SubscriptionTests
 
     private static void Send(World world, ClientCache cache, ulong session, Subscribe subscribe)
     {
-        Assert.Equal(RefusalCode.None, world.Subscribe(session, cache.Subscribed(subscribe)));
+        Assert.Equal(RefusalCode.None, world.Subscribe(session, cache.Subscriptions.Add(subscribe)));
     }
 }

@@ -103,7 +103,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
     {
         _cache = new ClientCache(Transactor.Definition, Ann);
         _cache.States.Set(Ann, Bytes(Feet));
-        var subscribe = _cache.Subscribed(
+        var subscribe = _cache.Subscriptions.Add(
             new Subscribe
             {
                 Id = 1,

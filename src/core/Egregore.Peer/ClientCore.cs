@@ -357,7 +357,7 @@ public sealed class ClientCore
         Send(Cache.Act(call, nowMs + TruthOffsetMs, CallTick, DrawnPlayers(call, nowMs)));
 
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
-    public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
+    public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscriptions.Add(subscription));
 
     /// <summary>
     /// Asks for at least the last seconds of the match, also across reconnects. It replaces a request that still waits.

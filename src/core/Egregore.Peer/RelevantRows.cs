@@ -41,7 +41,7 @@ public sealed class RelevantRows
         {
             for (var i = 0; i < _tables.Length; i++)
             {
-                if (IsSimulated(i) ? _core.Rollback!.Replica.Tick == 0 : !_core.Cache.IsComplete(IdOf(i)))
+                if (IsSimulated(i) ? _core.Rollback!.Replica.Tick == 0 : !_core.Cache.Subscriptions.IsComplete(IdOf(i)))
                     return false;
             }
 

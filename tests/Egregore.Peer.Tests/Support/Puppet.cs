@@ -43,7 +43,7 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>The time on its own clock.</summary>
     public long NowMs => Client.NowMs;
 
-    public bool HasJoined => ClientCore.TruthLive && ClientCore.Cache.IsComplete(Blocks);
+    public bool HasJoined => ClientCore.TruthLive && ClientCore.Cache.Subscriptions.IsComplete(Blocks);
 
     public VoxelArenaGame Game { get; }
 

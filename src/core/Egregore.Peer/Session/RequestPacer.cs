@@ -81,7 +81,7 @@ internal sealed class RequestPacer(ClientCore client)
         _hasDropped = false;
         client.Cache.SendAgain();
         client.Exchanges.TellAgain();
-        foreach (var subscription in client.Cache.Incomplete())
+        foreach (var subscription in client.Cache.Subscriptions.Incomplete())
             Send(subscription);
     }
 

@@ -155,7 +155,7 @@ internal sealed class ServerMessages(ClientCore client)
             );
         }
 
-        foreach (var subscription in client.Cache.TakeAgain())
+        foreach (var subscription in client.Cache.Subscriptions.TakeAgain())
             client.Pacer.Send(subscription);
         return code;
     }

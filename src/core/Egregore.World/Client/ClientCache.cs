@@ -21,16 +21,8 @@ public sealed class ClientCache
     private readonly PeerId _self;
     private readonly Avatars _statesThen;
     private readonly List<PendingAction> _pending = [];
-    private readonly List<Subscribe> _subscriptions = [];
-    private readonly List<Subscribe> _cancelled = [];
     private readonly List<byte[]> _batch = [];
-    private readonly HashSet<uint> _awaited = [];
-    private readonly HashSet<uint> _unanswered = [];
-    private readonly HashSet<uint> _answered = [];
-    private readonly Dictionary<uint, Subscribe> _known = [];
     private readonly List<TableWatch> _watches = [];
-    private readonly HashSet<string> _unread = new(StringComparer.Ordinal);
-    private readonly List<Subscribe> _again = [];
     private int _batchBytes;
     private bool _batchIsOpen;
     private bool _resync;
@@ -47,6 +39,7 @@ public sealed class ClientCache
         _options = options ?? new ClientCacheOptions();
         _self = self;
         Simulation = new Simulation(new Database(definition), TransactorOptions.DefaultLimits) { IsPrediction = true };
+        Subscriptions = new ClientSubscriptions(Db);
         _statesThen = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
         {
@@ -57,6 +50,9 @@ public sealed class ClientCache
 
     /// <summary>The rows as the screen shows them: confirmed ones with pending predictions on top.</summary>
     public Database Db => Simulation.Db;
+
+    /// <summary>Which rows the server is asked for.</summary>
+    public ClientSubscriptions Subscriptions { get; }
 
     /// <summary>Runs the predictions.</summary>
     public Simulation Simulation { get; }
@@ -231,76 +227,14 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Tables of which a patch did not fit the rows that are here; from then on the server sends their rows whole.
-    /// </summary>
-    public int UnreadTables => _unread.Count;
-
-    /// <summary>Remembers a Subscribe for a reconnect. The same id again replaces it; a cancel forgets it.</summary>
-    /// <returns>
-    /// What the host sends: the Subscribe with the schema of the table's rows, so that the server sends what changes in
-    /// them as patches.
-    /// </returns>
-    public Subscribe Subscribed(Subscribe subscribe)
-    {
-        if (!_unread.Contains(subscribe.TableName))
-        {
-            subscribe = subscribe with { RowSchema = Db.Find(subscribe.TableName)?.Definition.Schema.Hash ?? 0 };
-        }
-        _subscriptions.RemoveAll(known => known.Id == subscribe.Id);
-        _cancelled.RemoveAll(known => known.Id == subscribe.Id);
-        if (!subscribe.Cancel)
-        {
-            _subscriptions.Add(subscribe);
-            _unanswered.Add(subscribe.Id);
-        }
-        else
-        {
-            _cancelled.Add(subscribe);
-            _awaited.Remove(subscribe.Id);
-            if (_known.Remove(subscribe.Id, out var known))
-            {
-                TellKnown(known.TableName);
-            }
-        }
-        return subscribe;
-    }
-
-    /// <summary>
-    /// Whether all rows of a subscription, as it was asked for last, are in the cache. Until then a missing row says
-    /// nothing.
-    /// </summary>
-    public bool IsComplete(uint subscription) =>
-        !_unanswered.Contains(subscription) && _subscriptions.Exists(known => known.Id == subscription);
-
-    /// <summary>The subscriptions whose rows have not arrived, to send again after a message was dropped.</summary>
-    public List<Subscribe> Incomplete() =>
-        _subscriptions.FindAll(known => _unanswered.Contains(known.Id) || _awaited.Contains(known.Id));
-
-    /// <summary>
-    /// After <see cref="Receive"/>: what to send because patches did not fit, or nothing. All rows of these tables come
-    /// again.
-    /// </summary>
-    public IReadOnlyList<Subscribe> TakeAgain()
-    {
-        if (_again.Count == 0)
-        {
-            return [];
-        }
-        Subscribe[] again = [.. _again];
-        _again.Clear();
-        return again;
-    }
-
-    /// <summary>
     /// The server refused a subscription (Refusal.subscription): it is not asked for again, and a resync that waits for
     /// its first rows waits no longer. Rows of an earlier subscription under the same id go on until the session ends.
     /// </summary>
     /// <returns>None, or why the rows that waited were refused.</returns>
     public RefusalCode SubscriptionRefused(uint id)
     {
-        _subscriptions.RemoveAll(known => known.Id == id);
         // A batch that is still coming is applied at its end.
-        return _awaited.Remove(id) && _resync && _awaited.Count == 0 && !_batchIsOpen
+        return Subscriptions.Remove(id) && _resync && !Subscriptions.IsAwaited && !_batchIsOpen
             ? ApplyBatch(_batchTransaction)
             : RefusalCode.None;
     }
@@ -324,29 +258,15 @@ public sealed class ClientCache
     /// <param name="resumed">Welcome.resumed.</param>
     public IReadOnlyList<(Kind Kind, byte[] Payload)> Connected(bool sameSession, bool resumed)
     {
-        var send = new List<(Kind, byte[])>();
         _batch.Clear();
         _batchBytes = 0;
-        _again.Clear();
-        _awaited.Clear();
-        _answered.Clear();
         _batchIsOpen = false;
         _batchTransaction = Transaction;
         // A resync that the last connection has not finished begins again.
-        _resync |= !resumed && (_subscriptions.Count > 0 || Transaction > 0);
-        if (!resumed)
+        _resync |= !resumed && (Subscriptions.Count > 0 || Transaction > 0);
+        var send = Subscriptions.Reconnect(resumed, _resync);
+        if (Subscriptions.IsAwaited)
         {
-            _cancelled.Clear();
-        }
-        // Also in a session that goes on: the last ones may have been lost with the connection. What the server has
-        // already costs nothing.
-        foreach (var subscribe in _cancelled.Concat(_subscriptions))
-        {
-            send.Add((Kind.Subscribe, subscribe.ToArray()));
-        }
-        if (_resync && _subscriptions.Count > 0)
-        {
-            _awaited.UnionWith(_subscriptions.Select(subscribe => subscribe.Id));
             // The old number may be another world's, so the next hello must not ask for the changes since then.
             Transaction = 0;
         }
@@ -360,7 +280,7 @@ public sealed class ClientCache
             ForgetPending();
         }
         SendAgain();
-        if (_resync && _awaited.Count == 0)
+        if (_resync && !Subscriptions.IsAwaited)
         {
             ApplyBatch(Transaction);
         }
@@ -521,16 +441,8 @@ public sealed class ClientCache
             return RefusalCode.None;
         }
         _batchTransaction = delta.Transaction;
-        _answered.Add(delta.Initial);
-        if (_resync)
-        {
-            _awaited.Remove(delta.Initial);
-            if (_awaited.Count > 0)
-            {
-                return RefusalCode.None;
-            }
-        }
-        return ApplyBatch(delta.Transaction, delta.SmoothTime);
+        Subscriptions.OnAnswered(delta.Initial);
+        return Subscriptions.IsAwaited ? RefusalCode.None : ApplyBatch(delta.Transaction, delta.SmoothTime);
     }
 
     private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
@@ -541,7 +453,7 @@ public sealed class ClientCache
         var code = applier.Apply(_batch, _resync);
         foreach (var table in applier.Unread)
         {
-            AskWhole(table.Definition.Name);
+            Subscriptions.AskWhole(table.Definition.Name);
         }
         _batch.Clear();
         _batchBytes = 0;
@@ -549,16 +461,7 @@ public sealed class ClientCache
         {
             // After a resync the server may stand earlier than the cache did (a damaged journal): what it says counts.
             Transaction = _resync ? transaction : Math.Max(Transaction, transaction);
-            _unanswered.ExceptWith(_answered);
-            foreach (var subscribe in _subscriptions)
-            {
-                if (_answered.Contains(subscribe.Id))
-                {
-                    _known[subscribe.Id] = subscribe;
-                    TellKnown(subscribe.TableName);
-                }
-            }
-            _answered.Clear();
+            Subscriptions.OnApplied();
             _resync = false;
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
@@ -567,40 +470,6 @@ public sealed class ClientCache
         RaiseChanges(smoothTimeMs);
         done?.ForEach(action => RaiseSettled(action.Result!));
         return code;
-    }
-
-    /// <summary>Tells a table which of its cells are complete.</summary>
-    private void TellKnown(string name)
-    {
-        if (Db.Find(name) is { } table)
-        {
-            table.Known =
-            [
-                .. _known
-                    .Values.Where(subscribe => subscribe.TableName == name && subscribe.Index.Length == 0)
-                    .Select(subscribe =>
-                        subscribe.Area
-                            ? new KnownArea(new Cell(subscribe.CellX, subscribe.CellZ), subscribe.Radius)
-                            : KnownArea.Everywhere
-                    ),
-            ];
-        }
-    }
-
-    private void AskWhole(string table)
-    {
-        if (!_unread.Add(table))
-        {
-            return;
-        }
-        for (var i = 0; i < _subscriptions.Count; i++)
-        {
-            if (_subscriptions[i].TableName == table)
-            {
-                _subscriptions[i] = _subscriptions[i] with { RowSchema = 0 };
-                _again.Add(_subscriptions[i]);
-            }
-        }
     }
 
     private void Predict(PendingAction action)

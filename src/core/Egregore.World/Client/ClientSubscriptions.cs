@@ -1,0 +1,171 @@
+using System.ComponentModel;
+using Egregore.Wire;
+
+namespace Egregore.World.Client;
+
+/// <summary>What a <see cref="ClientCache"/> has subscribed to, and which of those rows have arrived.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ClientSubscriptions
+{
+    private readonly Database _db;
+    private readonly List<Subscribe> _subscriptions = [];
+    private readonly List<Subscribe> _cancelled = [];
+    private readonly HashSet<uint> _awaited = [];
+    private readonly HashSet<uint> _unanswered = [];
+    private readonly HashSet<uint> _answered = [];
+    private readonly Dictionary<uint, Subscribe> _known = [];
+    private readonly HashSet<string> _unread = new(StringComparer.Ordinal);
+    private readonly List<Subscribe> _again = [];
+
+    internal ClientSubscriptions(Database db) => _db = db;
+
+    internal int Count => _subscriptions.Count;
+
+    /// <summary>Whether a resync still waits for the first rows of a subscription.</summary>
+    internal bool IsAwaited => _awaited.Count > 0;
+
+    /// <summary>
+    /// Tables of which a patch did not fit the rows that are here; from then on the server sends their rows whole.
+    /// </summary>
+    public int UnreadTables => _unread.Count;
+
+    /// <summary>Remembers a Subscribe for a reconnect. The same id again replaces it; a cancel forgets it.</summary>
+    /// <returns>
+    /// What the host sends: the Subscribe with the schema of the table's rows, so that the server sends what changes in
+    /// them as patches.
+    /// </returns>
+    public Subscribe Add(Subscribe subscribe)
+    {
+        if (!_unread.Contains(subscribe.TableName))
+        {
+            subscribe = subscribe with { RowSchema = _db.Find(subscribe.TableName)?.Definition.Schema.Hash ?? 0 };
+        }
+        _subscriptions.RemoveAll(known => known.Id == subscribe.Id);
+        _cancelled.RemoveAll(known => known.Id == subscribe.Id);
+        if (!subscribe.Cancel)
+        {
+            _subscriptions.Add(subscribe);
+            _unanswered.Add(subscribe.Id);
+        }
+        else
+        {
+            _cancelled.Add(subscribe);
+            _awaited.Remove(subscribe.Id);
+            if (_known.Remove(subscribe.Id, out var known))
+            {
+                TellKnown(known.TableName);
+            }
+        }
+        return subscribe;
+    }
+
+    /// <summary>
+    /// Whether all rows of a subscription, as it was asked for last, are in the cache. Until then a missing row says
+    /// nothing.
+    /// </summary>
+    public bool IsComplete(uint subscription) =>
+        !_unanswered.Contains(subscription) && _subscriptions.Exists(known => known.Id == subscription);
+
+    /// <summary>The subscriptions whose rows have not arrived, to send again after a message was dropped.</summary>
+    public List<Subscribe> Incomplete() =>
+        _subscriptions.FindAll(known => _unanswered.Contains(known.Id) || _awaited.Contains(known.Id));
+
+    /// <summary>
+    /// After <see cref="ClientCache.Receive"/>: what to send because patches did not fit, or nothing. All rows of these
+    /// tables come again.
+    /// </summary>
+    public IReadOnlyList<Subscribe> TakeAgain()
+    {
+        if (_again.Count == 0)
+        {
+            return [];
+        }
+        Subscribe[] again = [.. _again];
+        _again.Clear();
+        return again;
+    }
+
+    /// <summary>Forgets a refused subscription. Returns whether a resync has waited for it.</summary>
+    internal bool Remove(uint id)
+    {
+        _subscriptions.RemoveAll(known => known.Id == id);
+        return _awaited.Remove(id);
+    }
+
+    /// <summary>Returns the messages for a new connection.</summary>
+    /// <param name="resumed">Whether the server still has the subscriptions.</param>
+    /// <param name="isResync">Whether the cache waits for the first rows of all of them.</param>
+    internal List<(Kind, byte[])> Reconnect(bool resumed, bool isResync)
+    {
+        _again.Clear();
+        _awaited.Clear();
+        _answered.Clear();
+        if (!resumed)
+            _cancelled.Clear();
+        if (isResync)
+            _awaited.UnionWith(_subscriptions.Select(subscribe => subscribe.Id));
+        // Also in a session that goes on: the last ones may have been lost with the connection. What the server has
+        // already costs nothing.
+        var send = new List<(Kind, byte[])>();
+        foreach (var subscribe in _cancelled.Concat(_subscriptions))
+            send.Add((Kind.Subscribe, subscribe.ToArray()));
+        return send;
+    }
+
+    /// <summary>A subscription's first rows have arrived, but are not applied yet.</summary>
+    internal void OnAnswered(uint id)
+    {
+        _answered.Add(id);
+        _awaited.Remove(id);
+    }
+
+    /// <summary>All rows that have arrived are in the tables.</summary>
+    internal void OnApplied()
+    {
+        _unanswered.ExceptWith(_answered);
+        foreach (var subscribe in _subscriptions)
+        {
+            if (!_answered.Contains(subscribe.Id))
+                continue;
+            _known[subscribe.Id] = subscribe;
+            TellKnown(subscribe.TableName);
+        }
+
+        _answered.Clear();
+    }
+
+    /// <summary>A patch did not fit a table's rows, so all of them have to come again.</summary>
+    internal void AskWhole(string table)
+    {
+        if (!_unread.Add(table))
+        {
+            return;
+        }
+        for (var i = 0; i < _subscriptions.Count; i++)
+        {
+            if (_subscriptions[i].TableName == table)
+            {
+                _subscriptions[i] = _subscriptions[i] with { RowSchema = 0 };
+                _again.Add(_subscriptions[i]);
+            }
+        }
+    }
+
+    /// <summary>Tells a table which of its cells are complete.</summary>
+    private void TellKnown(string name)
+    {
+        if (_db.Find(name) is { } table)
+        {
+            table.Known =
+            [
+                .. _known
+                    .Values.Where(subscribe => subscribe.TableName == name && subscribe.Index.Length == 0)
+                    .Select(subscribe =>
+                        subscribe.Area
+                            ? new KnownArea(new Cell(subscribe.CellX, subscribe.CellZ), subscribe.Radius)
+                            : KnownArea.Everywhere
+                    ),
+            ];
+        }
+    }
+}
