@@ -153,8 +153,6 @@
       href: internals/browser.md
     - name: WebRTC
       href: internals/webrtc.md
-    - name: SCTP
-      href: internals/webrtc-sctp.md
     - name: CRDTs
       href: internals/crdt.md
     - name: WebAssembly

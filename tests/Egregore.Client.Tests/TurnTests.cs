@@ -70,8 +70,7 @@ public sealed class TurnTests
         );
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         connection.IceCandidate += candidate => _ = candidate is null && done.TrySetResult();
-        connection.CreateDataChannel("x");
-        connection.SetLocalDescription();
+        connection.SetLocalDescription(connection.CreateOffer());
         await done.Task.WaitAsync(TimeSpan.FromSeconds(20));
         return connection.LocalDescription!.Sdp.Contains("typ relay", StringComparison.Ordinal);
     }

@@ -19,18 +19,9 @@ public sealed class DatagramChannelTests : IDisposable
 
     public DatagramChannelTests()
     {
-        _client = new RtcPeerConnection(host: _clientHost);
-        _channel = _client.CreateDataChannel(
-            "motion",
-            new()
-            {
-                Negotiated = true,
-                Id = 1,
-                Ordered = false,
-                MaxRetransmits = 0,
-            }
-        );
-        _client.SetLocalDescription();
+        _client = new RtcPeerConnection(new(), _clientHost);
+        _channel = _client.Unreliable;
+        _client.Offer();
         _served = new(_server, RtcCertificate.Generate(), _client.LocalDescription!.Sdp, [IPAddress.Loopback], Echo);
     }
 
@@ -52,12 +43,12 @@ public sealed class DatagramChannelTests : IDisposable
         foreach (var size in Enumerable.Range(1, 60).Append(RtcDatagramChannel.MessageBytesMax))
         {
             var message = Enumerable.Range(0, size).Select(i => (byte)(i + size)).ToArray();
-            await UntilAsync(() =>
+            await Peers.UntilAsync(() =>
             {
                 _channel.Send(message);
                 while (inbox.TryRead(out var echo))
                 {
-                    if (echo.Bytes.SequenceEqual(message))
+                    if (echo.SequenceEqual(message))
                         return true;
                 }
 
@@ -78,7 +69,7 @@ public sealed class DatagramChannelTests : IDisposable
         for (var i = 0; i < 100; i++, await Task.Delay(10))
             _channel.Send(new byte[40]);
 
-        await UntilAsync(() => Volatile.Read(ref _received) == 100);
+        await Peers.UntilAsync(() => Volatile.Read(ref _received) == 100);
         Assert.InRange(sent, 1, 1 + (4 * clock.Elapsed.TotalSeconds));
     }
 
@@ -88,7 +79,7 @@ public sealed class DatagramChannelTests : IDisposable
         await ConnectAsync();
         using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
 
-        stranger.Send(Check(), _server.EndPoints[0]);
+        stranger.Send(Check(), _server.Sockets[0].Local.ToEndPoint());
         // The server handles datagrams in order.
         var inbox = _channel.Inbox();
         _channel.Send([1]);
@@ -102,9 +93,9 @@ public sealed class DatagramChannelTests : IDisposable
     {
         await ConnectAsync();
 
-        await UntilAsync(() =>
+        await Peers.UntilAsync(() =>
         {
-            lock (_client.Gate)
+            using (_client.Transport.Enter())
             {
                 for (var i = 0; i < 200; i++)
                     _client.Transport.SendPacket(new byte[16]);
@@ -120,20 +111,21 @@ public sealed class DatagramChannelTests : IDisposable
     [Fact]
     public void Bad_checks_close_their_own_channel_and_use_up_nothing_of_the_host()
     {
-        var check = new byte[100];
-        var writer = new StunWriter(check, StunClass.Request, StunMethod.Binding, default);
-        writer.AddText(StunAttribute.Username, Regex.Match(_served.Answer, "ufrag:(.+)\r").Groups[1] + ":name");
+        using var second = new RtcDatagramChannel(
+            _server,
+            RtcCertificate.Generate(),
+            _client.LocalDescription!.Sdp,
+            [],
+            Echo
+        );
+        var (check, source, answers) = (Check(password: "a guess"), Peers.Address("127.0.0.1", 9), 0);
+        _server.SendHook = (_, _, _) => ++answers > 0;
 
         for (var i = 0; i < 10_000; i++)
-        {
-            _server.Dispatch(
-                _server.Sockets[0],
-                WebRtc.Ice.TransportAddress.From(IPAddress.Loopback, 9),
-                check.AsSpan(0, writer.Length)
-            );
-        }
+            _server.Dispatch(_server.Sockets[0], source, check);
+        _server.Dispatch(_server.Sockets[0], source, Check(second.Answer));
 
-        Assert.Equal((0, 0), (_server.ConnectionCount, _server.StunDropped));
+        Assert.Equal((1, 1), (_server.ConnectionCount, answers));
     }
 
     [Fact]
@@ -145,7 +137,7 @@ public sealed class DatagramChannelTests : IDisposable
         writer.Chunk(ChunkType.Heartbeat, 0, 1_000);
 
         for (var ms = 0; ms < 3_000; ms++)
-            association.Receive(writer.Finish(0, 0, 0, checksum: false), ms * 1_000);
+            association.Receive(writer.Finish(0), ms * 1_000);
 
         Assert.Equal(3, replies);
     }
@@ -195,7 +187,7 @@ public sealed class DatagramChannelTests : IDisposable
     {
         using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
 
-        stranger.Send(Check(password: "a guess"), _server.EndPoints[0]);
+        stranger.Send(Check(password: "a guess"), _server.Sockets[0].Local.ToEndPoint());
         using var owner = await ClaimAsync();
 
         Assert.Equal(0, stranger.Available);
@@ -217,7 +209,7 @@ public sealed class DatagramChannelTests : IDisposable
         owner.Send(Check(type: StunClass.Indication));
         owner.Send(Check(second.Answer));
         // The server handles datagrams in order.
-        other.Send(Check(second.Answer), _server.EndPoints[0]);
+        other.Send(Check(second.Answer), _server.Sockets[0].Local.ToEndPoint());
         await other.ReceiveAsync().WaitAsync(Peers.Patience);
 
         Assert.Equal(0, owner.Available);
@@ -229,7 +221,7 @@ public sealed class DatagramChannelTests : IDisposable
         using var owner = await ClaimAsync();
         var check = Check();
 
-        await UntilAsync(() =>
+        await Peers.UntilAsync(() =>
         {
             for (var i = 0; i < 200; i++)
                 owner.Send(check);
@@ -242,7 +234,7 @@ public sealed class DatagramChannelTests : IDisposable
     {
         using var owner = await ClaimAsync();
 
-        await UntilAsync(() => owner.Send([22, 254, 253]) > 0 && _server.ConnectionCount == 0);
+        await Peers.UntilAsync(() => owner.Send([22, 254, 253]) > 0 && _server.ConnectionCount == 0);
     }
 
     [Fact]
@@ -327,31 +319,19 @@ public sealed class DatagramChannelTests : IDisposable
         return buffer[..writer.Length];
     }
 
-    private static async Task UntilAsync(Func<bool> isSo)
-    {
-        using var patience = new CancellationTokenSource(Peers.Patience);
-        while (!isSo())
-            await Task.Delay(10, patience.Token);
-    }
-
     /// <summary>A connectivity check; by default for the served channel, and with its password.</summary>
     private byte[] Check(string? answer = null, string? password = null, StunClass type = StunClass.Request)
     {
         answer ??= _served.Answer;
-        var check = new byte[200];
-        var writer = new StunWriter(check, type, StunMethod.Binding, default);
-        writer.AddText(StunAttribute.Username, Regex.Match(answer, "ufrag:(.+)\r").Groups[1] + ":name");
-        writer.AddIntegrity(
-            System.Text.Encoding.ASCII.GetBytes(password ?? Regex.Match(answer, "pwd:(.+)\r").Groups[1].Value)
-        );
-        return check[..writer.Length];
+        password ??= Regex.Match(answer, "pwd:(.+)\r").Groups[1].Value;
+        return Peers.Check(Regex.Match(answer, "ufrag:(.+)\r").Groups[1].Value, password, type);
     }
 
     /// <summary>A socket whose address the channel has accepted.</summary>
     private async Task<UdpClient> ClaimAsync()
     {
         var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        socket.Connect(_server.EndPoints[0]);
+        socket.Connect(_server.Sockets[0].Local.ToEndPoint());
         socket.Send(Check());
         await socket.ReceiveAsync().WaitAsync(Peers.Patience);
         return socket;
@@ -359,8 +339,8 @@ public sealed class DatagramChannelTests : IDisposable
 
     private Task ConnectAsync()
     {
-        _client.SetRemoteDescription(new(RtcSdpType.Answer, _served.Answer));
-        return _channel.OpenAsync();
+        _client.Accept(_served.Answer);
+        return _client.OpenAsync();
     }
 
     private void Echo(ReadOnlySpan<byte> message)

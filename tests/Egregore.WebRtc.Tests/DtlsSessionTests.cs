@@ -17,8 +17,6 @@ public sealed class DtlsSessionTests
 
         Assert.Equal(DtlsState.Connected, client.State);
         Assert.Equal(DtlsState.Connected, server.State);
-        Assert.Equal("DTLSv1.2", client.Version);
-        Assert.Contains("AES128-GCM", server.Cipher, StringComparison.Ordinal);
 
         Span<byte> datagram = new byte[1500],
             clear = new byte[1500];
@@ -32,39 +30,6 @@ public sealed class DtlsSessionTests
             Assert.Equal(packet, clear[..server.Read(clear)].ToArray());
             Assert.Equal(0, server.Read(clear));
         }
-    }
-
-    [Fact]
-    public void A_session_that_was_quiet_takes_its_buffers_again()
-    {
-        using var client = new DtlsSession(_a, server: false);
-        using var server = new DtlsSession(_b, server: true);
-        client.ReleaseBuffers();
-        Assert.False(client.HoldsBuffers);
-        Start(client, server);
-        Run(client, server);
-        Span<byte> datagram = new byte[1500],
-            clear = new byte[1500];
-        for (var i = 1; i <= 3; i++)
-        {
-            client.ReleaseBuffers();
-            server.ReleaseBuffers();
-            Assert.False(client.HoldsBuffers);
-            Assert.False(server.HoldsBuffers);
-            var length = client.Write([1, 2, 3], datagram);
-            Assert.True(client.HoldsBuffers);
-            server.Receive(datagram[..length]);
-            Assert.Equal(3, server.Read(clear));
-            length = server.Write([4, 5], datagram);
-            client.Receive(datagram[..length]);
-            Assert.Equal(2, client.Read(clear));
-        }
-
-        client.ReleaseBuffers();
-        server.ReleaseBuffers();
-        client.Close();
-        Run(client, server);
-        Assert.Equal(DtlsState.Closed, server.State);
     }
 
     [Fact]
@@ -93,8 +58,8 @@ public sealed class DtlsSessionTests
     {
         using var client = new DtlsSession(_a, server: false);
         using var server = new DtlsSession(_b, server: true);
-        client.Start([Fingerprint(_a)]);
-        server.Start([Fingerprint(_a)]);
+        client.Start(_a.Fingerprint);
+        server.Start(_a.Fingerprint);
         Run(client, server);
 
         Assert.Equal(DtlsState.Failed, client.State);
@@ -139,21 +104,11 @@ public sealed class DtlsSessionTests
         Assert.Equal(DtlsState.Closed, server.State);
     }
 
-    [Theory]
-    [InlineData("sha-1 00:11")]
-    [InlineData("sha-256 00:11")]
-    [InlineData("sha-256")]
-    [InlineData("")]
-    public void Weak_and_broken_fingerprints_are_refused(string text) => Assert.Null(DtlsFingerprint.TryParse(text));
-
     private void Start(DtlsSession client, DtlsSession server)
     {
-        server.Start([Fingerprint(_a)]);
-        client.Start([Fingerprint(_b)]);
+        server.Start(_a.Fingerprint);
+        client.Start(_b.Fingerprint);
     }
-
-    private static DtlsFingerprint Fingerprint(RtcCertificate certificate) =>
-        DtlsFingerprint.TryParse("sha-256 " + certificate.Fingerprint)!;
 
     private static void Run(DtlsSession a, DtlsSession b)
     {

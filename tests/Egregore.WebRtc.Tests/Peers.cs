@@ -1,148 +1,210 @@
 using System.Net;
+using System.Text;
 using System.Threading.Channels;
+using Egregore.WebRtc.Ice;
+using Egregore.WebRtc.Stun;
 
 namespace Egregore.WebRtc.Tests;
 
-/// <summary>Two connections of ours with their signaling in memory, and what tests wait on.</summary>
+/// <summary>Tests that measure the memory of the whole process, so that no other may run beside them.</summary>
+[CollectionDefinition(nameof(AloneCollection), DisableParallelization = true)]
+public sealed class AloneCollection;
+
+/// <summary>Signalling in memory, and the events that tests wait for.</summary>
 internal static class Peers
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     public static RtcHost LoopbackHost() => new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
 
-    /// <summary>Carries descriptions and candidates between two ends; the first one offers.</summary>
-    public static void Connect(RtcPeerConnection offerer, RtcPeerConnection answerer)
+    /// <summary>Carries descriptions and candidates between two ends, and waits until both are connected.</summary>
+    public static Task ConnectAsync(RtcPeerConnection offerer, RtcPeerConnection answerer)
     {
-        var (toAnswerer, toOfferer) = (Trickle(offerer, answerer), Trickle(answerer, offerer));
-        Negotiate(offerer, answerer);
-        toAnswerer();
-        toOfferer();
+        offerer.IceCandidate += candidate =>
+            _ = candidate is not null && answerer.TryAddIceCandidate(candidate, out var _);
+        answerer.IceCandidate += candidate =>
+            _ = candidate is not null && offerer.TryAddIceCandidate(candidate, out var _);
+        offerer.Accept(answerer.Answer(offerer.Offer()));
+        return Task.WhenAll(offerer.OpenAsync(), answerer.OpenAsync());
     }
 
-    public static void Negotiate(RtcPeerConnection offerer, RtcPeerConnection answerer, RtcOfferOptions? options = null)
+    public static string Offer(this RtcPeerConnection connection)
     {
-        var offer = offerer.CreateOffer(options);
-        offerer.SetLocalDescription(offer);
-        answerer.SetRemoteDescription(offer);
-        answerer.SetLocalDescription();
-        offerer.SetRemoteDescription(answerer.LocalDescription!);
+        connection.SetLocalDescription(connection.CreateOffer());
+        return connection.LocalDescription!.Sdp;
     }
 
-    /// <summary>
-    /// A candidate may come before its description: it is kept until the description is there, as by signaling that
-    /// keeps order.
-    /// </summary>
-    /// <returns>To be called when it is there.</returns>
-    private static Action Trickle(RtcPeerConnection from, RtcPeerConnection to)
+    public static string Answer(this RtcPeerConnection connection, string offer)
     {
-        var early = new List<RtcIceCandidate?>();
-        var isThere = false;
-        from.IceCandidate += candidate =>
-        {
-            lock (early)
-            {
-                if (!isThere)
-                {
-                    early.Add(candidate);
-                    return;
-                }
-            }
-
-            to.AddIceCandidate(candidate);
-        };
-        return () =>
-        {
-            lock (early)
-                isThere = true;
-            foreach (var candidate in early)
-                to.AddIceCandidate(candidate);
-        };
+        Assert.True(connection.TrySetRemoteDescription(new(RtcSdpType.Offer, offer), out var error), error);
+        connection.SetLocalDescription(connection.CreateAnswer());
+        return connection.LocalDescription!.Sdp;
     }
 
-    public static Task<RtcDataChannel> IncomingChannelAsync(this RtcPeerConnection connection)
+    public static void Accept(this RtcPeerConnection connection, string answer) =>
+        Assert.True(connection.TrySetRemoteDescription(new(RtcSdpType.Answer, answer), out var error), error);
+
+    /// <summary>Returns an offer with all candidates.</summary>
+    public static async Task<string> GatherAsync(this RtcPeerConnection connection)
     {
-        var made = new TaskCompletionSource<RtcDataChannel>(TaskCreationOptions.RunContinuationsAsynchronously);
-        connection.DataChannel += channel => made.TrySetResult(channel);
-        return made.Task.WaitAsync(Patience);
+        connection.Offer();
+        await UntilAsync(() => connection.IceGatheringState == RtcIceGatheringState.Complete);
+        return connection.LocalDescription!.Sdp;
     }
 
-    public static Task OpenAsync(this RtcDataChannel channel)
+    public static Task OpenAsync(this RtcPeerConnection connection) =>
+        connection.StateAsync(RtcPeerConnectionState.Connected);
+
+    public static async Task StateAsync(this RtcPeerConnection connection, RtcPeerConnectionState state)
     {
-        var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        channel.Opened += _ => opened.TrySetResult();
-        channel.Closed += _ =>
-            opened.TrySetException(
-                new InvalidOperationException("closed before it opened: " + channel.Connection.FailureReason)
-            );
-        if (channel.ReadyState == RtcDataChannelState.Open)
-            opened.TrySetResult();
-        return opened.Task.WaitAsync(Patience);
+        await UntilAsync(() => connection.ConnectionState >= state);
+        Assert.True(connection.ConnectionState == state, $"{connection.ConnectionState}: {connection.FailureReason}");
     }
 
-    public static Task ClosedAsync(this RtcDataChannel channel)
+    public static async Task UntilAsync(Func<bool> condition)
     {
-        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        channel.Closed += _ => closed.TrySetResult();
-        if (channel.ReadyState == RtcDataChannelState.Closed)
-            closed.TrySetResult();
-        return closed.Task.WaitAsync(Patience);
+        using var patience = new CancellationTokenSource(Patience);
+        while (!condition())
+            await Task.Delay(5, patience.Token);
     }
 
-    public static Task StateAsync(this RtcPeerConnection connection, RtcPeerConnectionState state)
-    {
-        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        connection.ConnectionStateChanged += now =>
-        {
-            if (now == state)
-                reached.TrySetResult();
-        };
-        if (connection.ConnectionState == state)
-            reached.TrySetResult();
-        return reached.Task.WaitAsync(Patience);
-    }
+    public static void Send(this RtcDataChannel channel, ReadOnlySpan<byte> message) =>
+        Assert.Equal(RtcSendResult.Queued, channel.TrySend(message));
 
-    /// <summary>Where a connection stands, for the text of a failure.</summary>
-    public static string Describe(RtcPeerConnection connection)
+    public static ChannelReader<byte[]> Inbox(this RtcDataChannel channel)
     {
-        var stats = connection.GetStats();
-        var counters = connection.Transport.Agent.Counters;
-        return $"malformed {counters.Malformed} integrity {counters.BadIntegrity} unknown {counters.Unknown} "
-            + $"strangers {counters.DataFromStrangers} tuples {counters.TupleConflicts} "
-            + $"roles {counters.RoleConflicts} sctp {connection.Channels.Association.State} "
-            + $"{connection.Channels.Association.CloseReason} {connection.Channels.ChannelCount}\n"
-            + $"{connection.SignalingState} {connection.ConnectionState} {connection.IceConnectionState} "
-            + $"{connection.FailureReason} {stats.DtlsCipher} dropped {stats.DatagramsDropped}\n"
-            + string.Join('\n', stats.CandidatePairs)
-            + Sctp();
-
-        string Sctp()
-        {
-            lock (connection.Gate)
-            {
-                var (association, now) = (connection.Channels.Association, connection.Host.NowUs);
-                var s = association.Statistics;
-                return $"\nsctp: in flight {association.InFlightBytes}, buffered {association.BufferedBytes}, "
-                    + $"round trip {association.RoundTripMicroseconds} us, next {association.NextDeadline - now} "
-                    + $"us, "
-                    + $"packets {s.PacketsSent} and {s.PacketsReceived}, timeouts {s.Timeouts}, probes "
-                    + $"{s.TailProbes}, again {s.ChunksRetransmitted}, doubled {s.DuplicateChunks}, "
-                    + $"abandoned {s.MessagesAbandoned}, dropped {s.Dropped} {s.ChunksDroppedFull}";
-            }
-        }
-    }
-
-    public static ChannelReader<(byte[] Bytes, bool IsText)> Inbox(this RtcDataChannel channel)
-    {
-        var inbox = System.Threading.Channels.Channel.CreateUnbounded<(byte[], bool)>();
-        channel.Message += (_, message, isText) => inbox.Writer.TryWrite((message.ToArray(), isText));
+        var inbox = Channel.CreateUnbounded<byte[]>();
+        channel.Message += (_, message) => inbox.Writer.TryWrite(message.ToArray());
         return inbox.Reader;
     }
 
-    public static async Task<(byte[] Bytes, bool IsText)> NextAsync(
-        this ChannelReader<(byte[] Bytes, bool IsText)> inbox
-    )
+    public static Task<byte[]> NextAsync(this ChannelReader<byte[]> inbox) =>
+        inbox.ReadAsync().AsTask().WaitAsync(Patience);
+
+    public static byte[] RandomBytes(int count)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        return await inbox.ReadAsync(patience.Token);
+        var bytes = new byte[count];
+        new Random(count).NextBytes(bytes);
+        return bytes;
     }
+
+    /// <summary>Checks a connection to a peer that echoes both channels, with messages up to a size.</summary>
+    public static async Task AssertEchoesAsync(RtcPeerConnection connection, int largest)
+    {
+        var (reliable, unreliable) = (connection.Reliable.Inbox(), connection.Unreliable.Inbox());
+        int[] sizes = [1, 1_160, 1_161, 30_000, largest, .. Enumerable.Range(100, 100)];
+        foreach (var size in sizes)
+        {
+            connection.Unreliable.Send(RandomBytes(1 + (size % 2_000)));
+            connection.Unreliable.Send([0]);
+            connection.Reliable.Send(RandomBytes(size));
+        }
+
+        foreach (var size in sizes)
+            Assert.Equal(RandomBytes(size), await reliable.NextAsync());
+        for (var i = 0; i < sizes.Length; i++)
+        {
+            var echo = await unreliable.NextAsync();
+            Assert.True(echo is [0] || echo.SequenceEqual(RandomBytes(echo.Length)));
+        }
+    }
+
+    /// <summary>A connectivity check.</summary>
+    public static byte[] Check(string ufrag, string password, StunClass type = StunClass.Request)
+    {
+        var buffer = new byte[256];
+        var writer = new StunWriter(buffer, type, StunMethod.Binding, default);
+        writer.Add(StunAttribute.Username, Encoding.ASCII.GetBytes($"{ufrag}:peer"));
+        writer.AddUInt32(StunAttribute.Priority, 1);
+        writer.AddIntegrity(Encoding.ASCII.GetBytes(password));
+        writer.AddFingerprint();
+        return buffer[..writer.Length];
+    }
+
+    public static TransportAddress Address(string address, int port) =>
+        TransportAddress.From(IPAddress.Parse(address), port);
+
+    /// <summary>Makes a host lose datagrams in both directions, and swap some that it sends with the next.</summary>
+    public static void AddLoss(this RtcHost host, int percent)
+    {
+        var (received, sent) = (new Random(1), new Random(2));
+        host.ReceiveHook = () => received.Next(100) < percent;
+        (Host.HostSocket Socket, TransportAddress To, byte[] Bytes)? held = null;
+        host.SendHook = (socket, to, datagram) =>
+        {
+            lock (sent)
+            {
+                var roll = sent.Next(100);
+                if (roll < percent)
+                    return true;
+                if (held is var (heldSocket, heldTo, bytes))
+                {
+                    socket.Socket.SendTo(datagram, to.ToEndPoint());
+                    heldSocket.Socket.SendTo(bytes, heldTo.ToEndPoint());
+                    held = null;
+                    return true;
+                }
+
+                held = roll < 2 * percent ? (socket, to, datagram.ToArray()) : null;
+                return held is not null;
+            }
+        };
+    }
+}
+
+/// <summary>Two connections on hosts of their own. B echoes both channels.</summary>
+internal sealed class EchoPair : IDisposable
+{
+    private readonly ChannelReader<byte[]> _inbox;
+    private int _dropped;
+
+    public EchoPair(RtcConfiguration? configuration = null, bool portable = false, TimeProvider? time = null)
+    {
+        var options = new RtcHostOptions
+        {
+            Addresses = [IPAddress.Loopback],
+            Portable = portable,
+            Time = time ?? TimeProvider.System,
+        };
+        HostA = new RtcHost(options);
+        HostB = new RtcHost(options with { OnUnknownDatagram = () => Interlocked.Increment(ref _dropped) });
+        A = new RtcPeerConnection(configuration ?? new(), HostA);
+        B = new RtcPeerConnection(configuration ?? new(), HostB);
+        B.Reliable.Message += (channel, message) => channel.TrySend(message);
+        B.Unreliable.Message += (channel, message) => channel.TrySend(message);
+        _inbox = A.Reliable.Inbox();
+    }
+
+    public RtcHost HostA { get; }
+
+    public RtcHost HostB { get; }
+
+    public RtcPeerConnection A { get; }
+
+    public RtcPeerConnection B { get; }
+
+    /// <summary>The datagrams that B's host has rejected.</summary>
+    public int Dropped => Volatile.Read(ref _dropped);
+
+    public Task ConnectAsync() => Peers.ConnectAsync(A, B);
+
+    public async Task EchoAsync(int size)
+    {
+        A.Reliable.Send(Peers.RandomBytes(size));
+        Assert.Equal(Peers.RandomBytes(size), await _inbox.NextAsync());
+    }
+
+    public void Dispose()
+    {
+        foreach (var owned in (IDisposable[])[A, B, HostA, HostB])
+            owned.Dispose();
+    }
+}
+
+/// <summary>A clock that stands still, or follows real time, and that a test can advance.</summary>
+internal sealed class TestClock(bool runs) : TimeProvider
+{
+    public int Seconds { get; set; }
+
+    public override long GetTimestamp() => (runs ? base.GetTimestamp() : 0) + (Seconds * TimestampFrequency);
 }

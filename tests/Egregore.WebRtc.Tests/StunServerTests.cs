@@ -10,8 +10,9 @@ public sealed class StunServerTests : IDisposable
     private const string Transaction = "2112A442B7E7A701BC34D686FA87DFAE";
     private const string Request = "00010000" + Transaction;
 
-    private readonly Clock _clock = new();
+    private readonly TestClock _clock = new(runs: false);
     private readonly RtcHost _host;
+    private int _unknown;
 
     public StunServerTests() =>
         _host = new(
@@ -19,6 +20,7 @@ public sealed class StunServerTests : IDisposable
             {
                 Addresses = [IPAddress.Loopback],
                 AnswersStun = true,
+                OnUnknownDatagram = () => _unknown++,
                 Time = _clock,
             }
         );
@@ -45,7 +47,7 @@ public sealed class StunServerTests : IDisposable
     [InlineData("00010008" + Transaction + "0006000461623A63")] // a check for a connection that has ended
     [InlineData("16FEFD0000000000000000000101")] // DTLS
     public void Anything_but_a_binding_request_gets_no_response(string datagram) =>
-        Assert.Equal(("", 1), (Answer(datagram, "203.0.113.7"), _host.UnknownDatagrams));
+        Assert.Equal(("", 1), (Answer(datagram, "203.0.113.7"), _unknown));
 
     [Theory]
     [InlineData("192.0.2.1", "192.0.2.1")]
@@ -73,12 +75,5 @@ public sealed class StunServerTests : IDisposable
             Convert.FromHexString(datagram)
         );
         return response;
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public int Seconds { get; set; }
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 }

@@ -8,6 +8,5 @@ return await EgregoreCli.RunAsync(
     new BenchCommand(),
     new BenchHelpersCommand(),
     new BenchNetCommand(),
-    new BenchRtcPeerCommand(),
     new WasmCommand()
 );

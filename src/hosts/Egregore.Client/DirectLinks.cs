@@ -157,10 +157,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             case EventType.Signal:
                 core.LocalSignal(link.Peer, link.Number, one.Signal, one.Data, one.Mid, nowMs);
                 break;
-            case EventType.Opened
-                when !link.Open
-                    && link.Reliable.ReadyState == RtcDataChannelState.Open
-                    && link.Motion.ReadyState == RtcDataChannelState.Open:
+            case EventType.Opened:
                 link.Open = true;
                 core.LinkOpened(link.Peer, link.Number, nowMs);
                 break;
@@ -208,34 +205,11 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             return null;
         }
 
-        var link = new Link(
-            peer,
-            connection,
-            made,
-            made.CreateDataChannel("reliable", new RtcDataChannelInit { Negotiated = true, Id = 0 }),
-            made.CreateDataChannel(
-                "reflex",
-                new RtcDataChannelInit
-                {
-                    Negotiated = true,
-                    Id = 1,
-                    Ordered = false,
-                    MaxRetransmits = 0,
-                }
-            )
-        );
+        var link = new Link(peer, connection, made, made.Reliable, made.Unreliable);
         made.ConnectionStateChanged += state =>
-        {
-            if (state is RtcPeerConnectionState.Failed or RtcPeerConnectionState.Closed)
-                Push(new LinkEvent(EventType.Closed, link));
-        };
-        foreach (var channel in (RtcDataChannel[])[link.Reliable, link.Motion])
-        {
-            channel.Opened += _ => Push(new LinkEvent(EventType.Opened, link));
-            channel.Closed += _ => Push(new LinkEvent(EventType.Closed, link));
-            channel.Message += (from, message, _) => Received(link, from, message);
-        }
-
+            Push(new LinkEvent(state == RtcPeerConnectionState.Connected ? EventType.Opened : EventType.Closed, link));
+        made.Reliable.Message += (from, message) => Received(link, from, message);
+        made.Unreliable.Message += (from, message) => Received(link, from, message);
         _links[peer] = link;
         return link;
     }

@@ -1,55 +1,45 @@
 namespace Egregore.WebRtc;
 
-/// <summary>RTCIceTransportPolicy of the W3C.</summary>
+/// <summary>Which local addresses a connection uses.</summary>
 public enum RtcIceTransportPolicy
 {
-    /// <summary>Every candidate.</summary>
+    /// <summary>All of them.</summary>
     All,
 
-    /// <summary>Relayed candidates only: the peer does not learn our address.</summary>
+    /// <summary>Only those of TURN servers, so that the peer does not learn this machine's address.</summary>
     Relay,
 }
 
-/// <summary>A STUN or TURN server (RTCIceServer of the W3C).</summary>
+/// <summary>A STUN or TURN server.</summary>
 public sealed record RtcIceServer
 {
     /// <summary>
-    /// <c>stun:HOST[:PORT]</c>, <c>turn:HOST[:PORT][?transport=udp|tcp]</c> or <c>turns:HOST[:PORT]</c> (RFC 7064, RFC
-    /// 7065); ports 3478, and 5349 for turns.
+    /// Each is <c>stun:HOST[:PORT]</c>, <c>turn:HOST[:PORT][?transport=udp|tcp]</c> or <c>turns:HOST[:PORT]</c>. The
+    /// default port is 3478, or 5349 for <c>turns</c>.
     /// </summary>
     public required IReadOnlyList<string> Urls { get; init; }
 
-    /// <summary>Of a TURN server.</summary>
+    /// <summary>The user name for a TURN server.</summary>
     public string? Username { get; init; }
 
-    /// <summary>Password of a TURN server.</summary>
+    /// <summary>The password for a TURN server.</summary>
     public string? Credential { get; init; }
 }
 
-/// <summary>RTCConfiguration of the W3C, and what a process needs beside it.</summary>
+/// <summary>How a connection reaches its peer, as in the browser's RTCConfiguration.</summary>
 public sealed record RtcConfiguration
 {
-    /// <summary>Most that are used, over all entries: 8 URLs.</summary>
+    /// <summary>The STUN and TURN servers. The first 8 URLs are used.</summary>
     public IReadOnlyList<RtcIceServer> IceServers { get; init; } = [];
 
-    /// <summary>Which candidates are used.</summary>
+    /// <summary>Which local addresses are used.</summary>
     public RtcIceTransportPolicy IceTransportPolicy { get; init; }
 
-    /// <summary>The certificate to show; null makes a new one for the connection.</summary>
+    /// <summary>The certificate to present; null creates one for this connection.</summary>
     public RtcCertificate? Certificate { get; init; }
 
-    /// <summary>UDP port of the process's shared host, where no host is given; 0 lets the system choose.</summary>
-    public int Port { get; init; }
-
-    /// <summary>Bytes of the longest message that is taken (<c>a=max-message-size</c>), 1,200 to 1,048,576.</summary>
-    public int MaxMessageSize { get; init; } = 262_144;
-
     /// <summary>
-    /// Accepts whatever certificate the peer of a <c>turns:</c> server chain shows; for tests with a certificate of
-    /// their own.
+    /// Replaces the system's validation of a <c>turns:</c> server, whose certificate a test has made.
     /// </summary>
-    public bool TurnTlsAllowUntrusted { get; init; }
-
-    /// <summary>Times and bounds of ICE, for tests.</summary>
-    internal Ice.IceSettings Ice { get; init; } = new();
+    internal System.Net.Security.RemoteCertificateValidationCallback? ValidateTurnServer { get; init; }
 }

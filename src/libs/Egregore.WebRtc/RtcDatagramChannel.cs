@@ -1,10 +1,11 @@
+using System.Net;
+using System.Security.Cryptography;
 using Egregore.WebRtc.Dtls;
 using Egregore.WebRtc.Host;
 using Egregore.WebRtc.Ice;
 using Egregore.WebRtc.Sctp;
 using Egregore.WebRtc.Sdp;
 using Egregore.WebRtc.Stun;
-using static System.Security.Cryptography.RandomNumberGenerator;
 
 namespace Egregore.WebRtc;
 
@@ -38,10 +39,10 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     private readonly Lock _lock = new();
     private readonly RtcHost _host;
     private readonly RtcDatagramHandler _onMessage;
-    private readonly IceCredentials _credentials = new(0, GetBytes(IceCredentials.RandomBytes));
+    private readonly IceCredentials _credentials = IceCredentials.Create(RandomNumberGenerator.Fill);
     private readonly DatagramAssociation _sctp;
     private readonly DtlsSession _dtls;
-    private readonly HostTimerEntry _timer;
+    private readonly HostTimer _timer;
     private HostSocket? _socket;
     private TransportAddress _client;
     private long _handshakeEndUs;
@@ -58,41 +59,41 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         RtcHost host,
         RtcCertificate certificate,
         string offer,
-        IEnumerable<System.Net.IPAddress> addresses,
+        IEnumerable<IPAddress> addresses,
         RtcDatagramHandler onMessage
     )
     {
-        var remote = SdpParser.TryParse(offer, out var error)
+        var remote = SessionDescription.TryParse(offer, out var error)
             ?? throw new RtcException(RtcErrorKind.InvalidDescription, error);
         OpenSsl.Require();
-        host.Register(this);
-        (_host, _onMessage, _timer, _sctp) = (host, onMessage, new(this), new(SendPacket));
+        host.Register(this, _credentials, transactionTag: null);
+        (_host, _onMessage, _timer, _sctp) = (host, onMessage, new(OnTimer), new(SendPacket));
         _dtls = new DtlsSession(certificate, server: true);
-        _dtls.Start(remote.Fingerprints);
-        Answer = SdpWriter.Write(
-            new SdpLocal
-            {
-                SessionId = 1,
-                Version = 1,
-                IsIceLite = true,
-                Ufrag = _credentials.LocalUfrag,
-                Password = _credentials.LocalPassword,
-                Fingerprint = certificate.Fingerprint,
-                Setup = DtlsSetup.Passive,
-                MaxMessageSize = MessageBytesMax,
-                SctpPort = DatagramAssociation.Port,
-                Candidates = [.. addresses.Select((address, i) => Candidate(address, host.Port, i))],
-                EndOfCandidates = true,
-                Remote = remote,
-            }
+        _dtls.Start(remote.Fingerprint);
+        var candidates = addresses.Select(
+            (address, i) =>
+                IceCandidate.Create(
+                    IceCandidateType.Host,
+                    TransportAddress.From(address, host.Port),
+                    ushort.MaxValue - i
+                )
         );
-        host.AddUfrag(_credentials, this);
+        Answer = new SessionDescription(
+            _credentials,
+            certificate.Fingerprint,
+            DtlsSetup.Passive,
+            remote.Mid,
+            [.. candidates]
+        )
+        {
+            MessageBytesMax = MessageBytesMax,
+            IsIceLite = true,
+            HasAllCandidates = true,
+        }.ToString();
     }
 
     /// <summary>The session description for the client.</summary>
     public string Answer { get; }
-
-    HostTimerEntry IHostClient.TimerEntry => _timer;
 
     /// <summary>Sends a message. It is dropped if the channel is not open.</summary>
     public void Send(ReadOnlySpan<byte> message)
@@ -114,8 +115,8 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
             _dtls.Dispose();
             if (_socket is not null)
                 _host.Release(_socket, _client, this);
-            _host.RemoveUfrag(_credentials);
-            _host.Unregister(this);
+            _host.Timers.Cancel(_timer);
+            _host.Unregister(_credentials, transactionTag: null);
         }
     }
 
@@ -144,9 +145,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         return true;
     }
 
-    void IHostClient.OnBatchEnd() { }
-
-    void IHostClient.OnTimer()
+    private void OnTimer()
     {
         lock (_lock)
         {
@@ -166,29 +165,21 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         }
     }
 
-    private static IceCandidate Candidate(System.Net.IPAddress address, int port, int index) =>
-        new(
-            IceCandidateType.Host,
-            TransportAddress.From(address, port),
-            IceCandidate.PriorityOf(IceCandidateType.Host, ushort.MaxValue - index),
-            $"h{index}"
-        );
-
     private void AnswerCheck(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
     {
         if (
-            StunMessage.TryParse(datagram, out var check) != StunParseResult.Ok
+            !StunMessage.TryParse(datagram, out var check)
             || check.Class != StunClass.Request
-            || !check.CheckIntegrity(_credentials.LocalKey)
+            || !check.CheckIntegrity(_credentials.Key)
         )
         {
             return;
         }
 
-        if (_socket is null && _host.TryClaim(socket, remote, this))
+        if (_socket is null && _host.TryClaim(socket, remote, this, replace: false))
             (_socket, _client) = (socket, remote);
         if (socket == _socket && remote == _client)
-            RtcHost.AnswerBinding(socket, remote, check, _credentials.LocalKey);
+            IceAgent.Respond(socket, remote, check, _credentials.Key);
     }
 
     private void OnHandshake()
@@ -232,19 +223,21 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
 
     private void Arm(long dueUs)
     {
-        if (!_isDisposed && dueUs < Volatile.Read(ref _timer.ArmedUs))
+        if (!_isDisposed)
             _host.Timers.Arm(_timer, dueUs);
     }
 
     private void SendHandshake()
     {
-        for (int length; (length = _dtls.TakeRecord(SendBatch.Current.Reserve())) > 0; )
-            SendBatch.Current.Commit(_socket!, _client, length, isOrdered: false);
+        Span<byte> datagram = stackalloc byte[DtlsSession.DatagramBytesMax];
+        for (int length; (length = _dtls.TakeRecord(datagram)) > 0; )
+            _socket?.Send(_client, datagram[..length]);
     }
 
     private void SendPacket(ReadOnlySpan<byte> packet)
     {
-        if (_dtls.Write(packet, SendBatch.Current.Reserve()) is > 0 and var length)
-            SendBatch.Current.Commit(_socket!, _client, length, isOrdered: false);
+        Span<byte> datagram = stackalloc byte[packet.Length + DtlsSession.OverheadBytes];
+        if (_dtls.Write(packet, datagram) is > 0 and var length)
+            _socket!.Send(_client, datagram[..length]);
     }
 }

@@ -1,41 +1,25 @@
 namespace Egregore.WebRtc;
 
-/// <summary>What an <see cref="RtcException"/> is about.</summary>
+/// <summary>The cause of an <see cref="RtcException"/>.</summary>
 public enum RtcErrorKind
 {
-    /// <summary>A session description or candidate that cannot be used; the text says why.</summary>
+    /// <summary>A session description cannot be used.</summary>
     InvalidDescription,
 
-    /// <summary>The call does not fit the connection's or channel's state.</summary>
-    InvalidState,
-
-    /// <summary>A bound of this library or of the peer: message size, channels, connections of a host.</summary>
+    /// <summary>The host has reached <see cref="RtcHostOptions.ConnectionsMax"/>.</summary>
     LimitReached,
 
     /// <summary>OpenSSL 3 is not installed.</summary>
     LibraryMissing,
 
-    /// <summary>A socket could not be bound, or another fault of the system.</summary>
+    /// <summary>A socket cannot be bound, or another call to the system has failed.</summary>
     System,
 }
 
-/// <summary>
-/// A call that could not be done. What a peer sends never causes one: it changes states and counters.
-/// </summary>
-public sealed class RtcException : Exception
+/// <summary>A host or connection cannot be created. Datagrams from a peer never cause an exception.</summary>
+public sealed class RtcException(RtcErrorKind kind, string message, Exception? innerException = null)
+    : Exception(message, innerException)
 {
-    public RtcException()
-        : this(RtcErrorKind.InvalidState, "invalid state") { }
-
-    public RtcException(string message)
-        : this(RtcErrorKind.InvalidState, message) { }
-
-    public RtcException(string message, Exception innerException)
-        : base(message, innerException) { }
-
-    public RtcException(RtcErrorKind kind, string message, Exception? innerException = null)
-        : base(message, innerException) => Kind = kind;
-
-    /// <summary>What it is about.</summary>
-    public RtcErrorKind Kind { get; }
+    /// <summary>The cause.</summary>
+    public RtcErrorKind Kind => kind;
 }

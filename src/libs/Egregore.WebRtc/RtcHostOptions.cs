@@ -2,49 +2,32 @@ using System.Net;
 
 namespace Egregore.WebRtc;
 
-/// <summary>Bounds and addresses of a <see cref="RtcHost"/>.</summary>
+/// <summary>The addresses and bounds of an <see cref="RtcHost"/>.</summary>
 public sealed record RtcHostOptions
 {
-    /// <summary>UDP port of every address; 0 lets the system choose. All connections of the host share it.</summary>
+    /// <summary>The UDP port, which all connections of the host share; 0 lets the system choose.</summary>
     public int Port { get; init; }
 
-    /// <summary>Addresses to listen on; null: those of all interfaces that are up, without link-local ones.</summary>
+    /// <summary>The addresses to bind; null for those of all active interfaces, except link-local ones.</summary>
     public IReadOnlyList<IPAddress>? Addresses { get; init; }
 
     /// <summary>
-    /// Offer the loopback addresses too, for peers on this machine. They are used in any case where there are no
-    /// others.
+    /// Whether to bind loopback too, for peers on this machine. It is bound anyway if nothing else is.
     /// </summary>
     public bool IncludeLoopback { get; init; }
 
-    /// <summary>Connections at a time.</summary>
+    /// <summary>The number of connections at a time.</summary>
     public int ConnectionsMax { get; init; } = 10_000;
 
-    /// <summary>
-    /// Sockets beside the first of each address: for TURN, and where two connections would share a tuple of addresses.
-    /// </summary>
-    public int SpareSocketsMax { get; init; } = 4_096;
-
-    /// <summary>
-    /// STUN requests a second that may turn out to be from somebody without the password; more are dropped before their
-    /// code is computed.
-    /// </summary>
-    public int UnauthenticatedStunPerSecond { get; init; } = 2_000;
-
-    /// <summary>
-    /// Whether the port is a STUN server as well: it tells any sender its address, 50 times a second at most.
-    /// </summary>
+    /// <summary>Whether the port is also a STUN server, which answers each address 50 times a second at most.</summary>
     public bool AnswersStun { get; init; }
 
-    /// <summary>Called on the receiving thread for each datagram that belongs to no connection.</summary>
+    /// <summary>Called on the receiving thread for each datagram that no connection accepts.</summary>
     public Action? OnUnknownDatagram { get; init; }
-
-    /// <summary>Bytes that the system is asked to buffer for each of the first sockets.</summary>
-    public int SocketBufferBytes { get; init; } = 4 << 20;
 
     /// <summary>The clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Uses the calls that every system has, also on Linux (for tests of that path).</summary>
+    /// <summary>Makes Linux use the socket calls of other systems, so that they can be tested.</summary>
     internal bool Portable { get; init; }
 }

@@ -1,61 +1,47 @@
-using System.Net;
 using Egregore.WebRtc.Ice;
 using Egregore.WebRtc.Stun;
 
 namespace Egregore.WebRtc.Tests.Ice;
 
-/// <summary>How a NAT maps and filters (RFC 4787's terms; the older names stand beside them).</summary>
+/// <summary>How a NAT maps and filters (RFC 4787).</summary>
 public enum Nat
 {
     /// <summary>A public address.</summary>
     None,
 
-    /// <summary>Full cone: endpoint-independent mapping and filtering.</summary>
+    /// <summary>Endpoint-independent mapping and filtering.</summary>
     FullCone,
 
-    /// <summary>Restricted: endpoint-independent mapping, address-dependent filtering.</summary>
+    /// <summary>Endpoint-independent mapping, address-dependent filtering.</summary>
     Restricted,
 
-    /// <summary>Port-restricted: endpoint-independent mapping, address- and port-dependent filtering.</summary>
+    /// <summary>Endpoint-independent mapping, address- and port-dependent filtering.</summary>
     PortRestricted,
 
-    /// <summary>Symmetric: address- and port-dependent mapping and filtering.</summary>
+    /// <summary>Address- and port-dependent mapping and filtering.</summary>
     Symmetric,
 }
 
-/// <summary>
-/// Two agents behind NATs of their own, a STUN server and a relay between them, in virtual time; 10 ms each way.
-/// </summary>
+/// <summary>Two agents behind NATs, with a STUN server and relays, in virtual time. Each way takes 10 ms.</summary>
 internal sealed class NatNetwork
 {
     private const long DelayUs = 10_000;
-    private static readonly TransportAddress StunServer = TransportAddress.From(IPAddress.Parse("198.51.100.1"), 3478);
+    private static readonly TransportAddress StunServer = Peers.Address("198.51.100.1", 3478);
+
     private readonly PriorityQueue<Action, (long AtUs, int Order)> _due = new();
     private int _order;
 
-    public NatNetwork(Nat a, Nat b, bool relays)
+    public NatNetwork(Nat a = Nat.None, Nat b = Nat.None, bool relays = false)
     {
-        A = new Side(this, a, 1);
-        B = new Side(this, b, 2);
-        A.Agent.SetRole(true);
+        (A, B) = (new Side(this, a, 1), new Side(this, b, 2));
         foreach (var (side, other) in new[] { (A, B), (B, A) })
         {
             side.Other = other;
-            side.Agent.SetRemoteCredentials(
-                other.Agent.Credentials.LocalUfrag,
-                other.Agent.Credentials.LocalPassword,
-                NowUs
-            );
-        }
-
-        foreach (var side in new[] { A, B })
-        {
-            side.Agent.BeginSource();
-            side.Agent.AddBase(side.Base, NowUs);
-            side.Agent.AddStunServer(StunServer, NowUs);
+            side.Agent.Start(other.Agent.Credentials, isControlling: side == A, NowUs);
+            side.Agent.AddBase(side.Base);
+            side.Agent.Gatherer.AddStunServer(StunServer, NowUs);
             if (relays)
-                side.Agent.AddBase(side.Relay, NowUs);
-            side.Agent.EndSource(NowUs);
+                side.Agent.AddBase(side.Relay);
         }
     }
 
@@ -64,6 +50,12 @@ internal sealed class NatNetwork
     public Side B { get; }
 
     public long NowUs { get; private set; } = 1;
+
+    /// <summary>Whether every datagram between the agents is lost.</summary>
+    public bool IsDown { get; set; }
+
+    /// <summary>Every datagram on the public network.</summary>
+    public List<(TransportAddress From, TransportAddress To, byte[] Bytes)> Sent { get; } = [];
 
     public void Run(long us)
     {
@@ -77,16 +69,9 @@ internal sealed class NatNetwork
                 break;
             NowUs = Math.Max(NowUs, next);
             if (_due.TryPeek(out _, out first) && first.AtUs <= NowUs)
-            {
                 _due.Dequeue()();
-                continue;
-            }
-
-            foreach (var side in new[] { A, B })
-            {
-                if (side.Agent.NextDeadlineUs <= NowUs)
-                    side.Agent.OnTimer(NowUs);
-            }
+            else
+                (A.Agent.NextDeadlineUs <= NowUs ? A : B).Agent.OnTimer(NowUs);
         }
 
         NowUs = end;
@@ -94,28 +79,20 @@ internal sealed class NatNetwork
 
     private void Later(Action action) => _due.Enqueue(action, (NowUs + DelayUs, _order++));
 
-    /// <summary>A datagram on the public network.</summary>
     private void Route(TransportAddress from, TransportAddress to, byte[] bytes)
     {
+        Sent.Add((from, to, bytes));
         if (to == StunServer)
         {
-            var answer = new byte[64];
-            var writer = new StunWriter(
-                answer,
-                StunClass.Success,
-                StunMethod.Binding,
-                TransactionId.Read(bytes.AsSpan(8))
-            );
-            writer.AddXorAddress(StunAttribute.XorMappedAddress, from);
-            var length = writer.Length;
-            Later(() => Route(StunServer, from, answer[..length]));
+            Assert.True(StunMessage.TryParse(bytes, out var request));
+            IceAgent.Respond(new Link((to, answer) => Later(() => Route(StunServer, to, answer))), from, request, null);
             return;
         }
 
         foreach (var side in new[] { A, B })
         {
-            if (side.BaseFor(from, to) is { } @base)
-                Later(() => side.Agent.Receive(@base, from, bytes, NowUs));
+            if ((!IsDown || from == StunServer) && side.BaseFor(from, to) is { } local)
+                Later(() => side.Agent.Receive(local, from, bytes, NowUs));
         }
     }
 
@@ -130,38 +107,17 @@ internal sealed class NatNetwork
 
         public Side(NatNetwork network, Nat nat, int number)
         {
-            (_network, _nat) = (network, nat);
-            _public = TransportAddress.From(IPAddress.Parse($"203.0.113.{number}"), 1);
-            var own = TransportAddress.From(
-                IPAddress.Parse(nat == Nat.None ? $"203.0.113.{number}" : $"10.0.{number}.2"),
-                5000
-            );
-            Base = new IceBase(
-                0,
-                new IceCandidate(
-                    IceCandidateType.Host,
-                    own,
-                    IceCandidate.PriorityOf(IceCandidateType.Host, 65_535),
-                    "h"
-                ),
-                65_535
-            );
-            var relayed = TransportAddress.From(IPAddress.Parse("198.51.100.9"), 40_000 + number);
-            Relay = new IceBase(
-                1,
-                new IceCandidate(
-                    IceCandidateType.Relayed,
-                    relayed,
-                    IceCandidate.PriorityOf(IceCandidateType.Relayed, 1_000),
-                    "r"
-                ),
-                1_000
-            );
-            var random = new Random(number);
-            Agent = new IceAgent(this, new IceSettings(), bytes => random.NextBytes(bytes));
+            (_network, _nat, _public) = (network, nat, Peers.Address($"203.0.113.{number}", 5_000));
+            Address = nat == Nat.None ? _public : Peers.Address($"10.0.{number}.2", 5_000);
+            Base = new IceBase(IceCandidateType.Host, Address, 65_535, new Link(SendThroughNat));
+            var relayed = Peers.Address("198.51.100.9", 40_000 + number);
+            Relay = new IceBase(IceCandidateType.Relayed, relayed, 1_000, new Link(SendThroughRelay));
+            Agent = new IceAgent(this, (uint)number, new Random(number).NextBytes);
         }
 
         public IceAgent Agent { get; }
+
+        public TransportAddress Address { get; }
 
         public IceBase Base { get; }
 
@@ -169,63 +125,50 @@ internal sealed class NatNetwork
 
         public Side? Other { get; set; }
 
-        public void Send(IceBase from, in TransportAddress to, ReadOnlySpan<byte> datagram)
+        /// <summary>Where a datagram of the public network arrives; null if it is filtered.</summary>
+        public IceBase? BaseFor(TransportAddress source, TransportAddress to)
         {
-            if (from.IsRelay)
+            if (to == Relay.Candidate.Address)
+                return _relayedTo.Contains(source with { Port = 0 }) ? Relay : null;
+            var passes = _nat switch
             {
-                _relayedTo.Add(to.WithPort(0));
-                _network.Route(from.Candidate.Address, to, datagram.ToArray());
-                return;
-            }
+                Nat.None => to == Address,
+                Nat.FullCone => _mappings.ContainsValue(to.Port),
+                Nat.Restricted => _sentTo.Contains((to.Port, source with { Port = 0 })),
+                _ => _sentTo.Contains((to.Port, source)),
+            };
+            return passes && to.Low == _public.Low ? Base : null;
+        }
 
-            // Another site's private address leads nowhere.
-            if (to.IsPrivate)
-                return;
-            if (_nat == Nat.None)
-            {
-                _network.Route(from.Candidate.Address, to, datagram.ToArray());
-                return;
-            }
+        public void OnAuthenticated(CandidatePair pair, bool hasAnswered) { }
 
+        public void OnRemoved(CandidatePair pair) { }
+
+        // Signalling takes as long as a datagram.
+        public void OnLocalCandidate(IceCandidate? candidate)
+        {
+            if (candidate is not null)
+                _network.Later(() => Other!.Agent.CheckList.AddRemote(candidate));
+        }
+
+        private void SendThroughRelay(TransportAddress to, byte[] bytes)
+        {
+            _relayedTo.Add(to with { Port = 0 });
+            _network.Route(Relay.Candidate.Address, to, bytes);
+        }
+
+        private void SendThroughNat(TransportAddress to, byte[] bytes)
+        {
             var key = _nat == Nat.Symmetric ? to : default;
             if (!_mappings.TryGetValue(key, out var port))
                 _mappings.Add(key, port = (ushort)(30_000 + _mappings.Count));
-            _sentTo.Add((port, _nat is Nat.Restricted ? to.WithPort(0) : to));
-            _network.Route(_public.WithPort(port), to, datagram.ToArray());
+            _sentTo.Add((port, _nat is Nat.Restricted ? to with { Port = 0 } : to));
+            _network.Route(_nat == Nat.None ? Address : _public with { Port = port }, to, bytes);
         }
+    }
 
-        /// <summary>Where a datagram of the public network arrives; null where it does not.</summary>
-        public IceBase? BaseFor(TransportAddress from, TransportAddress to)
-        {
-            if (to == Relay.Candidate.Address)
-                return _relayedTo.Contains(from.WithPort(0)) ? Relay : null;
-            if (to.WithPort(1) != _public)
-                return null;
-            return _nat switch
-            {
-                Nat.None => to == Base.Candidate.Address ? Base : null,
-                Nat.FullCone => _mappings.ContainsValue(to.Port) ? Base : null,
-                Nat.Restricted => _sentTo.Contains((to.Port, from.WithPort(0))) ? Base : null,
-                _ => _sentTo.Contains((to.Port, from)) ? Base : null,
-            };
-        }
-
-        public IceBase? Claim(IceBase from, in TransportAddress to, bool spareAllowed) => from;
-
-        public void Release(IceBase from, in TransportAddress to) { }
-
-        public void OnForgotten(IceCredentials credentials) { }
-
-        public void Expect(in TransactionId transaction, bool expected) { }
-
-        // Signaling takes as long as a datagram.
-        public void OnLocalCandidate(IceCandidate candidate) =>
-            _network.Later(() => Other!.Agent.AddRemoteCandidate(candidate, _network.NowUs));
-
-        public void OnGatheringDone() => _network.Later(() => Other!.Agent.RemoteEndOfCandidates(_network.NowUs));
-
-        public void OnStateChanged(IceState state) { }
-
-        public void OnSelectedPairChanged(IceCandidatePair pair) { }
+    private sealed class Link(Action<TransportAddress, byte[]> send) : IIceLink
+    {
+        public void Send(in TransportAddress to, ReadOnlySpan<byte> datagram) => send(to, datagram.ToArray());
     }
 }

@@ -25,13 +25,13 @@ public sealed class NatTests
         network.Run(3_000_000);
         if (CanMeet(a, b))
         {
-            Assert.Equal((IceState.Completed, IceState.Completed), (network.A.Agent.State, network.B.Agent.State));
+            Assert.True(network.A.Agent.IsSettled && network.B.Agent.IsSettled);
             return;
         }
 
         Assert.Equal((IceState.Checking, IceState.Checking), (network.A.Agent.State, network.B.Agent.State));
         network.Run(40_000_000);
-        Assert.Equal((IceState.Failed, IceState.Failed), (network.A.Agent.State, network.B.Agent.State));
+        Assert.Equal((IceState.Unreachable, IceState.Unreachable), (network.A.Agent.State, network.B.Agent.State));
     }
 
     [Theory]
@@ -40,11 +40,11 @@ public sealed class NatTests
     {
         var network = new NatNetwork(a, b, relays: true);
         network.Run(3_000_000);
-        Assert.Equal((IceState.Completed, IceState.Completed), (network.A.Agent.State, network.B.Agent.State));
+        Assert.True(network.A.Agent.IsSettled && network.B.Agent.IsSettled);
         foreach (var pair in new[] { network.A.Agent.Selected!, network.B.Agent.Selected! })
         {
             var isRelayed =
-                pair.Base.IsRelay
+                pair.Local.IsRelay
                 || pair.Remote.Address == network.A.Relay.Candidate.Address
                 || pair.Remote.Address == network.B.Relay.Candidate.Address;
             Assert.Equal(!CanMeet(a, b), isRelayed);
@@ -52,7 +52,7 @@ public sealed class NatTests
 
         // Consent is kept through the NATs: nothing has changed a minute later.
         network.Run(60_000_000);
-        Assert.Equal((IceState.Completed, IceState.Completed), (network.A.Agent.State, network.B.Agent.State));
+        Assert.True(network.A.Agent.IsSettled && network.B.Agent.IsSettled);
     }
 
     private static bool CanMeet(Nat a, Nat b) =>

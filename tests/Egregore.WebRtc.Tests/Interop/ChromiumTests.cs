@@ -4,36 +4,16 @@ namespace Egregore.WebRtc.Tests.Interop;
 [Trait("Suite", "Full")]
 public sealed class ChromiumTests(ChromiumFixture chromium) : BrowserTests, IClassFixture<ChromiumFixture>
 {
-    [ChromiumFact]
-    public Task Ours_offers_and_chromium_echoes() => OursOffersAsync();
-
-    [ChromiumFact]
-    public Task Chromium_offers_and_ours_answers() => TheyOfferAsync();
-
-    [ChromiumFact]
-    public Task Ice_restarts_from_both_sides_then_chromium_closes() => RestartsThenTheyCloseAsync();
-
-    [ChromiumFact]
-    public Task Ours_closes() => OursClosesAsync();
-
-    [ChromiumFact]
-    public Task Every_kind_of_channel_from_either_side_is_closed_by_either_side() => EveryKindAsync();
-
-    [ChromiumFact]
-    public Task Channels_keep_their_promises_at_1_percent_loss() => LossAsync(1);
-
-    [ChromiumFact]
-    public Task Channels_keep_their_promises_at_3_percent_loss() => LossAsync(3);
-
     [ChromiumTheory]
-    [InlineData("balanced", "audio")]
-    [InlineData("max-compat", "video audio")]
-    [InlineData("max-bundle", "")]
-    [InlineData("max-bundle", "audio")]
-    [InlineData("max-bundle", "video audio audio")]
-    public Task Media_beside_the_data_is_declined(string bundlePolicy, string kinds) =>
-        MediaBesideDataAsync(bundlePolicy, kinds);
+    [InlineData(true, 0)]
+    [InlineData(false, 0)]
+    [InlineData(true, 3)]
+    [InlineData(false, 1)]
+    public Task Both_channels_carry_messages_until_one_end_closes(bool weOffer, int lossPercent) =>
+        EchoAsync(weOffer, lossPercent);
 
-    private protected override Task<BrowserPeer> OpenPageAsync(string configuration = "{}") =>
-        chromium.OpenAsync(configuration);
+    [ChromiumFact]
+    public Task A_datagram_channel_carries_messages() => DatagramsAsync();
+
+    private protected override Task<BrowserPeer> OpenPageAsync() => chromium.OpenAsync("{}");
 }

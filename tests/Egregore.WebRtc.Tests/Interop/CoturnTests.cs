@@ -27,35 +27,16 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
         {
             IceServers = [server],
             IceTransportPolicy = RtcIceTransportPolicy.Relay,
-            TurnTlsAllowUntrusted = true,
+            ValidateTurnServer = (_, _, _, _) => true,
         };
-        using var hostA = Peers.LoopbackHost();
-        using var hostB = Peers.LoopbackHost();
-        using var a = new RtcPeerConnection(configuration, hostA);
-        using var b = new RtcPeerConnection(configuration, hostB);
-        var candidates = new List<string>();
-        a.IceCandidate += candidate => candidates.Add(candidate?.Candidate ?? "");
-        var channel = a.CreateDataChannel("relayed");
-        var inboxA = channel.Inbox();
-        var incoming = b.IncomingChannelAsync();
-        Peers.Connect(a, b);
-        await channel.OpenAsync();
-        var other = await incoming;
-        var inboxB = other.Inbox();
-        foreach (var size in new[] { 1, 1_000, 50_000 })
-        {
-            var message = new byte[size];
-            new Random(size).NextBytes(message);
-            channel.Send(message);
-            Assert.Equal(message, (await inboxB.NextAsync()).Bytes);
-            other.Send(message);
-            Assert.Equal(message, (await inboxA.NextAsync()).Bytes);
-        }
+        using var pair = new EchoPair(configuration);
+        await pair.ConnectAsync();
 
-        var pair = a.GetStats().SelectedPair!;
-        Assert.Equal((RtcIceCandidateType.Relayed, protocol), (pair.Local.Type, pair.Local.RelayProtocol));
-        Assert.All(candidates, line => Assert.DoesNotContain("typ host", line, StringComparison.Ordinal));
-        Assert.DoesNotContain(candidates, line => line.Contains($"rport {hostA.Port}", StringComparison.Ordinal));
+        foreach (var size in new[] { 1, 1_000, 50_000 })
+            await pair.EchoAsync(size);
+
+        var candidate = Assert.Single(pair.A.LocalDescription!.Sdp.Split("\r\n"), line => line.Contains(" typ "));
+        Assert.EndsWith("typ relay raddr 0.0.0.0 rport 0", candidate, StringComparison.Ordinal);
     }
 
     [CoturnTheory]
@@ -78,21 +59,16 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
             },
             host
         );
-        connection.CreateDataChannel("x");
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var candidates = 0;
-        connection.IceCandidate += candidate => _ = candidate is null ? done.TrySetResult() : ++candidates < 0;
-        connection.SetLocalDescription();
-        await done.Task.WaitAsync(Peers.Patience);
-        Assert.Equal(0, candidates);
+
+        Assert.DoesNotContain("a=candidate", await connection.GatherAsync(), StringComparison.Ordinal);
         Assert.Contains(
             "user name and password",
-            Assert.Single(connection.GetStats().ServerErrors),
+            Assert.Single(connection.Transport.Servers.Errors),
             StringComparison.Ordinal
         );
     }
 
-    /// <summary>RFC 8489 section 10: a server that has had enough names another.</summary>
+    /// <summary>RFC 8489 section 10: a server may name another.</summary>
     [CoturnTheory]
     [InlineData(true)]
     [InlineData(false)]
@@ -112,11 +88,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
             },
             host
         );
-        connection.CreateDataChannel("x");
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        connection.IceCandidate += candidate => _ = candidate is null && done.TrySetResult();
-        connection.SetLocalDescription();
-        await done.Task.WaitAsync(Peers.Patience);
+        await connection.GatherAsync();
         await ended.CancelAsync();
         var requests = await redirecting;
         if (toCoturn)
@@ -128,7 +100,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
         Assert.Equal(4, requests);
         Assert.DoesNotContain("typ relay", connection.LocalDescription!.Sdp, StringComparison.Ordinal);
-        Assert.Contains("too often", Assert.Single(connection.GetStats().ServerErrors), StringComparison.Ordinal);
+        Assert.Contains("too many", Assert.Single(connection.Transport.Servers.Errors), StringComparison.Ordinal);
     }
 
     private static async Task<int> RedirectAsync(Socket socket, int toPort, CancellationToken ended)
@@ -161,7 +133,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
         static int Answer(byte[] answer, TransactionId id, int port)
         {
             var writer = new StunWriter(answer, StunClass.Error, StunMethod.Allocate, id);
-            writer.AddError(300, "Try Alternate");
+            writer.Add(StunAttribute.ErrorCode, [0, 0, 3, 0]);
             writer.Add(StunAttribute.AlternateServer, [0, 1, (byte)(port >> 8), (byte)port, 127, 0, 0, 1]);
             return writer.Length;
         }
@@ -185,14 +157,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
             },
             host
         );
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        connection.IceCandidate += candidate =>
-        {
-            if (candidate is null)
-                done.TrySetResult();
-        };
-        connection.SetLocalDescription();
-        await done.Task.WaitAsync(Peers.Patience);
+        await connection.GatherAsync();
         // On loopback the mapped address is the host's own: the candidate is redundant (RFC 8445 section 5.1.3).
         Assert.Equal(RtcIceGatheringState.Complete, connection.IceGatheringState);
         Assert.Contains($"127.0.0.1 {host.Port} typ host", connection.LocalDescription!.Sdp, StringComparison.Ordinal);
@@ -218,12 +183,9 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
             }
             """
         );
-        var channel = ours.CreateDataChannel("echo");
-        var inbox = channel.Inbox();
-        await page.AnswerAsync(ours);
-        await channel.OpenAsync();
-        channel.Send([1, 2, 3]);
-        Assert.Equal([1, 2, 3], (await inbox.NextAsync()).Bytes);
+        ours.Accept(await page.AnswerAsync(await ours.GatherAsync()));
+        await Task.WhenAll(ours.OpenAsync(), page.OpenAsync());
+        await Peers.AssertEchoesAsync(ours, 60_000);
         Assert.Equal(
             "relay",
             await page.GetAsync<string>(

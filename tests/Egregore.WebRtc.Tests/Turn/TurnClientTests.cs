@@ -1,183 +1,138 @@
-using System.Net;
+using System.Text;
 using Egregore.WebRtc.Ice;
 using Egregore.WebRtc.Stun;
 using Egregore.WebRtc.Turn;
 
 namespace Egregore.WebRtc.Tests.Turn;
 
-/// <summary>A client with a server that answers as the test says: challenges, algorithms, redirects.</summary>
+/// <summary>A TURN client whose server is played by the test.</summary>
 public sealed class TurnClientTests
 {
-    private static readonly TransportAddress Relayed = TransportAddress.From(IPAddress.Parse("198.51.100.9"), 40_000);
-    private static readonly TransportAddress Alternate = TransportAddress.From(IPAddress.Parse("198.51.100.2"), 3478);
+    private static readonly TransportAddress Peer = Peers.Address("203.0.113.5", 7);
+    private static readonly byte[] Key = StunHashes.LongTermKey("user", "realm", "secret");
 
-    /// <summary>
-    /// RFC 8489 section 9.2.1: the nonce's cookie with its first bit set says that the list of algorithms is not an
-    /// attacker's.
-    /// </summary>
-    [Theory]
-    [InlineData("obMatJos2gAAAnonce", new byte[] { 0, 2, 0, 0, 0, 1, 0, 0 }, true)]
-    [InlineData("obMatJos2gAAAnonce", new byte[] { 0, 1, 0, 0, 0, 2, 0, 0 }, true)]
-    [InlineData("obMatJos2gAAAnonce", new byte[] { 0, 1, 0, 0 }, false)]
-    [InlineData("obMatJos2AAAAnonce", new byte[] { 0, 2, 0, 0 }, false)]
-    [InlineData("anything", new byte[] { 0, 2, 0, 0 }, false)]
-    [InlineData("obMatJos2gAAAnonce", null, false)]
-    public void Sha256_is_used_where_the_offer_is_protected(string nonce, byte[]? algorithms, bool sha256)
+    private readonly TurnServer _server = new();
+
+    private TurnClient Client => _server.Client;
+
+    [Fact]
+    public void Requests_are_signed_after_the_challenge_and_only_signed_answers_count()
     {
-        var (client, output) = Challenged(nonce, algorithms);
-        var request = output.Last;
-        Assert.Equal(StunParseResult.Ok, StunMessage.TryParse(request, out var message));
-        var key = StunIntegrity.LongTermKey("user", "realm", "secret", sha256);
-        Assert.Equal((sha256, !sha256), (message.CheckIntegritySha256(key), message.CheckIntegrity(key)));
-        // Both attributes come back where the offer was taken for the server's own.
-        var isProtected = algorithms is not null && nonce.StartsWith("obMatJos2g", StringComparison.Ordinal);
-        Assert.Equal(isProtected, message.TryGet(StunAttribute.PasswordAlgorithm, out var chosen));
-        Assert.Equal(isProtected, message.TryGet(StunAttribute.PasswordAlgorithms, out var offered));
-        if (isProtected)
+        Client.Receive(_server.Error(401), 1);
+        Assert.True(StunMessage.TryParse(_server.Sent[^1], out var request) && request.CheckIntegrity(Key));
+
+        Client.Receive(_server.Success([1, 2, 3]), 2);
+        Assert.Equal(TurnState.Allocating, Client.State);
+        Client.Receive(_server.Success(Key), 3);
+        Assert.Equal((TurnState.Allocated, "allocated 198.51.100.9:40000"), (Client.State, _server.Events[^1]));
+    }
+
+    [Fact]
+    public void A_stale_nonce_is_renewed_but_not_without_end()
+    {
+        Client.Receive(_server.Error(401), 1);
+        Client.Receive(_server.Error(438, nonce: "second"), 2);
+        Assert.True(StunMessage.TryParse(_server.Sent[^1], out var request));
+        Assert.True(request.TryGet(StunAttribute.Nonce, out var nonce) && nonce.SequenceEqual("second"u8));
+
+        for (var i = 0; i < TurnClient.ChallengesMax; i++)
+            Client.Receive(_server.Error(438), 3);
+
+        Assert.Equal(TurnState.Closed, Client.State);
+    }
+
+    [Theory]
+    [InlineData(true, "redirect 198.51.100.2:3478")]
+    [InlineData(false, "TURN error 300")]
+    public void A_redirect_closes_the_client(bool hasAddress, string expected)
+    {
+        Client.Receive(_server.Error(300, alternate: hasAddress ? [0, 1, 13, 150, 198, 51, 100, 2] : null), 1);
+
+        Assert.Equal((TurnState.Closed, long.MaxValue), (Client.State, Client.NextDeadlineUs));
+        Assert.Equal([expected], _server.Events);
+    }
+
+    [Fact]
+    public void The_first_datagram_waits_for_its_channel_and_both_refreshes_come_in_time()
+    {
+        Client.Receive(_server.Error(401), 0);
+        Client.Receive(_server.Success(Key), 0);
+        Client.Send(Peer, [9], 0);
+        Client.Receive(_server.Success(Key), 0);
+        Assert.Equal([0x40, 0, 0, 1, 9], _server.Sent[^1]);
+        Client.Receive([0x40, 0, 0, 1, 8], 0);
+        Client.Receive([0x40, 1, 0, 1, 8], 0);
+        Assert.Equal($"data from {Peer}", Assert.Single(_server.Events.Skip(1)));
+
+        foreach (
+            var (method, seconds) in new[]
+            {
+                (StunMethod.ChannelBind, 240),
+                (StunMethod.Refresh, 300),
+                (StunMethod.ChannelBind, 480),
+            }
+        )
         {
-            Assert.Equal([0, (byte)(sha256 ? 2 : 1), 0, 0], chosen.ToArray());
-            Assert.Equal(algorithms!, offered.ToArray());
+            var nowUs = Client.NextDeadlineUs;
+            Client.OnTimer(nowUs);
+            Assert.True(StunMessage.TryParse(_server.Sent[^1], out var request));
+            Assert.Equal((method, seconds), (request.Method, nowUs / 1_000_000));
+            Client.Receive(_server.Success(Key), nowUs);
         }
-
-        // An answer under the other algorithm is nobody's.
-        client.Receive(Answer(request, key, !sha256), 2);
-        Assert.Equal((TurnState.Allocating, 1), (client.State, client.Dropped));
-        client.Receive(Answer(request, key, sha256), 3);
-        Assert.Equal((TurnState.Ready, Relayed), (client.State, output.Relayed));
     }
+}
 
-    [Fact]
-    public void A_stale_nonce_is_renewed_and_the_algorithm_stays()
+/// <summary>Records what a client sends and reports, and writes answers to its latest request.</summary>
+internal sealed class TurnServer : ITurnOutput
+{
+    private (StunMethod Method, TransactionId Id) _request;
+
+    public TurnServer(bool isStream = false)
     {
-        var (client, output) = Challenged("obMatJos2gAAAfirst", [0, 2, 0, 0]);
-        client.Receive(Error(output.Last, 438, "second", null), 2);
-        StunMessage.TryParse(output.Last, out var message);
-        Assert.True(message.TryGet(StunAttribute.Nonce, out var nonce));
-        Assert.Equal("second", System.Text.Encoding.ASCII.GetString(nonce));
-        Assert.True(message.CheckIntegritySha256(StunIntegrity.LongTermKey("user", "realm", "secret", sha256: true)));
-        // Not without end.
-        for (var i = 0; i < TurnClient.NonceRetriesMax; i++)
-            client.Receive(Error(output.Last, 438, "again", null), 3 + i);
-        Assert.Equal(TurnState.Failed, client.State);
+        Client = new TurnClient(this, "user", "secret", isStream, new Random(1).NextBytes);
+        Client.Start(0);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_alternate_server_ends_this_client_and_names_the_other(bool afterChallenge)
-    {
-        var (client, output) = afterChallenge ? Challenged("nonce", null) : Started();
-        client.Receive(Error(output.Last, 300, null, null, Alternate), 2);
-        Assert.Equal((TurnState.Closed, Alternate), (client.State, output.Redirect));
-        var sent = output.Sent;
-        client.OnTimer(100_000_000);
-        client.Send(Relayed, [1], 100_000_000);
-        Assert.Equal(sent, output.Sent);
-    }
+    public TurnClient Client { get; }
 
-    [Fact]
-    public void A_redirect_without_an_address_fails_with_a_reason()
-    {
-        var (client, output) = Started();
-        client.Receive(Error(output.Last, 300, null, null), 2);
-        Assert.Equal(TurnState.Failed, client.State);
-        Assert.Contains("300", output.Reason, StringComparison.Ordinal);
-    }
+    public List<byte[]> Sent { get; } = [];
 
-    private static (TurnClient Client, Output Output) Started()
-    {
-        var output = new Output();
-        var random = new Random(1);
-        var client = new TurnClient(output, "user", "secret", stream: false, bytes => random.NextBytes(bytes));
-        client.Start(0);
-        return (client, output);
-    }
+    public List<string> Events { get; } = [];
 
-    private static (TurnClient Client, Output Output) Challenged(string nonce, byte[]? algorithms)
-    {
-        var (client, output) = Started();
-        client.Receive(Error(output.Last, 401, nonce, algorithms), 1);
-        return (client, output);
-    }
-
-    private static byte[] Error(
-        byte[] request,
-        int code,
-        string? nonce,
-        byte[]? algorithms,
-        TransportAddress? alternate = null
-    )
+    public byte[] Error(int code, string nonce = "nonce", byte[]? alternate = null)
     {
         var buffer = new byte[512];
-        var writer = new StunWriter(
-            buffer,
-            StunClass.Error,
-            StunMethod.Allocate,
-            TransactionId.Read(request.AsSpan(8))
-        );
-        writer.AddError(code, "x");
-        if (nonce is not null)
-        {
-            writer.AddText(StunAttribute.Realm, "realm");
-            writer.AddText(StunAttribute.Nonce, nonce);
-        }
-
-        if (algorithms is not null)
-            writer.Add(StunAttribute.PasswordAlgorithms, algorithms);
-        if (alternate is { } address)
-        {
-            // ALTERNATE-SERVER is not obfuscated: family, port and address as MAPPED-ADDRESS has them (section 14.15).
-            Span<byte> plain = stackalloc byte[8];
-            (plain[1], plain[2], plain[3]) = (1, (byte)(address.Port >> 8), (byte)address.Port);
-            address.WriteAddress(plain[4..]);
-            writer.Add(StunAttribute.AlternateServer, plain);
-        }
-
+        var writer = new StunWriter(buffer, StunClass.Error, _request.Method, _request.Id);
+        writer.Add(StunAttribute.ErrorCode, [0, 0, (byte)(code / 100), (byte)(code % 100)]);
+        writer.Add(StunAttribute.Realm, "realm"u8);
+        writer.Add(StunAttribute.Nonce, Encoding.ASCII.GetBytes(nonce));
+        if (alternate is not null)
+            writer.Add(StunAttribute.AlternateServer, alternate);
         return buffer[..writer.Length];
     }
 
-    private static byte[] Answer(byte[] request, byte[] key, bool sha256)
+    public byte[] Success(byte[] key)
     {
         var buffer = new byte[512];
-        var writer = new StunWriter(
-            buffer,
-            StunClass.Success,
-            StunMethod.Allocate,
-            TransactionId.Read(request.AsSpan(8))
-        );
-        writer.AddXorAddress(StunAttribute.XorRelayedAddress, Relayed);
+        var writer = new StunWriter(buffer, StunClass.Success, _request.Method, _request.Id);
+        writer.AddXorAddress(StunAttribute.XorRelayedAddress, Peers.Address("198.51.100.9", 40_000));
         writer.AddUInt32(StunAttribute.Lifetime, 600);
-        if (sha256)
-            writer.AddIntegritySha256(key);
-        else
-            writer.AddIntegrity(key);
+        writer.AddIntegrity(key);
         return buffer[..writer.Length];
     }
 
-    private sealed class Output : ITurnOutput
+    public void SendToServer(ReadOnlySpan<byte> message)
     {
-        public byte[] Last { get; private set; } = [];
-
-        public int Sent { get; private set; }
-
-        public TransportAddress Relayed { get; private set; }
-
-        public TransportAddress Redirect { get; private set; }
-
-        public string Reason { get; private set; } = "";
-
-        public void SendToServer(ReadOnlySpan<byte> message)
-        {
-            Last = message.ToArray();
-            Sent++;
-        }
-
-        public void OnAllocated(in TransportAddress relayed, in TransportAddress mapped) => Relayed = relayed;
-
-        public void OnData(in TransportAddress peer, ReadOnlySpan<byte> data) => Assert.Fail("data");
-
-        public void OnRedirect(in TransportAddress server) => Redirect = server;
-
-        public void OnFailed(string reason) => Reason = reason;
+        Sent.Add(message.ToArray());
+        if (StunMessage.TryParse(message, out var request))
+            _request = (request.Method, request.TransactionId);
     }
+
+    public void OnAllocated(in TransportAddress relayed) => Events.Add($"allocated {relayed}");
+
+    public void OnData(in TransportAddress peer, ReadOnlySpan<byte> data) => Events.Add($"data from {peer}");
+
+    public void OnRedirect(in TransportAddress server) => Events.Add($"redirect {server}");
+
+    public void OnFailed(string reason) => Events.Add(reason);
 }

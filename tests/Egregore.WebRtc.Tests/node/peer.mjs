@@ -1,41 +1,28 @@
-// A node-datachannel (libdatachannel) peer that echoes. Signaling: one JSON object a line on stdin and stdout.
-// Arguments: "offer" or "answer".
+// A node-datachannel (libdatachannel) peer that echoes both channels. Signals are lines of JSON on stdin and stdout.
+// Argument: "offer" or "answer".
 import { createInterface } from 'node:readline';
 import nodeDataChannel from 'node-datachannel';
 
 const write = (message) => process.stdout.write(JSON.stringify(message) + '\n');
-const connection = new nodeDataChannel.PeerConnection('peer', { iceServers: [], maxMessageSize: 262144 });
-
-function adopt(channel) {
-  let opened = false;
-  const open = () => {
-    if (!opened) write({ event: 'open', label: channel.getLabel() });
-    opened = true;
-  };
-  channel.onOpen(open);
-  if (channel.isOpen()) open();
-  channel.onClosed(() => write({ event: 'closed', label: channel.getLabel() }));
-  channel.onMessage((message) => {
-    if (message === 'close') setTimeout(() => channel.close(), 0);
-    else if (typeof message === 'string') channel.sendMessage(message);
-    else channel.sendMessageBinary(Buffer.from(message));
-  });
-  return channel;
-}
-
-connection.onLocalDescription((sdp, type) => write({ type, sdp }));
-connection.onLocalCandidate((candidate, mid) => write({ candidate, mid }));
-connection.onDataChannel((channel) => {
-  globalThis.kept = adopt(channel);
+const connection = new nodeDataChannel.PeerConnection('peer', {
+  iceServers: [],
+  maxMessageSize: 262144,
+  disableAutoNegotiation: true,
 });
-createInterface({ input: process.stdin })
-  .on('line', (line) => {
-    const message = JSON.parse(line);
-    if (message.sdp) connection.setRemoteDescription(message.sdp, message.type);
-    else if (message.candidate) connection.addRemoteCandidate(message.candidate, message.mid);
-  })
-  .on('close', () => {
-    connection.close();
-    process.exit(0);
-  });
-if (process.argv[2] === 'offer') globalThis.kept = adopt(connection.createDataChannel('echo'));
+connection.onLocalDescription((sdp, type) => write({ type, sdp }));
+connection.onLocalCandidate((candidate) => write({ candidate }));
+
+// The garbage collector would close a channel that nothing refers to.
+globalThis.channels = [{ id: 0 }, { id: 1, unordered: true, maxRetransmits: 0 }].map((init) => {
+  const channel = connection.createDataChannel('echo', { negotiated: true, ...init });
+  channel.onOpen(() => write({ event: 'open' }));
+  channel.onMessage((message) => channel.sendMessageBinary(Buffer.from(message)));
+  return channel;
+});
+
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const { sdp, type } = JSON.parse(line);
+  connection.setRemoteDescription(sdp, type);
+  if (type === 'offer') connection.setLocalDescription('answer');
+});
+if (process.argv[2] === 'offer') connection.setLocalDescription('offer');

@@ -1,4 +1,4 @@
-// A pion peer that echoes. Signaling: one JSON object a line on stdin and stdout. Arguments: "offer" or "answer".
+// A pion peer that echoes both channels. Signals are lines of JSON on stdin and stdout. Argument: "offer" or "answer".
 package main
 
 import (
@@ -15,9 +15,7 @@ type line struct {
 	Type      string `json:"type,omitempty"`
 	Sdp       string `json:"sdp,omitempty"`
 	Candidate string `json:"candidate,omitempty"`
-	Mid       string `json:"mid,omitempty"`
 	Event     string `json:"event,omitempty"`
-	Label     string `json:"label,omitempty"`
 }
 
 var lock sync.Mutex
@@ -36,18 +34,14 @@ func check(err error) {
 	}
 }
 
-func adopt(channel *webrtc.DataChannel) {
-	channel.OnOpen(func() { write(line{Event: "open", Label: channel.Label()}) })
-	channel.OnClose(func() { write(line{Event: "closed", Label: channel.Label()}) })
-	channel.OnMessage(func(message webrtc.DataChannelMessage) {
-		if message.IsString && string(message.Data) == "close" {
-			check(channel.Close())
-		} else if message.IsString {
-			check(channel.SendText(string(message.Data)))
-		} else {
-			check(channel.Send(message.Data))
-		}
+func echo(connection *webrtc.PeerConnection, id uint16, maxRetransmits *uint16) {
+	negotiated, ordered := true, maxRetransmits == nil
+	channel, err := connection.CreateDataChannel("echo", &webrtc.DataChannelInit{
+		Negotiated: &negotiated, ID: &id, Ordered: &ordered, MaxRetransmits: maxRetransmits,
 	})
+	check(err)
+	channel.OnOpen(func() { write(line{Event: "open"}) })
+	channel.OnMessage(func(message webrtc.DataChannelMessage) { check(channel.Send(message.Data)) })
 }
 
 func main() {
@@ -55,16 +49,14 @@ func main() {
 	settings.SetIncludeLoopbackCandidate(true)
 	connection, err := webrtc.NewAPI(webrtc.WithSettingEngine(settings)).NewPeerConnection(webrtc.Configuration{})
 	check(err)
-	connection.OnDataChannel(adopt)
+	echo(connection, 0, nil)
+	echo(connection, 1, new(uint16))
 	connection.OnICECandidate(func(candidate *webrtc.ICECandidate) {
 		if candidate != nil {
-			write(line{Candidate: candidate.ToJSON().Candidate, Mid: "0"})
+			write(line{Candidate: candidate.ToJSON().Candidate})
 		}
 	})
 	if os.Args[1] == "offer" {
-		channel, err := connection.CreateDataChannel("echo", nil)
-		check(err)
-		adopt(channel)
 		offer, err := connection.CreateOffer(nil)
 		check(err)
 		check(connection.SetLocalDescription(offer))
@@ -75,9 +67,7 @@ func main() {
 	for scanner.Scan() {
 		var message line
 		check(json.Unmarshal(scanner.Bytes(), &message))
-		if message.Candidate != "" {
-			check(connection.AddICECandidate(webrtc.ICECandidateInit{Candidate: message.Candidate, SDPMid: &message.Mid}))
-		} else if message.Type == "offer" {
+		if message.Type == "offer" {
 			check(connection.SetRemoteDescription(webrtc.SessionDescription{Type: webrtc.SDPTypeOffer, SDP: message.Sdp}))
 			answer, err := connection.CreateAnswer(nil)
 			check(err)

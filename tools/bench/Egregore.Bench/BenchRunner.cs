@@ -6,7 +6,6 @@ using Egregore.Bench.Games;
 using Egregore.Bench.Net;
 using Egregore.Bench.Nodes;
 using Egregore.Bench.Play;
-using Egregore.Bench.WebRtc;
 using Egregore.Bench.Work;
 
 namespace Egregore.Bench;
@@ -55,7 +54,6 @@ public sealed class BenchRunner
             new TabArea(),
             new TransactorArea(),
             new WasmArea(),
-            new WebRtcArea(),
             new WireArea(),
             new WorkArea(),
         ]);

@@ -6,13 +6,13 @@ namespace Egregore.WebRtc.Dtls;
 
 internal enum DtlsState
 {
-    /// <summary>Waiting for the other end, or for <see cref="DtlsSession.Start"/>.</summary>
+    /// <summary>Waits for the peer, or for <see cref="DtlsSession.Start"/>.</summary>
     Handshaking,
 
-    /// <summary>Keys agreed, and the peer's certificate is the promised one.</summary>
+    /// <summary>The keys are agreed, and the peer's certificate matches its fingerprint.</summary>
     Connected,
 
-    /// <summary>One end said close_notify.</summary>
+    /// <summary>One end has sent close_notify.</summary>
     Closed,
 
     /// <summary>See <see cref="DtlsSession.Error"/>.</summary>
@@ -20,40 +20,41 @@ internal enum DtlsState
 }
 
 /// <summary>
-/// One DTLS association over OpenSSL: datagrams in, datagrams out, packets in the clear between (RFC 6347; OpenSSL 3.0
-/// to 3.x speak DTLS 1.2).
+/// One DTLS 1.2 session (RFC 6347) on OpenSSL. It turns packets into encrypted datagrams and back, without I/O.
 /// </summary>
 /// <remarks>
-/// Memory BIOs forget where a datagram ends. So one datagram is fed at a time, and what OpenSSL wrote is cut at the
-/// record headers:
+/// Memory BIOs do not record where a datagram ends. So one datagram is fed at a time, and what OpenSSL wrote is cut at
+/// the record headers:
 /// <code>type (1), version (2), epoch (2), sequence (6), length (2), then that many bytes</code>
 /// Not thread-safe. No managed allocation for a packet in either direction.
 /// </remarks>
 internal sealed unsafe class DtlsSession : IDisposable
 {
-    public const int RecordHeaderBytes = 13;
+    private const int RecordHeaderBytes = 13;
 
     private const int NonceBytes = 8,
         TagBytes = 16;
 
-    /// <summary>Bytes that protection adds to a packet: header, explicit nonce and tag of AES-GCM.</summary>
+    /// <summary>The bytes that encryption adds to a packet: header, explicit nonce and tag of AES-GCM.</summary>
     public const int OverheadBytes = RecordHeaderBytes + NonceBytes + TagBytes;
 
-    /// <summary>Longest packet in the clear.</summary>
+    /// <summary>The longest decrypted packet.</summary>
     public const int PacketBytesMax = 4096;
 
-    /// <summary>A handshake's datagrams are not longer: 1,280 of IPv6 less the headers and a relay's.</summary>
+    /// <summary>A buffer of this size holds any datagram that we send.</summary>
+    public const int DatagramBytesMax = 1280;
+
+    // The longest datagram of the handshake: the 1,280 bytes of IPv6, less the headers of IP, UDP and TURN.
     private const int MtuBytes = 1200;
 
-    // RFC 6347 section 4.2.4.1 begins at one second, for unknown paths. ICE has measured this one as alive.
+    // RFC 6347 section 4.2.4.1 begins at one second, for unknown paths. ICE has just checked this one.
     private const uint FirstTimeoutUs = 200_000,
         TimeoutUsMax = 5_000_000;
 
-    // AES-GCM first: else OpenSSL as server settles on ChaCha20 with Chromium.
+    // Only AES-GCM, which every WebRTC peer must support (RFC 8827 section 6.5).
     private const string Ciphers =
         "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"
-        + "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:"
-        + "ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
+        + "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384";
 
     // In the order of browsers. Where the system prefers P-384, that took a quarter of the CPU of 200 players, and it
     // adds no strength beside P-256 certificates and AES-128.
@@ -64,15 +65,14 @@ internal sealed unsafe class DtlsSession : IDisposable
     private readonly nint _in;
     private readonly nint _out;
     private nint _ssl;
-    private IReadOnlyList<DtlsFingerprint>? _fingerprints;
+    private string? _peerFingerprint;
     private bool _mayRead;
     private bool _single;
-    private bool _released;
 
     public DtlsSession(RtcCertificate certificate, bool server)
     {
         OpenSsl.Require();
-        IsServer = server;
+
         _ssl = OpenSsl.SSL_new(Context.Value);
         if (_ssl == 0)
             throw new RtcException(RtcErrorKind.System, "OpenSSL: " + OpenSsl.TakeError());
@@ -89,7 +89,7 @@ internal sealed unsafe class DtlsSession : IDisposable
 
         _in = OpenSsl.BIO_new(OpenSsl.BIO_s_mem());
         _out = OpenSsl.BIO_new(OpenSsl.BIO_s_mem());
-        // An empty BIO means "later", not "end".
+        // An empty BIO must mean "try again", not "end of file".
         OpenSsl.BIO_ctrl(_in, OpenSsl.BioMemEofReturn, -1, 0);
         OpenSsl.BIO_ctrl(_out, OpenSsl.BioMemEofReturn, -1, 0);
         OpenSsl.SSL_set_bio(_ssl, _in, _out);
@@ -101,42 +101,30 @@ internal sealed unsafe class DtlsSession : IDisposable
             OpenSsl.SSL_set_connect_state(_ssl);
     }
 
-    public bool IsServer { get; }
-
     public DtlsState State { get; private set; }
 
     public string? Error { get; private set; }
 
-    public string? Cipher { get; private set; }
-
-    public string? Version { get; private set; }
-
-    /// <summary>Buffers for records are there that <see cref="ReleaseBuffers"/> would free.</summary>
-    public bool HoldsBuffers => State == DtlsState.Connected && !_released;
-
-    /// <summary>
-    /// Begins: the client's first flight, or the server's wait. The peer's certificate must fit one of the
-    /// fingerprints.
-    /// </summary>
-    public void Start(IReadOnlyList<DtlsFingerprint> fingerprints)
+    /// <summary>Begins the handshake. The peer's certificate must have the given SHA-256 fingerprint.</summary>
+    public void Start(string peerFingerprint)
     {
-        _fingerprints = fingerprints;
+        _peerFingerprint = peerFingerprint;
         Handshake();
     }
 
     /// <summary>
-    /// Takes one datagram. Then call <see cref="Read"/> until it says 0, and <see cref="TakeRecord"/> until it says 0.
+    /// Handles one datagram. Then call <see cref="Read"/> and <see cref="TakeRecord"/>, each until it returns 0.
     /// </summary>
     public void Receive(ReadOnlySpan<byte> datagram)
     {
-        if (State is DtlsState.Closed or DtlsState.Failed || _fingerprints is null)
+        if (State is DtlsState.Closed or DtlsState.Failed || _peerFingerprint is null)
             return;
-        if (!IsPlausible(ref datagram) || !HasBuffers())
+        if (!IsPlausible(ref datagram))
             return;
         fixed (byte* p = datagram)
             _ = OpenSsl.BIO_write(_in, p, datagram.Length);
         _mayRead = true;
-        // One record a datagram is the rule once packets flow: then one read empties it, and no second one has to ask.
+        // Most datagrams have a single record. They need no second read to find that nothing is left.
         _single =
             datagram.Length > RecordHeaderBytes
             && BinaryPrimitives.ReadUInt16BigEndian(datagram[11..]) + RecordHeaderBytes == datagram.Length;
@@ -144,8 +132,7 @@ internal sealed unsafe class DtlsSession : IDisposable
             Handshake();
     }
 
-    /// <summary>One packet in the clear.</summary>
-    /// <returns>Its bytes; 0 when there is none, or none before the handshake is over.</returns>
+    /// <summary>Decrypts the next packet, and returns its length; 0 if there is none.</summary>
     public int Read(Span<byte> to)
     {
         if (State != DtlsState.Connected || !_mayRead)
@@ -169,7 +156,7 @@ internal sealed unsafe class DtlsSession : IDisposable
                 State = DtlsState.Closed;
                 break;
             case OpenSsl.ErrorSyscall:
-                // The BIO's complaint about half a record, not the association's end.
+                // The BIO reports an incomplete record. The session continues.
                 break;
             default:
                 Fail(OpenSsl.TakeError());
@@ -179,15 +166,13 @@ internal sealed unsafe class DtlsSession : IDisposable
         return 0;
     }
 
-    /// <summary>Protects one packet.</summary>
-    /// <returns>Bytes of the datagram; 0 when not connected or when it does not fit.</returns>
+    /// <summary>Encrypts a packet. Returns the datagram's length; 0 if not connected, or if it does not fit.</summary>
     public int Write(ReadOnlySpan<byte> packet, Span<byte> datagram)
     {
         if (
             State != DtlsState.Connected
             || packet.Length > PacketBytesMax
             || datagram.Length < packet.Length + OverheadBytes
-            || !HasBuffers()
         )
         {
             return 0;
@@ -208,9 +193,9 @@ internal sealed unsafe class DtlsSession : IDisposable
     }
 
     /// <summary>
-    /// The next record that the handshake, an alert or a retransmission wrote, a datagram of its own.
+    /// Takes the next record of the handshake or of an alert, to be sent as a datagram. Returns its length; 0 if there
+    /// is none.
     /// </summary>
-    /// <returns>Its bytes, 0 when there is none.</returns>
     public int TakeRecord(Span<byte> to)
     {
         if (
@@ -236,7 +221,7 @@ internal sealed unsafe class DtlsSession : IDisposable
         }
     }
 
-    /// <summary>Microseconds until <see cref="OnTimer"/> is wanted; -1 when no timer runs.</summary>
+    /// <summary>Microseconds until <see cref="OnTimer"/> is due; -1 if no timer runs.</summary>
     public long TimeoutUs
     {
         get
@@ -260,7 +245,7 @@ internal sealed unsafe class DtlsSession : IDisposable
         }
     }
 
-    /// <summary>Repeats the last flight where its time has come.</summary>
+    /// <summary>Retransmits the last flight if its timer has expired.</summary>
     public void OnTimer()
     {
         if (State != DtlsState.Handshaking || _ssl == 0)
@@ -270,20 +255,10 @@ internal sealed unsafe class DtlsSession : IDisposable
             Fail("the peer did not answer: " + OpenSsl.TakeError());
     }
 
-    /// <summary>
-    /// Frees the buffers for a record of each direction, 21 KB, until the next packet: for a session that is quiet.
-    /// Allocating them again costs a fraction of a microsecond.
-    /// </summary>
-    public void ReleaseBuffers()
-    {
-        if (HoldsBuffers)
-            _released = OpenSsl.SSL_free_buffers(_ssl) == 1;
-    }
-
-    /// <summary>Says close_notify; take the record that holds it.</summary>
+    /// <summary>Queues close_notify for <see cref="TakeRecord"/>.</summary>
     public void Close()
     {
-        if (State == DtlsState.Connected && HasBuffers())
+        if (State == DtlsState.Connected)
         {
             OpenSsl.ERR_clear_error();
             _ = OpenSsl.SSL_shutdown(_ssl);
@@ -304,9 +279,9 @@ internal sealed unsafe class DtlsSession : IDisposable
     }
 
     /// <summary>
-    /// Whether OpenSSL may see the datagram. Anybody who forges the peer's address could end the association otherwise:
-    /// by a record without protection once keys are agreed, and by a protected one too short for its nonce and tag,
-    /// which OpenSSL answers with a fatal alert instead of dropping it.
+    /// Filters a datagram before OpenSSL sees it. Otherwise, a forged source address would suffice to end the session:
+    /// with an unencrypted record after the handshake, or with an encrypted one that is too short for its nonce and
+    /// tag, which OpenSSL answers with a fatal alert.
     /// </summary>
     private bool IsPlausible(ref ReadOnlySpan<byte> datagram)
     {
@@ -319,13 +294,13 @@ internal sealed unsafe class DtlsSession : IDisposable
 
         if (datagram.Length < RecordHeaderBytes)
             return false;
-        var shortest = Cipher?.Contains("GCM", StringComparison.Ordinal) == false ? TagBytes : NonceBytes + TagBytes;
+
         for (var rest = datagram; !rest.IsEmpty; )
         {
             if (rest.Length < RecordHeaderBytes || rest[0] is < 20 or > 23 || rest[1] != 254)
                 return false;
             int length = BinaryPrimitives.ReadUInt16BigEndian(rest[11..]);
-            if (length > rest.Length - RecordHeaderBytes || (EpochOf(rest) != 0 && length < shortest))
+            if (length > rest.Length - RecordHeaderBytes || (EpochOf(rest) != 0 && length < NonceBytes + TagBytes))
                 return false;
             rest = rest[(RecordHeaderBytes + length)..];
         }
@@ -333,15 +308,6 @@ internal sealed unsafe class DtlsSession : IDisposable
         return true;
 
         static int EpochOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadUInt16BigEndian(record[3..]);
-    }
-
-    /// <summary>OpenSSL's DTLS writes into the buffer without a look whether there is one.</summary>
-    /// <returns>False when there is no memory.</returns>
-    private bool HasBuffers()
-    {
-        if (_released)
-            _released = OpenSsl.SSL_alloc_buffers(_ssl) != 1;
-        return !_released;
     }
 
     private void Handshake()
@@ -372,7 +338,7 @@ internal sealed unsafe class DtlsSession : IDisposable
         var x509 = OpenSsl.SSL_get1_peer_certificate(_ssl);
         if (x509 == 0)
         {
-            Fail("the peer showed no certificate");
+            Fail("the peer presented no certificate");
             return;
         }
 
@@ -385,18 +351,14 @@ internal sealed unsafe class DtlsSession : IDisposable
         }
 
         OpenSsl.X509_free(x509);
-        foreach (var fingerprint in _fingerprints!)
+        if (RtcCertificate.FingerprintOf(der).Equals(_peerFingerprint, StringComparison.OrdinalIgnoreCase))
         {
-            if (!fingerprint.Matches(der))
-                continue;
             State = DtlsState.Connected;
-            Cipher = Marshal.PtrToStringUTF8(OpenSsl.SSL_CIPHER_get_name(OpenSsl.SSL_get_current_cipher(_ssl)));
-            Version = Marshal.PtrToStringUTF8(OpenSsl.SSL_get_version(_ssl));
             return;
         }
 
         _ = OpenSsl.SSL_shutdown(_ssl);
-        Fail("the peer's certificate does not fit the fingerprint of its description");
+        Fail("the peer's certificate does not match the fingerprint in its description");
     }
 
     private void Fail(string error)
@@ -420,7 +382,7 @@ internal sealed unsafe class DtlsSession : IDisposable
             OpenSsl.OptionNoQueryMtu | OpenSsl.OptionNoTicket | OpenSsl.OptionNoRenegotiation
         );
         if (OpenSsl.SSL_CTX_set_cipher_list(context, Ciphers) != 1)
-            throw new RtcException(RtcErrorKind.System, "OpenSSL knows none of the ciphers: " + OpenSsl.TakeError());
+            throw new RtcException(RtcErrorKind.System, "OpenSSL supports none of the ciphers: " + OpenSsl.TakeError());
         fixed (byte* groups = Groups)
         {
             // A system without X25519, such as one in FIPS mode, keeps its own list.

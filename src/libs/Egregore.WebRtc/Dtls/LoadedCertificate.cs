@@ -3,15 +3,14 @@ using System.Runtime.ConstrainedExecution;
 namespace Egregore.WebRtc.Dtls;
 
 /// <summary>
-/// A certificate and its key as OpenSSL holds them. Each connection shows the same, and reading them again costs as
-/// much as half a handshake.
+/// A certificate and its key, parsed by OpenSSL. Connections share it, because parsing costs half a handshake.
 /// </summary>
 internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
 {
     private readonly nint _certificate;
     private readonly nint _key;
 
-    /// <exception cref="RtcException">OpenSSL does not take them.</exception>
+    /// <exception cref="RtcException">OpenSSL rejects them.</exception>
     public LoadedCertificate(RtcCertificate certificate)
     {
         OpenSsl.Require();
@@ -20,16 +19,11 @@ internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
                 keyDer = certificate.PrivateKeyDer
         )
         {
-            // OpenSSL moves the pointers on.
+            // OpenSSL advances the pointers.
             byte* from = der,
                 fromKey = keyDer;
             _certificate = OpenSsl.d2i_X509(0, &from, certificate.Der.Length);
-            _key = OpenSsl.d2i_PrivateKey(
-                certificate.IsRsa ? OpenSsl.KeyRsa : OpenSsl.KeyEc,
-                0,
-                &fromKey,
-                certificate.PrivateKeyDer.Length
-            );
+            _key = OpenSsl.d2i_PrivateKey(OpenSsl.KeyEc, 0, &fromKey, certificate.PrivateKeyDer.Length);
         }
 
         if (_certificate == 0 || _key == 0)
@@ -44,9 +38,9 @@ internal sealed unsafe class LoadedCertificate : CriticalFinalizerObject
             OpenSsl.EVP_PKEY_free(_key);
     }
 
-    private static string Refused => "OpenSSL does not take the certificate: ";
+    private static string Refused => "OpenSSL rejects the certificate: ";
 
-    /// <summary>Has an association show the certificate; it keeps what it needs.</summary>
+    /// <summary>Makes a session present the certificate. The session holds its own references.</summary>
     /// <exception cref="RtcException">The key is not the certificate's.</exception>
     public void Use(nint ssl)
     {

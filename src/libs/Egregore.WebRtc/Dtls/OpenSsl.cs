@@ -28,9 +28,7 @@ internal static unsafe partial class OpenSsl
         OptionNoRenegotiation = 1UL << 30;
     public const int BioPending = 10,
         BioMemEofReturn = 130;
-    public const int KeyRsa = 6,
-        KeyEc = 408;
-    public const int ReceivedShutdown = 2;
+    public const int KeyEc = 408;
 
     private static readonly Lazy<string?> LoadError = new(Load);
 
@@ -75,12 +73,6 @@ internal static unsafe partial class OpenSsl
     public static partial void SSL_free(nint ssl);
 
     [LibraryImport(Ssl)]
-    public static partial int SSL_alloc_buffers(nint ssl);
-
-    [LibraryImport(Ssl)]
-    public static partial int SSL_free_buffers(nint ssl);
-
-    [LibraryImport(Ssl)]
     public static partial int SSL_use_certificate(nint ssl, nint x509);
 
     [LibraryImport(Ssl)]
@@ -115,15 +107,6 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Ssl)]
     public static partial nint SSL_get1_peer_certificate(nint ssl);
-
-    [LibraryImport(Ssl)]
-    public static partial nint SSL_get_current_cipher(nint ssl);
-
-    [LibraryImport(Ssl)]
-    public static partial nint SSL_CIPHER_get_name(nint cipher);
-
-    [LibraryImport(Ssl)]
-    public static partial nint SSL_get_version(nint ssl);
 
     [LibraryImport(Ssl)]
     public static partial void DTLS_set_timer_cb(nint ssl, delegate* unmanaged[Cdecl]<nint, uint, uint> callback);
@@ -167,7 +150,7 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Crypto)]
     public static partial void ERR_error_string_n(ulong error, byte* to, nuint length);
 
-    /// <summary>The first error that this thread's queue holds, as text.</summary>
+    /// <summary>Returns the first error in this thread's queue as text, and clears the queue.</summary>
     public static string TakeError()
     {
         var error = ERR_get_error();

@@ -1,27 +1,61 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Egregore.WebRtc.Ice;
 
 namespace Egregore.WebRtc.Host;
 
-/// <summary>One bound UDP socket of a host.</summary>
-internal sealed class HostSocket : IDisposable
+/// <summary>A connection, as its host sees it.</summary>
+internal interface IHostClient
 {
-    private HostSocket(RtcHost host, Socket socket, TransportAddress local, bool isSpare)
-    {
-        Host = host;
-        Socket = socket;
-        Local = local;
-        IsSpare = isSpare;
-        Descriptor = (int)socket.Handle;
-    }
+    /// <summary>Handles a datagram, on a receiving thread. Returns false if it is rejected.</summary>
+    bool OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram);
+}
 
-    private static int _ids;
+/// <summary>
+/// One bound UDP socket of a host. On Linux, an <see cref="EpollReceiver"/> reads it; elsewhere, a thread.
+/// </summary>
+internal sealed class HostSocket : IIceLink, IDisposable
+{
+    /// <summary>A longer datagram is cut off or dropped. No peer sends one.</summary>
+    public const int DatagramBytesMax = 2048;
+
+    private const int BufferBytes = 4 << 20;
+
+    // SIO_UDP_CONNRESET: on Windows, an ICMP error from one peer would otherwise fail the next receive.
+    private const int UdpConnReset = -1744830452;
+
+    private readonly EpollReceiver? _epoll;
+
+    /// <param name="host">Gets the datagrams.</param>
+    /// <param name="endPoint">The address to bind.</param>
+    /// <param name="epoll">Reads the socket; null for a thread of its own.</param>
+    /// <param name="owner">Gets all datagrams, if the socket is not shared.</param>
+    /// <exception cref="SocketException">The address cannot be bound.</exception>
+    public HostSocket(RtcHost host, IPEndPoint endPoint, EpollReceiver? epoll, IHostClient? owner)
+    {
+        (Host, Owner, _epoll) = (host, owner, epoll);
+        Socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            Socket.ReceiveBufferSize = Socket.SendBufferSize = BufferBytes;
+            if (OperatingSystem.IsWindows())
+                Socket.IOControl(UdpConnReset, [0, 0, 0, 0], null);
+            Socket.Bind(endPoint);
+        }
+        catch (SocketException)
+        {
+            Socket.Dispose();
+            throw;
+        }
+
+        Descriptor = (int)Socket.Handle;
+        Local = TransportAddress.From(endPoint.Address, ((IPEndPoint)Socket.LocalEndPoint!).Port);
+    }
 
     public RtcHost Host { get; }
 
-    /// <summary>Never used again in this process, unlike a descriptor.</summary>
-    public int Id { get; } = Interlocked.Increment(ref _ids);
+    public IHostClient? Owner { get; }
 
     public Socket Socket { get; }
 
@@ -29,100 +63,69 @@ internal sealed class HostSocket : IDisposable
 
     public TransportAddress Local { get; }
 
-    /// <summary>
-    /// Opened because connections would share a tuple of addresses on the first one, or for a TURN server.
-    /// </summary>
-    public bool IsSpare { get; }
-
-    /// <summary>The system cuts trains of datagrams apart. Ends where a network device refuses.</summary>
-    public bool SendsTrains { get; set; }
-
-    /// <summary>
-    /// Everything that arrives here is this connection's (a TURN allocation's socket); null for a shared one.
-    /// </summary>
-    public IHostClient? Owner { get; init; }
-
-    /// <exception cref="SocketException">The address or port cannot be had.</exception>
-    public static HostSocket Bind(
-        RtcHost host,
-        IPAddress address,
-        int port,
-        int bufferBytes,
-        bool isSpare,
-        IHostClient? owner
-    )
+    public void StartReceiving()
     {
-        var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        if (_epoll is not null)
+            _epoll.Add(this);
+        else
+            new Thread(ReceiveLoop) { IsBackground = true, Name = "webrtc receive" }.Start();
+    }
+
+    /// <summary>Sends a datagram. If the system refuses, it is lost, as any datagram may be.</summary>
+    public void Send(in TransportAddress to, ReadOnlySpan<byte> datagram)
+    {
+        if (Host.SendHook?.Invoke(this, to, datagram) == true)
+            return;
         try
         {
-            if (address.AddressFamily == AddressFamily.InterNetworkV6)
-                socket.DualMode = false;
-            socket.ReceiveBufferSize = bufferBytes;
-            socket.SendBufferSize = bufferBytes;
-            if (OperatingSystem.IsWindows())
+            if (_epoll is not null)
+                LinuxSockets.Send(Socket.SafeHandle, to, datagram);
+            else
+                Socket.SendTo(datagram, to.ToEndPoint());
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException) { }
+    }
+
+    /// <summary>Passes a datagram to the host. The sender is a <c>sockaddr_in</c> or <c>sockaddr_in6</c>.</summary>
+    public void OnReceived(ReadOnlySpan<byte> sender, ReadOnlySpan<byte> datagram)
+    {
+        var address = Local.IsIPv6 ? sender.Slice(8, 16) : sender.Slice(4, 4);
+        var remote = TransportAddress.FromBytes(address, BinaryPrimitives.ReadUInt16BigEndian(sender[2..]));
+        Host.Dispatch(this, remote, datagram);
+    }
+
+    public void Dispose()
+    {
+        _epoll?.Remove(this);
+        Socket.Dispose();
+    }
+
+    private void ReceiveLoop()
+    {
+        var buffer = new byte[DatagramBytesMax];
+        var sender = new SocketAddress(Local.IsIPv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
+        while (true)
+        {
+            int length;
+            try
             {
-                // SIO_UDP_CONNRESET: else an ICMP answer to one peer fails the next receive.
-                const int UdpConnReset = -1744830452;
-                socket.IOControl(UdpConnReset, [0, 0, 0, 0], null);
+                length = Socket.ReceiveFrom(buffer, SocketFlags.None, sender);
+            }
+            catch (SocketException e)
+                when (e.SocketErrorCode
+                        is SocketError.MessageSize
+                            or SocketError.ConnectionReset
+                            or SocketError.NetworkReset
+                )
+            {
+                continue;
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                return;
             }
 
-            socket.Bind(new IPEndPoint(address, port));
-            return new HostSocket(host, socket, TransportAddress.From((IPEndPoint)socket.LocalEndPoint!), isSpare)
-            {
-                Owner = owner,
-                SendsTrains =
-                    host.UsesLinuxCalls
-                    && TrySet(socket, LinuxSockets.UdpSegment, 0)
-                    && TrySet(socket, LinuxSockets.UdpCoalesce, 1),
-            };
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
+            OnReceived(sender.Buffer.Span, buffer.AsSpan(0, length));
         }
     }
-
-    public void Dispose() => Socket.Dispose();
-
-    private static bool TrySet(Socket socket, int option, int value)
-    {
-        try
-        {
-            socket.SetRawSocketOption(LinuxSockets.UdpLevel, option, BitConverter.GetBytes(value));
-            return true;
-        }
-        catch (SocketException)
-        {
-            // A kernel from before 5.0: datagrams go one by one.
-            return false;
-        }
-    }
-}
-
-/// <summary>A connection as its host sees it. Called on the host's threads, without a lock held.</summary>
-internal interface IHostClient
-{
-    /// <summary>When the timer is set for, in microseconds; the host's own.</summary>
-    HostTimerEntry TimerEntry { get; }
-
-    /// <summary>Takes a datagram.</summary>
-    /// <returns>False when it was STUN that nobody with the password sent.</returns>
-    bool OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram);
-
-    /// <summary>The datagrams that had arrived together are all handed over.</summary>
-    void OnBatchEnd();
-
-    void OnTimer();
-}
-
-/// <summary>A client's place in the heap of deadlines. Guarded by the heap's lock.</summary>
-internal sealed class HostTimerEntry(IHostClient client)
-{
-    public IHostClient Client { get; } = client;
-
-    /// <summary>Read without the lock too, to see that nothing is to be done.</summary>
-    public long ArmedUs = long.MaxValue;
-
-    public int Index { get; set; } = -1;
 }

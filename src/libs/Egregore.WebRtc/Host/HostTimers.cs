@@ -1,158 +1,107 @@
 namespace Egregore.WebRtc.Host;
 
-/// <summary>
-/// One heap of deadlines with one thread that sleeps until the first. Nothing ticks: a thousand idle connections cost
-/// what their keep-alives cost.
-/// </summary>
+/// <summary>A connection's single timer.</summary>
+internal sealed class HostTimer(Action onDue)
+{
+    private static long _ids;
+
+    /// <summary>When it is due. Written under the lock of <see cref="HostTimers"/>, and also read without it.</summary>
+    public long DueUs = long.MaxValue;
+
+    public long Id { get; } = Interlocked.Increment(ref _ids);
+
+    public Action OnDue => onDue;
+}
+
+/// <summary>Runs the timers of all connections on one thread, which sleeps until the earliest is due.</summary>
 /// <remarks>
-/// A client arms an earlier deadline only; one that moved away is found out when it fires, which is cheaper than moving
-/// it with every packet.
+/// A timer is only ever moved to an earlier time. If a deadline is postponed, the timer fires in vain and is
+/// set again, which is cheaper than moving it for every packet.
 /// </remarks>
 internal sealed class HostTimers : IDisposable
 {
-    private readonly Lock _lock = new();
-    private readonly AutoResetEvent _wake = new(false);
-    private readonly Func<long> _nowUs;
-    private readonly Thread _thread;
-    private HostTimerEntry[] _heap = new HostTimerEntry[16];
-    private int _count;
-    private long _sleepingUntilUs;
-    private volatile bool _stopped;
+    private readonly SortedSet<HostTimer> _armed = new(
+        Comparer<HostTimer>.Create(static (a, b) => (a.DueUs, a.Id).CompareTo((b.DueUs, b.Id)))
+    );
 
-    public HostTimers(Func<long> nowUs)
+    private readonly TimeProvider _time;
+    private readonly long _startTimestamp;
+    private readonly Thread _thread;
+    private bool _isStopped;
+
+    public HostTimers(TimeProvider time)
     {
-        _nowUs = nowUs;
+        (_time, _startTimestamp) = (time, time.GetTimestamp());
         _thread = new Thread(Run) { IsBackground = true, Name = "webrtc timers" };
         _thread.Start();
     }
 
-    /// <summary>Deadlines that are armed.</summary>
-    public int Count => Volatile.Read(ref _count);
+    /// <summary>Microseconds since the start.</summary>
+    public long NowUs => (long)_time.GetElapsedTime(_startTimestamp).TotalMicroseconds;
 
-    /// <summary>Wakes the client at a time, or earlier if it was armed earlier.</summary>
-    public void Arm(HostTimerEntry entry, long deadlineUs)
+    /// <summary>The number of timers that are set.</summary>
+    public int Count => _armed.Count;
+
+    /// <summary>Sets a timer, unless it is due earlier already. Calls for one timer must not overlap.</summary>
+    public void Arm(HostTimer timer, long dueUs)
     {
-        bool wake;
-        lock (_lock)
+        if (dueUs >= Volatile.Read(ref timer.DueUs))
+            return;
+        lock (_armed)
         {
-            if (entry.Index >= 0 && entry.ArmedUs <= deadlineUs)
-                return;
-            Volatile.Write(ref entry.ArmedUs, deadlineUs);
-            if (entry.Index < 0)
-            {
-                if (_count == _heap.Length)
-                    Array.Resize(ref _heap, _count * 2);
-                entry.Index = _count++;
-            }
-
-            Up(entry, entry.Index);
-            wake = deadlineUs < _sleepingUntilUs;
+            _armed.Remove(timer);
+            Volatile.Write(ref timer.DueUs, dueUs);
+            _armed.Add(timer);
+            if (_armed.Min == timer)
+                Monitor.Pulse(_armed);
         }
-
-        if (wake)
-            _wake.Set();
     }
 
-    public void Remove(HostTimerEntry entry)
+    public void Cancel(HostTimer timer)
     {
-        lock (_lock)
-            Take(entry);
+        lock (_armed)
+        {
+            _armed.Remove(timer);
+            Volatile.Write(ref timer.DueUs, long.MaxValue);
+        }
     }
 
     public void Dispose()
     {
-        _stopped = true;
-        _wake.Set();
+        lock (_armed)
+        {
+            _isStopped = true;
+            Monitor.Pulse(_armed);
+        }
+
         if (Thread.CurrentThread != _thread)
             _thread.Join();
-        _wake.Dispose();
     }
 
     private void Run()
     {
-        var inBatch = false;
-        while (!_stopped)
+        while (WaitForNext() is { } timer)
+            timer.OnDue();
+    }
+
+    private HostTimer? WaitForNext()
+    {
+        lock (_armed)
         {
-            HostTimerEntry? due = null;
-            long sleepUs;
-            lock (_lock)
+            while (!_isStopped)
             {
-                var now = _nowUs();
-                _sleepingUntilUs = _count > 0 ? _heap[0].ArmedUs : long.MaxValue;
-                sleepUs = _sleepingUntilUs == long.MaxValue ? long.MaxValue : _sleepingUntilUs - now;
-                if (sleepUs <= 0)
+                var first = _armed.Min;
+                var waitUs = first is null ? long.MaxValue : first.DueUs - NowUs;
+                if (waitUs <= 0)
                 {
-                    due = _heap[0];
-                    Take(due);
-                    _sleepingUntilUs = 0;
+                    Cancel(first!);
+                    return first;
                 }
+
+                Monitor.Wait(_armed, (int)Math.Min(int.MaxValue, ((waitUs - 1) / 1_000) + 1));
             }
 
-            if (due is not null)
-            {
-                // What is due together leaves together.
-                if (!inBatch)
-                    SendBatch.Current.Enter();
-                inBatch = true;
-                due.Client.OnTimer();
-                continue;
-            }
-
-            if (inBatch)
-            {
-                // Takes time: look at the clock again.
-                SendBatch.Current.Exit();
-                inBatch = false;
-                continue;
-            }
-
-            _wake.WaitOne(sleepUs > 3_600_000_000 ? 3_600_000 : (int)((sleepUs + 999) / 1000));
+            return null;
         }
-    }
-
-    private void Take(HostTimerEntry entry)
-    {
-        var index = entry.Index;
-        if (index < 0)
-            return;
-        entry.Index = -1;
-        Volatile.Write(ref entry.ArmedUs, long.MaxValue);
-        var last = _heap[--_count];
-        _heap[_count] = null!;
-        if (last == entry)
-            return;
-        last.Index = index;
-        _heap[index] = last;
-        Up(last, index);
-        Down(last, last.Index);
-    }
-
-    private void Up(HostTimerEntry entry, int index)
-    {
-        while (index > 0 && _heap[(index - 1) / 2].ArmedUs > entry.ArmedUs)
-        {
-            _heap[index] = _heap[(index - 1) / 2];
-            _heap[index].Index = index;
-            index = (index - 1) / 2;
-        }
-
-        _heap[index] = entry;
-        entry.Index = index;
-    }
-
-    private void Down(HostTimerEntry entry, int index)
-    {
-        for (int child; (child = (2 * index) + 1) < _count; index = child)
-        {
-            if (child + 1 < _count && _heap[child + 1].ArmedUs < _heap[child].ArmedUs)
-                child++;
-            if (_heap[child].ArmedUs >= entry.ArmedUs)
-                break;
-            _heap[index] = _heap[child];
-            _heap[index].Index = index;
-        }
-
-        _heap[index] = entry;
-        entry.Index = index;
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Egregore.WebRtc.Ice;
@@ -8,52 +9,35 @@ using Egregore.WebRtc.Turn;
 namespace Egregore.WebRtc.Host;
 
 /// <summary>
-/// One allocation of a transport and its way to the server: a UDP socket of its own (an allocation belongs to the tuple
-/// of addresses), or a TCP or TLS stream.
+/// Connects a <see cref="TurnClient"/> to its server: through a TCP or TLS stream, or through a UDP socket of its own,
+/// because a server identifies an allocation by the client's address. Its callers hold the connection's lock.
 /// </summary>
-/// <remarks>
-/// All but the stream's own loops runs with the transport's lock held. A stream allocates for each message: it is the
-/// way of last resort.
-/// </remarks>
-internal sealed class TurnRelay : ITurnOutput, IDisposable
+internal sealed class TurnRelay : ITurnOutput, IIceLink, IHostClient, IDisposable
 {
+    // Messages that wait for the stream. More are dropped, like datagrams.
     private const int WritesMax = 512;
-    private readonly PeerTransport _transport;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<byte[]>? _writes;
-    private readonly HostSocket? _socket;
-    private Socket? _stream;
-    private bool _disposed;
 
-    private TurnRelay(
+    private readonly PeerTransport _transport;
+    private readonly TransportAddress _address;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Channel<byte[]> _writes = Channel.CreateBounded<byte[]>(WritesMax);
+    private HostSocket? _socket;
+
+    public TurnRelay(
         PeerTransport transport,
         RtcIceServer server,
         IceServerUrl url,
         TransportAddress address,
-        HostSocket? socket
+        int redirects
     )
     {
-        _transport = transport;
-        Server = server;
-        Url = url;
-        Address = address;
-        _socket = socket;
-        if (socket is null)
-        {
-            _writes = Channel.CreateBounded<byte[]>(
-                new BoundedChannelOptions(WritesMax)
-                {
-                    FullMode = BoundedChannelFullMode.DropWrite,
-                    SingleReader = true,
-                }
-            );
-        }
-
+        (_transport, Server, Url, _address, Redirects) = (transport, server, url, address, redirects);
+        var isStream = url.Kind != IceServerKind.TurnUdp;
         Client = new TurnClient(
             this,
             server.Username ?? "",
             server.Credential ?? "",
-            socket is null,
+            isStream,
             RandomNumberGenerator.Fill
         );
     }
@@ -62,181 +46,114 @@ internal sealed class TurnRelay : ITurnOutput, IDisposable
 
     public IceServerUrl Url { get; }
 
-    public TransportAddress Address { get; }
+    public int Redirects { get; }
 
     public TurnClient Client { get; }
 
-    /// <summary>Set with the allocation.</summary>
+    /// <summary>The relayed address; null until it is allocated.</summary>
     public IceBase? Base { get; set; }
 
-    public int Redirects { get; init; }
+    private long NowUs => _transport.Host.NowUs;
 
-    public string Protocol =>
-        Url.Kind switch
-        {
-            IceServerKind.TurnUdp => "udp",
-            IceServerKind.TurnTcp => "tcp",
-            _ => "tls",
-        };
-
-    public bool Owns(HostSocket socket) => _socket == socket;
-
-    /// <returns>Null when there is no socket to be had for it.</returns>
-    public static TurnRelay? Create(
-        PeerTransport transport,
-        RtcIceServer server,
-        IceServerUrl url,
-        in TransportAddress address,
-        int redirects
-    )
+    public void Start(RemoteCertificateValidationCallback? validate)
     {
-        HostSocket? socket = null;
-        if (url.Kind == IceServerKind.TurnUdp)
-        {
-            HostSocket? like = null;
-            foreach (var candidate in transport.Host.Sockets)
-            {
-                if (
-                    candidate.Local.IsIPv6 == address.IsIPv6
-                    && (like is null || candidate.Local.IsLoopback == address.IsLoopback)
-                )
-                {
-                    like = candidate;
-                }
-            }
-
-            if (like is null || (socket = transport.Host.OpenSpare(like, transport)) is null)
-                return null;
-        }
-
-        return new TurnRelay(transport, server, url, address, socket) { Redirects = redirects };
-    }
-
-    public void Start(bool allowUntrusted, long nowUs)
-    {
-        if (_socket is not null)
-            Client.Start(nowUs);
+        if (Url.Kind != IceServerKind.TurnUdp)
+            _ = RunStreamAsync(validate);
+        else if ((_socket = _transport.Host.TryOpenSocket(_address, this)) is null)
+            OnFailed("no socket can be opened");
         else
-            _ = RunStreamAsync(allowUntrusted);
+            Client.Start(NowUs);
     }
+
+    public void Send(in TransportAddress to, ReadOnlySpan<byte> datagram) => Client.Send(to, datagram, NowUs);
 
     public void SendToServer(ReadOnlySpan<byte> message)
     {
-        if (_socket is null)
-        {
-            _writes!.Writer.TryWrite(message.ToArray());
-            return;
-        }
-
-        var batch = SendBatch.Current;
-        message.CopyTo(batch.Reserve());
-        batch.Commit(_socket, Address, message.Length, isOrdered: true);
+        if (_socket is not null)
+            _socket.Send(_address, message);
+        else
+            _writes.Writer.TryWrite(message.ToArray());
     }
 
-    public void OnAllocated(in TransportAddress relayed, in TransportAddress mapped) =>
-        _transport.OnAllocated(this, relayed, mapped);
+    public bool OnDatagram(HostSocket socket, in TransportAddress remote, ReadOnlySpan<byte> datagram)
+    {
+        if (remote != _address)
+            return false;
+        using var scope = _transport.Enter();
+        Client.Receive(datagram, NowUs);
+        return true;
+    }
 
-    public void OnData(in TransportAddress peer, ReadOnlySpan<byte> data) => _transport.OnRelayData(this, peer, data);
+    public void OnData(in TransportAddress peer, ReadOnlySpan<byte> data) => _transport.Receive(Base!, peer, data);
 
-    public void OnRedirect(in TransportAddress server) => _transport.OnRelayRedirect(this, server);
+    public void OnAllocated(in TransportAddress relayed) => _transport.Servers.OnAllocated(this, relayed);
 
-    public void OnFailed(string reason) => _transport.OnRelayFailed(this, reason);
+    public void OnRedirect(in TransportAddress server) => _transport.Servers.OnRedirect(this, server);
 
+    public void OnFailed(string reason) => _transport.Servers.OnFailed(this, reason);
+
+    /// <summary>Releases the allocation. A stream gets two seconds to send what is queued.</summary>
     public void Dispose()
     {
-        if (_disposed)
-            return;
-        _disposed = true;
-        if (_socket is not null)
-        {
-            // The last refresh is still in the batch.
-            SendBatch.Current.Flush();
-            _transport.Host.CloseSpare(_socket);
-            return;
-        }
-
-        // The writer sends what it holds, then the stream closes.
-        _writes!.Writer.TryComplete();
+        Client.Close(NowUs);
+        _socket?.Dispose();
+        _writes.Writer.TryComplete();
         _stopping.CancelAfter(TimeSpan.FromSeconds(2));
     }
 
-    private async Task RunStreamAsync(bool allowUntrusted)
+    private async Task RunStreamAsync(RemoteCertificateValidationCallback? validate)
     {
         var stopping = _stopping.Token;
         try
         {
-            _stream = new Socket(Address.ToIPAddress().AddressFamily, SocketType.Stream, ProtocolType.Tcp)
+            using var tcp = new TcpClient(_address.ToIPAddress().AddressFamily) { NoDelay = true };
+            await tcp.ConnectAsync(_address.ToEndPoint(), stopping).ConfigureAwait(false);
+            using var tls = Url.Kind == IceServerKind.TurnTls ? new SslStream(tcp.GetStream(), false, validate) : null;
+            if (tls is not null)
             {
-                NoDelay = true,
-            };
-            await _stream.ConnectAsync(Address.ToEndPoint(), stopping).ConfigureAwait(false);
-            Stream bytes = new NetworkStream(_stream, ownsSocket: true);
-            await using (bytes.ConfigureAwait(false))
-            {
-                if (Url.Kind == IceServerKind.TurnTls)
-                {
-                    var options = new SslClientAuthenticationOptions { TargetHost = Url.Host };
-                    if (allowUntrusted)
-#pragma warning disable CA5359 // Asked for by name in the configuration.
-                        options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-#pragma warning restore CA5359
-                    var tls = new SslStream(bytes);
-                    await tls.AuthenticateAsClientAsync(options, stopping).ConfigureAwait(false);
-                    bytes = tls;
-                }
-
-                using (var scope = _transport.Enter())
-                    Client.Start(scope.NowUs);
-                var writing = WriteAsync(bytes, stopping);
-                await ReadAsync(bytes, stopping).ConfigureAwait(false);
-                await writing.ConfigureAwait(false);
+                var options = new SslClientAuthenticationOptions { TargetHost = Url.Host };
+                await tls.AuthenticateAsClientAsync(options, stopping).ConfigureAwait(false);
             }
+
+            using (_transport.Enter())
+                Client.Start(NowUs);
+            var stream = (Stream?)tls ?? tcp.GetStream();
+            var first = await Task.WhenAny(WriteAsync(stream, stopping), ReadAsync(stream, stopping))
+                .ConfigureAwait(false);
+            await first.ConfigureAwait(false);
         }
         catch (Exception e)
-            when (e
-                    is IOException
-                        or SocketException
-                        or OperationCanceledException
-                        or ObjectDisposedException
-                        or System.Security.Authentication.AuthenticationException
-            )
+            when (e is IOException or SocketException or OperationCanceledException or AuthenticationException)
         {
             using var scope = _transport.Enter();
-            if (!_disposed)
-                OnFailed("the stream to the TURN server: " + e.Message);
-        }
-        finally
-        {
-            _stream?.Dispose();
+            OnFailed(e.Message);
         }
     }
 
     private async Task WriteAsync(Stream stream, CancellationToken stopping)
     {
-        await foreach (var message in _writes!.Reader.ReadAllAsync(stopping).ConfigureAwait(false))
+        await foreach (var message in _writes.Reader.ReadAllAsync(stopping).ConfigureAwait(false))
             await stream.WriteAsync(message, stopping).ConfigureAwait(false);
-        await _stopping.CancelAsync().ConfigureAwait(false);
     }
 
     private async Task ReadAsync(Stream stream, CancellationToken stopping)
     {
         var reader = new TurnStreamReader();
-        while (true)
+        while (await stream.ReadAsync(reader.Free, stopping).ConfigureAwait(false) is > 0 and var read)
         {
-            var read = await stream.ReadAsync(reader.Free, stopping).ConfigureAwait(false);
-            if (read == 0)
-                throw new IOException("closed by the server");
             reader.Advance(read);
             using var scope = _transport.Enter();
             int length;
             while ((length = reader.Next(out var message)) > 0)
             {
-                Client.Receive(message, scope.NowUs);
+                Client.Receive(message, NowUs);
                 reader.Consume(length);
             }
 
             if (length < 0)
-                throw new IOException("not a stream of TURN");
+                throw new IOException("the server does not speak TURN");
         }
+
+        throw new IOException("the server has closed the connection");
     }
 }

@@ -1,351 +1,322 @@
+using System.Text;
 using Egregore.WebRtc.Stun;
 
 namespace Egregore.WebRtc.Ice;
 
-/// <summary>Fills a span with random bytes that nobody can guess.</summary>
-internal delegate void RandomSource(Span<byte> bytes);
+internal enum IceState
+{
+    /// <summary>The peer's credentials are unknown. Its checks are answered already.</summary>
+    New,
+    Checking,
+
+    /// <summary>A pair is selected.</summary>
+    Connected,
+
+    /// <summary>No pair became valid in time. This state is final.</summary>
+    Unreachable,
+
+    /// <summary>The peer has stopped answering. This state is final.</summary>
+    ConsentLost,
+}
+
+/// <summary>What an agent tells its owner, from within its own methods.</summary>
+internal interface IIceOutput
+{
+    /// <summary>
+    /// The pair's remote address has proved the password, so its datagrams belong to this connection.
+    /// </summary>
+    /// <param name="pair">The pair.</param>
+    /// <param name="hasAnswered">Whether the proof is an answer, whose source address cannot be forged.</param>
+    void OnAuthenticated(CandidatePair pair, bool hasAnswered);
+
+    void OnRemoved(CandidatePair pair);
+
+    /// <summary>Gets each local candidate, and then null.</summary>
+    void OnLocalCandidate(IceCandidate? candidate);
+}
 
 /// <summary>
-/// A full ICE agent for one stream with one component (RFC 8445, trickled by RFC 8838, consent by RFC 7675). Datagrams
-/// and the time go in; datagrams, candidates and the selected pair come out through <see cref="IIceOutput"/>. Times are
-/// microseconds of any clock that does not go back.
+/// Finds a path to a peer and keeps it alive: ICE (RFC 8445) with trickled candidates (RFC 8838) and consent checks
+/// (RFC 7675), for one component. It does no I/O and is not thread-safe.
 /// </summary>
 /// <remarks>
-/// Not thread-safe: its driver holds a lock. Split by step: this file holds state and what the driver sets; Checks
-/// sends, Receive takes what arrives, Consent keeps the chosen pair, Gathering asks STUN servers.
+/// Each pair of a local base and a remote candidate is checked with a signed STUN request, best pair first. A check
+/// from the peer triggers one back at once, which opens NATs in both directions. A pair is valid for 30 s after an
+/// answer, and data flows on the best valid one. The controlling agent nominates a pair; from then on only that pair is
+/// checked, every 5 s. There are no restarts: a failed connection is replaced by a new one.
 /// </remarks>
-internal sealed partial class IceAgent
+internal sealed class IceAgent
 {
-    private const int EarlierMax = 2;
+    // The time between two checks: Ta of RFC 8445 section 14.2.
+    private const long PaceUs = 50_000;
+
+    // How long an agent waits for its first valid pair (RFC 8863 section 4).
+    private const long ConnectTimeoutUs = 39_500_000;
+
+    // How long a relayed pair waits for a better one before it is nominated. That is more than one retransmission,
+    // because the first direct check may meet a NAT that the peer has not opened yet.
+    private const long RelayNominationDelayUs = 1_000_000;
+
+    private const long ConsentIntervalUsMin = 4_000_000;
+    private const long ConsentIntervalUsMax = 6_000_000;
+
+    // Enough for a user name fragment of 256 characters in UTF-8.
+    private const int CheckBytesMax = 1_024;
 
     private readonly IIceOutput _output;
-    private readonly IceSettings _settings;
     private readonly RandomSource _random;
+    private readonly uint _transactionTag;
     private readonly ulong _tieBreaker;
-    private readonly List<IceBase> _bases = [];
-    private readonly List<IceCandidate> _local = [];
-    private readonly List<IceCandidate> _remotes = [];
-    private readonly List<IceCandidatePair> _pairs = [];
-    private readonly List<IceCredentials> _earlier = [];
-    private IceCredentials _current;
-    private bool _remoteDone;
-    private bool _localDone;
-    private long _startedUs = long.MaxValue;
+    private IceCredentials? _remote;
+    private CandidatePair? _nominee;
     private long _nextCheckUs;
-    private long _retireAtUs = long.MaxValue;
-    private int _pairIds;
-    private int _generations;
+    private long _consentAtUs;
+    private long _failAtUs = long.MaxValue;
+    private long _nominateAtUs = long.MaxValue;
 
-    public IceAgent(IIceOutput output, IceSettings settings, RandomSource random)
+    /// <param name="output">Gets the agent's events.</param>
+    /// <param name="transactionTag">Ends every transaction id, so that a host can route the responses.</param>
+    /// <param name="random">Creates credentials and transaction ids.</param>
+    public IceAgent(IIceOutput output, uint transactionTag, RandomSource random)
     {
-        _output = output;
-        _settings = settings;
-        _random = random;
-        Span<byte> bytes = stackalloc byte[8];
-        random(bytes);
-        _tieBreaker = System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(bytes);
-        _current = NewCredentials();
+        (_output, _transactionTag, _random) = (output, transactionTag, random);
+        _tieBreaker = NextRandom();
+        Credentials = IceCredentials.Create(random);
+        CheckList = new CheckList(output.OnRemoved);
+        Gatherer = new IceGatherer(NewTransaction, output.OnLocalCandidate);
     }
-
-    public bool Controlling { get; private set; }
 
     public IceState State { get; private set; }
 
-    public IceCredentials Credentials => _current;
+    public IceCredentials Credentials { get; }
 
-    /// <summary>Generations before the latest restarts, whose checks are still answered; at most two.</summary>
-    public IReadOnlyList<IceCredentials> EarlierCredentials => _earlier;
+    public CheckList CheckList { get; }
 
-    /// <summary>Where data goes; null while nothing has been checked, and again when consent has ended.</summary>
-    public IceCandidatePair? Selected { get; private set; }
+    public IceGatherer Gatherer { get; }
 
-    public IReadOnlyList<IceCandidatePair> Pairs => _pairs;
+    /// <summary>The pair that carries data; null unless the agent is connected.</summary>
+    public CandidatePair? Selected { get; private set; }
 
-    public IReadOnlyList<IceCandidate> LocalCandidates => _local;
+    /// <summary>Whether the selected pair is nominated, so that the search for others has ended.</summary>
+    public bool IsSettled => Selected?.NominatedAtUs is not null;
 
-    public IReadOnlyList<IceCandidate> RemoteCandidates => _remotes;
-
-    public IceCounters Counters { get; } = new();
-
-    /// <summary>
-    /// Set by the role in signaling: the offerer controls. A conflict is settled by the tie-breaker later (RFC 8445
-    /// section 7.3.1.1).
-    /// </summary>
-    public void SetRole(bool controlling)
+    /// <summary>When <see cref="OnTimer"/> is due; <see cref="long.MaxValue"/> if no timer runs.</summary>
+    public long NextDeadlineUs
     {
-        if (Controlling == controlling)
-            return;
-        Controlling = controlling;
-        foreach (var pair in _pairs)
-            pair.Priority = PairPriority(pair);
-    }
-
-    public void AddBase(IceBase @base, long nowUs)
-    {
-        _bases.Add(@base);
-        if (@base.IsSpare)
-            return;
-        if (!_settings.RelayOnly || @base.IsRelay)
-            AddLocalCandidate(@base.Candidate);
-        foreach (var remote in _remotes)
-            AddPair(@base, remote);
-        Schedule(nowUs);
-    }
-
-    /// <summary>A relay that ended takes its pairs along.</summary>
-    public void CloseBase(IceBase @base, long nowUs)
-    {
-        @base.Closed = true;
-        _bases.Remove(@base);
-        _local.Remove(@base.Candidate);
-        for (var i = _pairs.Count - 1; i >= 0; i--)
+        get
         {
-            if (_pairs[i].Base == @base)
-                RemovePair(i);
+            var next = Gatherer.NextDeadlineUs;
+            if (!IsRunning)
+                return next;
+            foreach (var pair in CheckList.Pairs)
+            {
+                if (pair.State == CheckState.InProgress)
+                    next = Math.Min(next, RetransmitAtUs(pair));
+                else if (pair.State == CheckState.Waiting && !IsSettled)
+                    next = Math.Min(next, _nextCheckUs);
+            }
+
+            return Selected is { AnsweredAtUs: { } answeredUs }
+                ? Math.Min(Math.Min(next, _nominateAtUs), Math.Min(_consentAtUs, answeredUs + CandidatePair.ConsentUs))
+                : Math.Min(next, _failAtUs);
+        }
+    }
+
+    private bool IsRunning => State is IceState.Checking or IceState.Connected;
+
+    /// <summary>Writes the response to a Binding request, signed if there is a key, and sends it.</summary>
+    public static void Respond(IIceLink link, in TransportAddress to, in StunMessage request, byte[]? key)
+    {
+        Span<byte> buffer = stackalloc byte[128];
+        var writer = new StunWriter(buffer, StunClass.Success, StunMethod.Binding, request.TransactionId);
+        writer.AddXorAddress(StunAttribute.XorMappedAddress, to);
+        if (key is not null)
+        {
+            writer.AddIntegrity(key);
+            writer.AddFingerprint();
         }
 
-        if (Selected?.Base == @base)
-            Select(null);
-        ChooseSelected(nowUs);
-        UpdateState(nowUs);
+        link.Send(to, buffer[..writer.Length]);
     }
 
-    public void SetRemoteCredentials(string ufrag, string password, long nowUs)
+    public void AddBase(IceBase local)
     {
-        _current.SetRemote(ufrag, password);
-        if (_startedUs == long.MaxValue)
-            _startedUs = nowUs;
-        // Pairs on which the remote peer checked us before its answer arrived are checked at once.
-        for (var i = 0; i < _pairs.Count; i++)
-        {
-            if (_pairs[i] is { Authenticated: true, State: IcePairState.Waiting } pair && pair.Credentials == _current)
-                StartCheck(pair, nowUs);
-        }
-
-        Schedule(nowUs);
-        UpdateState(nowUs);
+        Gatherer.AddBase(local);
+        CheckList.AddBase(local);
     }
 
-    /// <returns>False when the candidate is of another generation, or the bound on candidates is reached.</returns>
-    public bool AddRemoteCandidate(IceCandidate candidate, long nowUs)
+    /// <summary>Removes a TURN allocation that has ended, with its pairs.</summary>
+    public void RemoveBase(IceBase local, long nowUs)
     {
-        if (candidate.Ufrag is not null && _current.RemoteUfrag is not null && candidate.Ufrag != _current.RemoteUfrag)
+        CheckList.RemoveBase(local);
+        Update(nowUs);
+    }
+
+    /// <summary>Begins the checks.</summary>
+    public void Start(IceCredentials remote, bool isControlling, long nowUs)
+    {
+        (_remote, _failAtUs) = (remote, nowUs + ConnectTimeoutUs);
+        (State, CheckList.IsControlling) = (IceState.Checking, isControlling);
+        // The peer's checks may have arrived before its answer.
+        foreach (var pair in CheckList.Pairs.FindAll(pair => pair.IsAuthenticated))
+            StartCheck(pair, nowUs);
+    }
+
+    /// <summary>Whether data from this address is accepted, because it has proved the password.</summary>
+    public bool AcceptsData(IceBase local, in TransportAddress remote) =>
+        CheckList.Find(local, remote) is { IsAuthenticated: true };
+
+    /// <summary>Handles a STUN datagram. Returns false if it is malformed, unexpected or not authentic.</summary>
+    public bool Receive(IceBase local, in TransportAddress remote, ReadOnlySpan<byte> datagram, long nowUs)
+    {
+        if (!StunMessage.TryParse(datagram, out var message) || message.Method != StunMethod.Binding)
             return false;
-        for (var i = 0; i < _remotes.Count; i++)
+        return message.Class switch
         {
-            if (_remotes[i].Address != candidate.Address)
+            StunClass.Request => OnRequest(local, remote, message, nowUs),
+            StunClass.Indication => true,
+            _ => OnResponse(local, remote, message, nowUs) || Gatherer.OnResponse(local, remote, message),
+        };
+    }
+
+    public void OnTimer(long nowUs)
+    {
+        Gatherer.OnTimer(nowUs);
+        Update(nowUs);
+        if (!IsRunning)
+            return;
+        foreach (var pair in CheckList.Pairs)
+        {
+            if (pair.State != CheckState.InProgress || nowUs < RetransmitAtUs(pair))
                 continue;
-            if (_remotes[i].Type == IceCandidateType.PeerReflexive)
-                Replace(i, candidate);
-            return true;
+            // A settled agent repeats no check. Somebody could replay the peer's check from a victim's address.
+            if (IsSettled || pair.Attempts >= StunRetransmission.AttemptsMax)
+                pair.State = CheckState.Finished;
+            else
+                SendCheck(pair, pair.Attempts + 1, nowUs);
         }
 
-        if (_remotes.Count >= _settings.RemoteCandidatesMax)
+        if (nowUs >= _nextCheckUs && !IsSettled && CheckList.NextWaiting() is { } waiting)
+            StartCheck(waiting, nowUs);
+        if (Selected is not null && nowUs >= _consentAtUs)
         {
-            Counters.CandidatesRefused++;
+            _consentAtUs = nowUs + ConsentIntervalUs();
+            StartCheck(Selected, nowUs);
+        }
+    }
+
+    private static long RetransmitAtUs(CandidatePair pair) =>
+        pair.SentAtUs + StunRetransmission.TimeoutUs(pair.Attempts);
+
+    private bool OnRequest(IceBase local, in TransportAddress remote, in StunMessage request, long nowUs)
+    {
+        if (!request.CheckIntegrity(Credentials.Key) || !request.TryGetUInt32(StunAttribute.Priority, out var priority))
             return false;
-        }
+        var pair = CheckList.Find(local, remote)
+            ?? CheckList.TryAdd(local, new IceCandidate(IceCandidateType.PeerReflexive, remote, priority));
+        if (pair is null)
+            return false;
+        pair.IsAuthenticated = true;
+        _output.OnAuthenticated(pair, hasAnswered: false);
+        Respond(local.Link, remote, request, Credentials.Key);
+        if (!IsRunning)
+            return true;
+        if (!CheckList.IsControlling && request.Has(StunAttribute.UseCandidate))
+            pair.NominatedAtUs = nowUs;
 
-        _remotes.Add(candidate);
-        foreach (var @base in _bases)
-        {
-            if (!@base.IsSpare)
-                AddPair(@base, candidate);
-        }
-
-        Schedule(nowUs);
-        UpdateState(nowUs);
+        // A triggered check (RFC 8445 section 7.3.1.4). One that is under way is repeated only at the pace, or two
+        // agents would trigger each other faster than answers arrive.
+        if (pair.IsValid(nowUs))
+            Update(nowUs);
+        else if (pair.State != CheckState.InProgress)
+            StartCheck(pair, nowUs);
+        else if (nowUs >= pair.SentAtUs + PaceUs)
+            SendCheck(pair, pair.Attempts, nowUs);
         return true;
     }
 
-    public void RemoteEndOfCandidates(long nowUs)
+    private bool OnResponse(IceBase local, in TransportAddress remote, in StunMessage response, long nowUs)
     {
-        _remoteDone = true;
-        UpdateState(nowUs);
-    }
-
-    /// <summary>
-    /// New credentials and a new check list (RFC 8445 section 9). The selected pair carries data on until the new list
-    /// has one, and checks with the old names are answered.
-    /// </summary>
-    /// <remarks>
-    /// A restart may come before the one before it has brought a pair, and the peer sends over whatever pair it has
-    /// found by then: pairs on which the peer was heard are listened on until the new list has its nominated pair and
-    /// some time has passed (<see cref="IceSettings.RetireAfterUs"/>).
-    /// </remarks>
-    public void Restart(long nowUs)
-    {
-        _earlier.Add(_current);
-        if (_earlier.Count > EarlierMax)
-            Forget(_earlier[0] == Selected?.Credentials ? _earlier[1] : _earlier[0]);
-        _current = NewCredentials();
-        _remotes.Clear();
-        _remoteDone = false;
-        _startedUs = nowUs;
-        _nominateAtUs = _retireAtUs = long.MaxValue;
-        for (var i = _pairs.Count - 1; i >= 0; i--)
+        if (
+            response.Class != StunClass.Success
+            || CheckList.Find(local, remote) is not { } pair
+            || pair.Transaction != response.TransactionId
+            || !response.CheckIntegrity(_remote!.Key)
+        )
         {
-            if (!_pairs[i].Authenticated && _pairs[i] != Selected)
-                RemovePair(i);
-        }
-
-        _failed = HasLostConsent = false;
-        UpdateState(nowUs);
-    }
-
-    public void Close()
-    {
-        for (var i = _pairs.Count - 1; i >= 0; i--)
-            RemovePair(i);
-        CancelServers();
-        Selected = null;
-        SetState(IceState.Closed);
-    }
-
-    private IceCredentials NewCredentials()
-    {
-        Span<byte> random = stackalloc byte[IceCredentials.RandomBytes];
-        _random(random);
-        return new IceCredentials(_generations++, random);
-    }
-
-    private void Forget(IceCredentials credentials)
-    {
-        _earlier.Remove(credentials);
-        for (var i = _pairs.Count - 1; i >= 0; i--)
-        {
-            if (_pairs[i].Credentials == credentials)
-                RemovePair(i);
-        }
-
-        _output.OnForgotten(credentials);
-    }
-
-    /// <summary>The pairs of earlier generations have served.</summary>
-    private void RetireEarlier()
-    {
-        _retireAtUs = long.MaxValue;
-        for (var i = _pairs.Count - 1; i >= 0; i--)
-        {
-            if (_pairs[i].Credentials != _current && _pairs[i] != Selected)
-                RemovePair(i);
-        }
-    }
-
-    private void AddLocalCandidate(IceCandidate candidate)
-    {
-        _local.Add(candidate);
-        _output.OnLocalCandidate(candidate);
-    }
-
-    private void Replace(int index, IceCandidate candidate)
-    {
-        var old = _remotes[index];
-        _remotes[index] = candidate;
-        foreach (var pair in _pairs)
-        {
-            if (pair.Remote != old)
-                continue;
-            pair.Remote = candidate;
-            pair.Priority = PairPriority(pair);
-        }
-    }
-
-    private IceCandidatePair? AddPair(IceBase @base, IceCandidate remote)
-    {
-        if (@base.Closed || (_settings.RelayOnly && !@base.IsRelay) || !CanReach(@base, remote.Address))
-            return null;
-        return InsertPair(@base, remote, _current);
-    }
-
-    private IceCandidatePair? InsertPair(IceBase @base, IceCandidate remote, IceCredentials credentials)
-    {
-        if (_pairs.Count >= _settings.PairsMax && !DropWorst())
-            return null;
-        var pair = new IceCandidatePair(++_pairIds, @base, remote, credentials);
-        pair.Priority = PairPriority(pair);
-        _pairs.Add(pair);
-        return pair;
-    }
-
-    /// <summary>Same family; link-local with link-local, loopback with loopback (RFC 8445 section 6.1.2.2).</summary>
-    private static bool CanReach(IceBase @base, in TransportAddress remote)
-    {
-        var local = @base.Candidate.Address;
-        if (local.IsIPv6 != remote.IsIPv6)
             return false;
-        if (@base.IsRelay)
-            return true;
-        return local.IsLoopback == remote.IsLoopback && (!local.IsIPv6 || local.IsLinkLocal == remote.IsLinkLocal);
-    }
-
-    private bool DropWorst()
-    {
-        var worst = -1;
-        for (var i = 0; i < _pairs.Count; i++)
-        {
-            if (!_pairs[i].IsValid && _pairs[i] != Selected && (worst < 0 || Worth(_pairs[i]) < Worth(_pairs[worst])))
-                worst = i;
         }
 
-        if (worst < 0)
-            return false;
-        Counters.PairsDropped++;
-        RemovePair(worst);
+        (pair.State, pair.Transaction) = (CheckState.Finished, null);
+        (pair.IsAuthenticated, pair.AnsweredAtUs) = (true, nowUs);
+        if (pair == _nominee)
+            pair.NominatedAtUs = nowUs;
+        _output.OnAuthenticated(pair, hasAnswered: true);
+        Update(nowUs);
         return true;
-
-        static ulong Worth(IceCandidatePair pair) => pair.State == IcePairState.Failed ? 0 : pair.Priority;
     }
 
-    private void RemovePair(int index)
+    /// <summary>Selects the best pair, and nominates it if that is due.</summary>
+    private void Update(long nowUs)
     {
-        var pair = _pairs[index];
-        _pairs.RemoveAt(index);
-        if (!pair.Claimed)
+        if (!IsRunning)
             return;
-        foreach (var other in _pairs)
+        var previous = Selected;
+        Selected = CheckList.Best(nowUs);
+        if (Selected is null)
         {
-            if (other.Claimed && other.Base == pair.Base && other.Remote.Address == pair.Remote.Address)
-                return;
+            if (previous is not null)
+                State = IceState.ConsentLost;
+            else if (nowUs >= _failAtUs)
+                State = IceState.Unreachable;
+            return;
         }
 
-        _output.Release(pair.Base, pair.Remote.Address);
-    }
-
-    /// <summary>RFC 8445 section 6.1.2.3.</summary>
-    private ulong PairPriority(IceCandidatePair pair)
-    {
-        ulong local = pair.Base.Candidate.Priority;
-        ulong remote = pair.Remote.Priority;
-        var (g, d) = Controlling ? (local, remote) : (remote, local);
-        return (Math.Min(g, d) << 32) + (2 * Math.Max(g, d)) + (g > d ? 1UL : 0);
-    }
-
-    private void SetState(IceState state)
-    {
-        if (State == state || State == IceState.Closed)
+        State = IceState.Connected;
+        if (Selected != previous)
+            _consentAtUs = Selected.AnsweredAtUs!.Value + ConsentIntervalUs();
+        if (!CheckList.IsControlling || _nominee?.IsValid(nowUs) == true)
             return;
-        State = state;
-        _output.OnStateChanged(state);
+        _nominateAtUs = Math.Min(_nominateAtUs, Selected.IsRelayed ? nowUs + RelayNominationDelayUs : nowUs);
+        if (nowUs < _nominateAtUs)
+            return;
+        (_nominee, _nominateAtUs) = (Selected, long.MaxValue);
+        StartCheck(Selected, nowUs);
     }
-}
 
-/// <summary>What an agent counted. Whatever it drops is here.</summary>
-internal sealed class IceCounters
-{
-    public long CandidatesRefused { get; set; }
+    private void StartCheck(CandidatePair pair, long nowUs)
+    {
+        (pair.State, pair.Transaction) = (CheckState.InProgress, NewTransaction());
+        _nextCheckUs = nowUs + PaceUs;
+        SendCheck(pair, attempt: 1, nowUs);
+    }
 
-    public long PairsDropped { get; set; }
+    private void SendCheck(CandidatePair pair, int attempt, long nowUs)
+    {
+        (pair.Attempts, pair.SentAtUs) = (attempt, nowUs);
+        Span<byte> buffer = stackalloc byte[CheckBytesMax];
+        var writer = new StunWriter(buffer, StunClass.Request, StunMethod.Binding, pair.Transaction!.Value);
+        writer.Add(StunAttribute.Username, Encoding.UTF8.GetBytes($"{_remote!.Ufrag}:{Credentials.Ufrag}"));
+        var reflexive = IceCandidate.Create(IceCandidateType.PeerReflexive, default, pair.Local.Preference);
+        writer.AddUInt32(StunAttribute.Priority, reflexive.Priority);
+        var role = CheckList.IsControlling ? StunAttribute.IceControlling : StunAttribute.IceControlled;
+        writer.AddUInt64(role, _tieBreaker);
+        if (pair == _nominee)
+            writer.Add(StunAttribute.UseCandidate, []);
+        writer.AddIntegrity(_remote.Key);
+        writer.AddFingerprint();
+        pair.Send(buffer[..writer.Length]);
+    }
 
-    public long Malformed { get; set; }
+    private long ConsentIntervalUs() =>
+        ConsentIntervalUsMin + (long)(NextRandom() % (ConsentIntervalUsMax - ConsentIntervalUsMin));
 
-    public long BadIntegrity { get; set; }
+    private TransactionId NewTransaction() => new(NextRandom(), _transactionTag);
 
-    public long Unknown { get; set; }
-
-    public long RoleConflicts { get; set; }
-
-    public long TupleConflicts { get; set; }
-
-    public long DataFromStrangers { get; set; }
+    private ulong NextRandom()
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        _random(bytes);
+        return BitConverter.ToUInt64(bytes);
+    }
 }

@@ -2,67 +2,28 @@ using System.Text;
 
 namespace Egregore.WebRtc.Ice;
 
-/// <summary>
-/// One generation's user names and passwords of both ends (RFC 8445 section 5.3). A restart makes a new one.
-/// </summary>
-internal sealed class IceCredentials
+/// <summary>Fills a span with unpredictable bytes.</summary>
+internal delegate void RandomSource(Span<byte> bytes);
+
+/// <summary>The user name fragment and the password of one agent (RFC 8445 section 5.3).</summary>
+internal sealed class IceCredentials(string ufrag, string password)
 {
-    /// <summary>
-    /// Our own user name fragments have this length, so that a host finds a connection by them as a number.
-    /// </summary>
-    public const int LocalUfragLength = 8;
+    /// <summary>The length of our own fragments, by which a host finds the connection of a check.</summary>
+    public const int UfragLength = 8;
 
-    public const int LocalPasswordLength = 24;
+    public string Ufrag => ufrag;
 
-    /// <summary>RFC 8839 section 5.4.</summary>
-    public const int TextLengthMin = 4,
-        PasswordLengthMin = 22,
-        TextLengthMax = 256;
+    public string Password => password;
 
-    private const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    /// <summary>The key of MESSAGE-INTEGRITY.</summary>
+    public byte[] Key { get; } = Encoding.UTF8.GetBytes(password);
 
-    /// <param name="generation">0, and one more with each restart.</param>
-    /// <param name="random">24 + 8 random bytes, of which six bits each are used: 48 bits of name, 144 bits of
-    /// password.</param>
-    public IceCredentials(int generation, ReadOnlySpan<byte> random)
+    /// <summary>Creates a fragment of 48 random bits and a password of 144.</summary>
+    public static IceCredentials Create(RandomSource random)
     {
-        Generation = generation;
-        LocalUfrag = Text(random[..LocalUfragLength]);
-        LocalPassword = Text(random.Slice(LocalUfragLength, LocalPasswordLength));
-        LocalUfragBytes = Encoding.ASCII.GetBytes(LocalUfrag);
-        LocalKey = Encoding.ASCII.GetBytes(LocalPassword);
-    }
-
-    public const int RandomBytes = LocalUfragLength + LocalPasswordLength;
-
-    public int Generation { get; }
-
-    public string LocalUfrag { get; }
-
-    public string LocalPassword { get; }
-
-    public byte[] LocalUfragBytes { get; }
-
-    public byte[] LocalKey { get; }
-
-    public string? RemoteUfrag { get; private set; }
-
-    public byte[]? RemoteUfragBytes { get; private set; }
-
-    public byte[]? RemoteKey { get; private set; }
-
-    public void SetRemote(string ufrag, string password)
-    {
-        RemoteUfrag = ufrag;
-        RemoteUfragBytes = Encoding.UTF8.GetBytes(ufrag);
-        RemoteKey = Encoding.UTF8.GetBytes(password);
-    }
-
-    private static string Text(ReadOnlySpan<byte> random)
-    {
-        Span<char> text = stackalloc char[random.Length];
-        for (var i = 0; i < text.Length; i++)
-            text[i] = Alphabet[random[i] & 63];
-        return new string(text);
+        Span<byte> bytes = stackalloc byte[24];
+        random(bytes);
+        var text = Convert.ToBase64String(bytes);
+        return new IceCredentials(text[..UfragLength], text[UfragLength..]);
     }
 }

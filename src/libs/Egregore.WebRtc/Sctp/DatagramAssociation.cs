@@ -14,8 +14,6 @@ namespace Egregore.WebRtc.Sctp;
 /// <param name="send">Sends one packet.</param>
 internal sealed class DatagramAssociation(RtcDatagramHandler send)
 {
-    public const ushort Port = 5_000;
-
     /// <summary>With all headers and an acknowledgement, it fits the 1,280 bytes that every path carries.</summary>
     public const int MessageBytesMax = 1_100;
 
@@ -25,12 +23,7 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     // An echo is outside the limits of the caller, who never sees it.
     private const long HeartbeatIntervalUs = 1_000_000;
 
-    private const int PacketBytesMax = 1_188;
-    private const int DataFixedBytes = 12;
-    private const uint WindowBytes = 1 << 20;
-    private const ushort Streams = 16;
-    private const ushort ChannelId = 1;
-    private const uint BinaryMessage = 53;
+    private const int DataFixedBytes = PacketWriter.DataFixedBytes;
 
     private uint _peerTag;
     private uint _receivedTsn;
@@ -91,12 +84,12 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
         (var owesAck, AckDueUs) = (AckDueUs != long.MaxValue, long.MaxValue);
         if (!_isEstablished || message.Length > MessageBytesMax)
             return;
-        var writer = new PacketWriter(stackalloc byte[PacketBytesMax]);
+        var writer = new PacketWriter(stackalloc byte[PacketWriter.PacketBytesMax]);
         if (owesAck)
         {
             var sack = writer.Chunk(ChunkType.Sack, 0, 12);
             WriteUInt32BigEndian(sack, _receivedTsn);
-            WriteUInt32BigEndian(sack[4..], WindowBytes);
+            WriteUInt32BigEndian(sack[4..], SctpReceiver.BufferBytesMax);
             WriteUInt32BigEndian(sack[8..], 0);
         }
 
@@ -105,19 +98,8 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
             WriteUInt32BigEndian(writer.Chunk(ChunkType.ForwardTsn, 0, sizeof(uint)), _sentTsn);
         _hasPeerGaps = false;
         if (!message.IsEmpty)
-        {
-            var data = writer.Chunk(
-                ChunkType.Data,
-                DataFlags.Whole | DataFlags.Unordered,
-                DataFixedBytes + message.Length
-            );
-            WriteUInt32BigEndian(data, ++_sentTsn);
-            WriteUInt32BigEndian(data[4..], (uint)ChannelId << 16);
-            WriteUInt32BigEndian(data[8..], BinaryMessage);
-            message.CopyTo(data[DataFixedBytes..]);
-        }
-
-        send(writer.Finish(Port, Port, _peerTag, checksum: true));
+            writer.Data(DataFlags.Whole | DataFlags.Unordered, ++_sentTsn, SctpStream.Unreliable, 0, message);
+        send(writer.Finish(_peerTag));
     }
 
     private static ChunkReader ChunksOf(ReadOnlySpan<byte> packet) =>
@@ -125,21 +107,15 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
 
     private void AnswerInit()
     {
-        Span<byte> value = stackalloc byte[28];
-        WriteUInt32BigEndian(value, 1); // The tag.
-        WriteUInt32BigEndian(value[4..], WindowBytes);
-        WriteUInt32BigEndian(value[8..], ((uint)Streams << 16) | Streams);
-        WriteUInt32BigEndian(value[12..], _sentTsn + 1);
-        // Two parameters, each with its type and length: no value, and a cookie of four bytes.
-        WriteUInt32BigEndian(value[16..], ((uint)ParameterType.ForwardTsnSupported << 16) | 4);
-        WriteUInt64BigEndian(value[20..], (((ulong)ParameterType.StateCookie << 16) | 8) << 32);
-        Reply(ChunkType.InitAck, value);
+        var writer = new PacketWriter(stackalloc byte[PacketWriter.PacketBytesMax]);
+        writer.Init(tag: 1, _sentTsn + 1, cookie: [0, 0, 0, 0]);
+        send(writer.Finish(_peerTag));
     }
 
     private void Reply(byte type, ReadOnlySpan<byte> value)
     {
-        var writer = new PacketWriter(stackalloc byte[PacketBytesMax]);
+        var writer = new PacketWriter(stackalloc byte[PacketWriter.PacketBytesMax]);
         value.CopyTo(writer.Chunk(type, 0, value.Length));
-        send(writer.Finish(Port, Port, _peerTag, checksum: true));
+        send(writer.Finish(_peerTag));
     }
 }

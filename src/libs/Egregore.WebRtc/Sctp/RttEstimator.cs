@@ -1,56 +1,36 @@
 namespace Egregore.WebRtc.Sctp;
 
-/// <summary>Round trip and retransmission timeout (RFC 9260 section 6.3.1), in microseconds.</summary>
-internal sealed class RttEstimator(SctpOptions options)
+/// <summary>Estimates the round-trip time and the retransmission timeout (RFC 9260 section 6.3.1).</summary>
+internal sealed class RttEstimator
 {
-    private long _variation;
-    private int _backoff;
+    public const long InitialTimeoutUs = 1_000_000;
+    public const long TimeoutUsMax = 10_000_000;
 
-    /// <summary>Smoothed round trip; 0 before the first sample.</summary>
-    public long Smoothed { get; private set; }
+    // Above the 200 ms by which peers may delay an acknowledgement.
+    private const long TimeoutUsMin = 400_000;
 
-    /// <summary>Least round trip seen; 0 before the first sample.</summary>
-    public long Least { get; private set; }
+    private long _variationUs;
 
-    /// <summary>The latest sample.</summary>
-    public long Latest { get; private set; }
+    /// <summary>The smoothed round-trip time; 0 before the first sample.</summary>
+    public long SmoothedUs { get; private set; }
 
-    public long Rto { get; private set; } = options.RtoInitialMs * 1_000L;
+    public long TimeoutUs { get; private set; } = InitialTimeoutUs;
 
-    public void Sample(long rtt)
+    public void Sample(long rttUs)
     {
-        rtt = Math.Max(1, rtt);
-        Latest = rtt;
-        if (Smoothed == 0)
+        if (SmoothedUs == 0)
         {
-            Smoothed = rtt;
-            _variation = rtt / 2;
-            Least = rtt;
+            (SmoothedUs, _variationUs) = (Math.Max(1, rttUs), rttUs / 2);
         }
         else
         {
-            _variation += (Math.Abs(Smoothed - rtt) - _variation) / 4;
-            Smoothed += (rtt - Smoothed) / 8;
-            Least = Math.Min(Least, rtt);
+            _variationUs += (Math.Abs(SmoothedUs - rttUs) - _variationUs) / 4;
+            SmoothedUs += (rttUs - SmoothedUs) / 8;
         }
-        _backoff = 0;
-        Compute();
+
+        TimeoutUs = Math.Clamp(SmoothedUs + (4 * _variationUs), TimeoutUsMin, TimeoutUsMax);
     }
 
-    /// <summary>Doubles the timeout.</summary>
-    public void Backoff()
-    {
-        if (_backoff < 16)
-            _backoff++;
-        Compute();
-    }
-
-    private void Compute()
-    {
-        var rto =
-            Smoothed == 0
-                ? options.RtoInitialMs * 1_000L
-                : Math.Max(Smoothed + Math.Max(4 * _variation, 1_000), options.RtoMinMs * 1_000L);
-        Rto = Math.Min(rto << _backoff, options.RtoMaxMs * 1_000L);
-    }
+    /// <summary>Doubles the timeout until the next sample.</summary>
+    public void BackOff() => TimeoutUs = Math.Min(2 * TimeoutUs, TimeoutUsMax);
 }

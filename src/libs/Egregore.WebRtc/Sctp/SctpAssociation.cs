@@ -1,308 +1,236 @@
+using static System.Buffers.Binary.BinaryPrimitives;
+
 namespace Egregore.WebRtc.Sctp;
 
+/// <summary>The states of an association (RFC 9260 section 4).</summary>
+internal enum SctpState
+{
+    New,
+
+    /// <summary>INIT was sent.</summary>
+    CookieWait,
+
+    /// <summary>COOKIE ECHO was sent.</summary>
+    CookieEchoed,
+    Established,
+
+    /// <summary>One end has closed the association.</summary>
+    Closed,
+
+    /// <summary>Aborted, because the peer sent fragments that do not fit together or a message too long.</summary>
+    ProtocolViolation,
+
+    /// <summary>Aborted, because the peer answered no retransmission.</summary>
+    PeerUnreachable,
+}
+
 /// <summary>
-/// One SCTP association as data channels use it (RFC 9260, RFC 8261, RFC 3758, RFC 6525, RFC 9653), without I/O:
-/// packets and time go in, packets and events come out through <see cref="ISctpSink"/>. Times are microseconds of any
-/// clock that does not run backwards.
+/// An SCTP association over DTLS (RFC 9260, RFC 8261) with the two streams of <see cref="SctpStream"/>. This class has
+/// the handshake and the dispatch of chunks; <see cref="SctpSender"/> and <see cref="SctpReceiver"/> carry the data.
 /// </summary>
 /// <remarks>
-/// <para>Not thread-safe: its owner calls one method at a time. After any call of <see cref="Receive"/>,
-/// <see cref="Send"/>, <see cref="Tick"/> or a reset the owner calls <see cref="Flush"/>, at once or after a batch (the
-/// batch fills packets better), and then <see cref="Tick"/> no later than <see cref="NextDeadline"/>.</para>
-/// <para>No allocation per packet or message once buffers have grown; they shrink when they are empty. An idle
-/// association is a few kilobytes.</para>
+/// <para>
+/// It does no I/O and is not thread-safe. Call <see cref="Flush"/> after every other method, and again at
+/// <see cref="NextDeadlineUs"/>. Callbacks must not call the association.
+/// </para>
+/// <para>
+/// DTLS authenticates every packet, and ICE detects a dead peer. So checksums are not verified, the cookie is not
+/// signed, and no heartbeats are sent. There is no graceful shutdown, restart or stream reset: a peer that begins to
+/// close the association or a channel ends it at once.
+/// </para>
 /// </remarks>
-internal sealed partial class SctpAssociation
+/// <param name="tag">Our verification tag, which must not be 0.</param>
+/// <param name="initialTsn">The TSN of our first chunk.</param>
+/// <param name="send">Sends a packet.</param>
+/// <param name="deliver">Handles a received message.</param>
+internal sealed class SctpAssociation(uint tag, uint initialTsn, RtcDatagramHandler send, SctpMessageHandler deliver)
 {
-    /// <summary>No deadline.</summary>
-    public const long Never = long.MaxValue;
+    // The fixed fields of an INIT. They are all that we need of the peer, so they also serve as our cookie.
+    private const int InitFixedBytes = 16;
+    private const int HandshakeAttemptsMax = 9;
 
-    private readonly ISctpSink _sink;
-    private readonly SctpOptions _options;
-    private readonly SctpRandomFill _random;
-    private readonly ICongestionControl _congestion;
-    private readonly RttEstimator _rtt;
-    private readonly Inbound _inbound;
-    private readonly Outbound _outbound;
-    private readonly StateCookie _cookies;
+    private byte[] _peerInit = [];
+    private byte[] _peerCookie = [];
+    private int _handshakeAttempts;
+    private long _handshakeAtUs = long.MaxValue;
+    private SctpReceiver? _receiver;
 
-    private uint _localTag;
-    private uint _peerTag;
-    private uint _localInitialTsn;
-    private uint _peerInitialTsn;
-    private int _packetBytes;
-    private int _errorCount;
-    private bool _peerReconfigures;
-    private bool _sendsZeroChecksum;
-    private bool _isInside;
-    private bool _isClearPending;
-
-    /// <summary>An association that has not begun. It answers a peer's INIT already.</summary>
-    /// <param name="sink">Takes packets and events.</param>
-    /// <param name="options">Bounds and timings.</param>
-    /// <param name="random">A cryptographic source (a seeded one in tests).</param>
-    /// <param name="congestion">Null: <see cref="BbrCongestionControl"/>.</param>
-    /// <exception cref="ArgumentOutOfRangeException">An option is outside its bounds.</exception>
-    public SctpAssociation(
-        ISctpSink sink,
-        SctpOptions options,
-        SctpRandomFill random,
-        ICongestionControl? congestion = null
-    )
-    {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(random);
-        options.Validate();
-        _sink = sink;
-        _options = options;
-        _random = random;
-        _congestion = congestion ?? new BbrCongestionControl();
-        _rtt = new RttEstimator(options);
-        _inbound = new Inbound(options, Statistics, sink);
-        _outbound = new Outbound(Statistics, _rtt, sink);
-        _cookies = new StateCookie(random);
-        SetPacketBytes(options.PacketBytes);
-    }
-
-    /// <summary>Where the association stands.</summary>
     public SctpState State { get; private set; }
 
-    /// <summary>Why it is closed.</summary>
-    public SctpCloseReason CloseReason { get; private set; }
+    public bool HasEnded => State >= SctpState.Closed;
 
-    /// <summary>Counters.</summary>
-    public SctpStatistics Statistics { get; } = new();
+    /// <summary>The sending half; null unless the association is established.</summary>
+    public SctpSender? Sender { get; private set; }
 
-    /// <summary>Bytes of the longest message to send: the peer's <c>a=max-message-size</c>.</summary>
-    public int MessageSendBytesMax { get; set; } = 262_144;
+    /// <summary>When <see cref="Flush"/> is due; <see cref="long.MaxValue"/> if no timer runs.</summary>
+    public long NextDeadlineUs => Sender is null ? _handshakeAtUs : Math.Min(Sender.TimeoutAtUs, _receiver!.AckAtUs);
 
-    /// <summary>Bytes queued or not yet acknowledged, over all streams.</summary>
-    public long BufferedBytes => _outbound.BufferedBytes;
+    private uint PeerTag => ReadUInt32BigEndian(_peerInit);
 
-    /// <summary>Bytes in flight.</summary>
-    public long InFlightBytes => _outbound.InFlightBytes;
-
-    /// <summary>Bytes that congestion control allows in flight.</summary>
-    public long CongestionWindowBytes => _congestion.WindowBytes;
-
-    /// <summary>Smoothed round trip in microseconds; 0 before the first sample.</summary>
-    public long RoundTripMicroseconds => _rtt.Smoothed;
-
-    /// <summary>Bytes of a full packet; grows when larger ones are found to pass.</summary>
-    public int PacketBytes => _packetBytes;
-
-    /// <summary>Streams that may be used in each direction; the least of both sides' counts once established.</summary>
-    public int StreamCount { get; private set; }
-
-    /// <summary>Outgoing streams that something is remembered of: used, and not reset since.</summary>
-    public int OutgoingStreamsHeld => _outbound.StreamsHeld;
-
-    /// <summary>When <see cref="Tick"/> is due, in microseconds; <see cref="Never"/> if no timer runs.</summary>
-    public long NextDeadline =>
-        Math.Min(
-            Math.Min(Math.Min(_handshakeDeadline, _shutdownDeadline), Math.Min(_retransmitDeadline, _probeDeadline)),
-            Math.Min(
-                Math.Min(
-                    Math.Min(_ackDeadline, _heartbeatDeadline),
-                    Math.Min(_sizeDeadline, _outbound.ReorderDeadline)
-                ),
-                Math.Min(_reconfigDeadline, _paceDeadline)
-            )
-        );
-
-    private int PacketDataBytes => (_packetBytes & ~3) - PacketWriter.HeaderBytes - DataHeaderBytes;
-
-    /// <summary>Sends INIT. Both sides may do so at the same time.</summary>
-    public void Start(long now)
+    /// <summary>Begins the handshake. Both ends may do so at the same time.</summary>
+    public void Start(long nowUs)
     {
-        if (State != SctpState.Closed || CloseReason != SctpCloseReason.None)
-            return;
-        DrawTags(out _localTag, out _localInitialTsn);
-        State = SctpState.CookieWait;
-        _handshakeAttempts = 0;
-        SendInit(now);
+        if (State == SctpState.New)
+            (State, _handshakeAtUs) = (SctpState.CookieWait, nowUs);
     }
 
-    /// <summary>Queues a message. It leaves with the next <see cref="Flush"/> that the window allows.</summary>
-    /// <param name="stream">The stream.</param>
-    /// <param name="protocolId">Payload protocol identifier.</param>
-    /// <param name="message">1 to <see cref="MessageSendBytesMax"/> bytes; copied.</param>
-    /// <param name="messageOptions">How it travels.</param>
-    /// <param name="now">The time, in microseconds.</param>
-    public SctpSendResult Send(
-        ushort stream,
-        uint protocolId,
-        ReadOnlySpan<byte> message,
-        in SctpMessageOptions messageOptions,
-        long now
-    )
+    /// <summary>Handles one packet. Chunks that are malformed, unknown or out of place are ignored.</summary>
+    public void Receive(ReadOnlySpan<byte> packet, long nowUs)
+    {
+        if (HasEnded || packet.Length <= PacketWriter.HeaderBytes)
+            return;
+        var chunks = new ChunkReader(packet[PacketWriter.HeaderBytes..]);
+        var (hasData, hasReplied) = (false, false);
+        while (!HasEnded && chunks.Next())
+        {
+            var value = chunks.Value;
+            if (ReadUInt32BigEndian(packet[4..]) != (chunks.Type == ChunkType.Init ? 0 : tag))
+                return;
+            switch (chunks.Type)
+            {
+                case ChunkType.Data when _receiver is not null:
+                    hasData = true;
+                    if (!_receiver.OnData(chunks.Flags, value, nowUs))
+                        Abort(SctpState.ProtocolViolation);
+                    break;
+                case ChunkType.ForwardTsn when _receiver is not null && value.Length >= sizeof(uint):
+                    if (!_receiver.OnForwardTsn(ReadUInt32BigEndian(value), nowUs))
+                        Abort(SctpState.ProtocolViolation);
+                    break;
+                case ChunkType.Sack:
+                    Sender?.OnSack(value, nowUs);
+                    break;
+                case ChunkType.Init when State != SctpState.Established && value.Length >= InitFixedBytes:
+                    SendInit(ReadUInt32BigEndian(value), cookie: value[..InitFixedBytes]);
+                    return;
+                case ChunkType.InitAck when State == SctpState.CookieWait && value.Length >= InitFixedBytes:
+                    OnInitAck(value, nowUs);
+                    return;
+                case ChunkType.CookieEcho when !hasReplied && value.Length == InitFixedBytes:
+                    hasReplied = true;
+                    OnCookieEcho(value);
+                    break;
+                case ChunkType.CookieAck when State == SctpState.CookieEchoed:
+                    Establish();
+                    break;
+                case ChunkType.Heartbeat
+                    when !hasReplied && State == SctpState.Established && value.Length <= PacketWriter.PayloadBytesMax:
+                    hasReplied = true;
+                    SendChunk(ChunkType.HeartbeatAck, value);
+                    break;
+                case ChunkType.Abort:
+                    End(SctpState.Closed);
+                    break;
+                case ChunkType.Shutdown:
+                case ChunkType.ReConfig
+                    when value.Length >= 2 && ReadUInt16BigEndian(value) == ParameterType.OutgoingReset:
+                    Abort(SctpState.Closed);
+                    break;
+            }
+        }
+
+        if (hasData)
+            _receiver?.OnDataPacket(packet.Length, nowUs);
+    }
+
+    /// <summary>Runs the timers that are due, then sends acknowledgements and as much data as is allowed.</summary>
+    public void Flush(long nowUs)
+    {
+        if (nowUs >= _handshakeAtUs)
+            SendHandshake(nowUs);
+        if (nowUs >= Sender?.TimeoutAtUs)
+            Sender.OnTimeout(nowUs);
+        if (Sender is { IsPeerUnreachable: true })
+            Abort(SctpState.PeerUnreachable);
+        if (Sender is null || _receiver is null)
+            return;
+
+        Span<byte> buffer = stackalloc byte[PacketWriter.PacketBytesMax];
+        while (true)
+        {
+            var writer = new PacketWriter(buffer);
+            // An acknowledgement that is not due yet travels with data.
+            if (nowUs >= _receiver.AckAtUs || (_receiver.AckAtUs != long.MaxValue && Sender.CanSend()))
+                _receiver.WriteSack(ref writer);
+            Sender.Write(ref writer, nowUs);
+            if (writer.IsEmpty)
+                return;
+            send(writer.Finish(PeerTag));
+        }
+    }
+
+    /// <summary>Ends the association in the given state, and tells the peer. Queued messages are discarded.</summary>
+    public void Abort(SctpState state)
+    {
+        if (HasEnded)
+            return;
+        if (_peerInit.Length > 0)
+            SendChunk(ChunkType.Abort, []);
+        End(state);
+    }
+
+    private void SendHandshake(long nowUs)
+    {
+        if (_handshakeAttempts == HandshakeAttemptsMax)
+        {
+            Abort(SctpState.PeerUnreachable);
+            return;
+        }
+
+        var timeoutUs = RttEstimator.InitialTimeoutUs << _handshakeAttempts++;
+        _handshakeAtUs = nowUs + Math.Min(timeoutUs, RttEstimator.TimeoutUsMax);
+        if (State == SctpState.CookieWait)
+            SendInit(peerTag: 0, cookie: []);
+        else
+            SendChunk(ChunkType.CookieEcho, _peerCookie);
+    }
+
+    private void OnInitAck(ReadOnlySpan<byte> value, long nowUs)
+    {
+        for (var parameters = new ChunkReader(value[InitFixedBytes..]); parameters.Next(); )
+        {
+            var cookie = parameters.Value;
+            if (parameters.ParameterType != ParameterType.StateCookie || cookie.Length > PacketWriter.PayloadBytesMax)
+                continue;
+            (_peerInit, _peerCookie) = (value[..InitFixedBytes].ToArray(), cookie.ToArray());
+            (State, _handshakeAttempts, _handshakeAtUs) = (SctpState.CookieEchoed, 0, nowUs);
+        }
+    }
+
+    private void OnCookieEcho(ReadOnlySpan<byte> cookie)
     {
         if (State != SctpState.Established)
-            return SctpSendResult.NotOpen;
-        if (stream >= StreamCount)
-            return SctpSendResult.InvalidStream;
-        if (message.IsEmpty || message.Length > MessageSendBytesMax || message.Length > _options.SendBufferBytesMax)
-            return SctpSendResult.MessageSize;
-        if (
-            _outbound.BufferedBytes + message.Length > _options.SendBufferBytesMax
-            || _outbound.QueuedMessages >= _options.QueuedMessagesMax
-        )
         {
-            return SctpSendResult.BufferFull;
+            _peerInit = cookie.ToArray();
+            Establish();
         }
 
-        var state = _outbound.StreamOf(stream);
-        if (state.ResetState != StreamResetState.None)
-            return SctpSendResult.StreamResetting;
-        _outbound.Enqueue(
-            state,
-            new QueuedMessage
-            {
-                Length = message.Length,
-                ProtocolId = protocolId,
-                Unordered = messageOptions.Unordered,
-                Uncounted = messageOptions.Uncounted,
-                RetransmitsMax = messageOptions.RetransmitsMax ?? Outbound.Unlimited,
-                ExpiresAt = messageOptions.LifetimeMs is { } lifetime ? now + (lifetime * 1_000L) : Never,
-            },
-            message
-        );
-        return SctpSendResult.Queued;
+        // The peer repeats its cookie if our answer was lost.
+        if (ReadUInt32BigEndian(cookie) == PeerTag)
+            SendChunk(ChunkType.CookieAck, []);
     }
 
-    /// <summary>Bytes of a stream's messages that were not sent yet.</summary>
-    public long BufferedAmount(ushort stream) => _outbound.FindStream(stream)?.BufferedBytes ?? 0;
-
-    /// <summary>At which buffered amount <see cref="ISctpSink.OnBufferedAmountLow"/> is called; 0 by default.</summary>
-    public void SetBufferedLowThreshold(ushort stream, long bytes)
+    private void Establish()
     {
-        if (stream < StreamCount)
-            _outbound.StreamOf(stream).BufferedLowThreshold = bytes;
+        (State, _handshakeAtUs, _peerCookie) = (SctpState.Established, long.MaxValue, []);
+        Sender = new SctpSender(initialTsn, peerWindow: ReadUInt32BigEndian(_peerInit.AsSpan(4)));
+        _receiver = new SctpReceiver(ReadUInt32BigEndian(_peerInit.AsSpan(12)), deliver);
     }
 
-    /// <summary>
-    /// A stream's share of the bandwidth when several have messages waiting: RFC 8831's priority, 1 to 65,535; 256 by
-    /// default.
-    /// </summary>
-    public void SetPriority(ushort stream, ushort priority)
+    private void End(SctpState state) =>
+        (State, _handshakeAtUs, Sender, _receiver) = (state, long.MaxValue, null, null);
+
+    private void SendInit(uint peerTag, ReadOnlySpan<byte> cookie)
     {
-        if (stream < StreamCount)
-            _outbound.StreamOf(stream).Weight = Math.Max((ushort)1, priority);
+        var writer = new PacketWriter(stackalloc byte[PacketWriter.PacketBytesMax]);
+        writer.Init(tag, initialTsn, cookie);
+        send(writer.Finish(peerTag));
     }
 
-    /// <summary>
-    /// The host keeps bytes of received messages: they count against the receive window until
-    /// <see cref="ReleaseReceived"/>.
-    /// </summary>
-    public void HoldReceived(int bytes) => _inbound.HeldByHost += bytes;
-
-    /// <summary>
-    /// The host has let go of bytes that it held. Opens the window; call <see cref="Flush"/> afterwards.
-    /// </summary>
-    public void ReleaseReceived(int bytes)
+    private void SendChunk(byte type, ReadOnlySpan<byte> value)
     {
-        _inbound.HeldByHost = Math.Max(0, _inbound.HeldByHost - bytes);
-        if (
-            _advertisedWindow < _options.ReceiveBufferBytesMax / 4
-            && _inbound.Window >= _options.ReceiveBufferBytesMax / 2
-            && IsOpen
-        )
-        {
-            _ackAtOnce = true;
-        }
-    }
-
-    /// <summary>Closes in order: what is queued is still sent and acknowledged.</summary>
-    public void Shutdown(long now)
-    {
-        if (State == SctpState.Established)
-            ChangeState(SctpState.ShutdownPending);
-        else if (State is SctpState.CookieWait or SctpState.CookieEchoed or SctpState.Closed)
-            Abort();
-        AdvanceShutdown(now);
-    }
-
-    /// <summary>Tells the peer that it is over, and is.</summary>
-    public void Abort()
-    {
-        if (State == SctpState.Closed)
-        {
-            if (CloseReason == SctpCloseReason.None)
-                CloseReason = SctpCloseReason.LocalAbort;
-            return;
-        }
-        if (_peerTag != 0)
-            SendAbort(ErrorCause.UserInitiated, []);
-        Close(SctpCloseReason.LocalAbort);
-    }
-
-    private bool IsOpen =>
-        State
-            is SctpState.Established
-                or SctpState.ShutdownPending
-                or SctpState.ShutdownReceived
-                or SctpState.ShutdownSent;
-
-    private void ChangeState(SctpState state)
-    {
-        State = state;
-        _sink.OnStateChanged(state);
-    }
-
-    private void Close(SctpCloseReason reason)
-    {
-        if (State == SctpState.Closed)
-            return;
-        CloseReason = reason;
-        _handshakeDeadline =
-            _shutdownDeadline =
-            _retransmitDeadline =
-            _probeDeadline =
-            _ackDeadline =
-            _heartbeatDeadline =
-            _reconfigDeadline =
-            _paceDeadline =
-            _sizeDeadline =
-                Never;
-        _ackAtOnce = false;
-        _cookieToEcho = [];
-        State = SctpState.Closed;
-        _isClearPending = true;
-        if (!_isInside)
-            Leave();
-        _sink.OnStateChanged(SctpState.Closed);
-    }
-
-    private void EnterOnce()
-    {
-        if (_isInside)
-            throw new InvalidOperationException("Receive, Tick and Flush are not to be called from a sink's callback.");
-        _isInside = true;
-    }
-
-    /// <summary>
-    /// What a closed association held goes only now, as a callback may close it while a message is being read or
-    /// written.
-    /// </summary>
-    private void Leave()
-    {
-        _isInside = false;
-        if (!_isClearPending)
-            return;
-        _isClearPending = false;
-        _inbound.Clear();
-        _outbound.Clear();
-        ResetReconfiguration();
-    }
-
-    private void DrawTags(out uint tag, out uint initialTsn)
-    {
-        Span<byte> bytes = stackalloc byte[8];
-        do
-        {
-            _random(bytes);
-            tag = BitConverter.ToUInt32(bytes);
-        } while (tag == 0);
-        initialTsn = BitConverter.ToUInt32(bytes[4..]);
+        var writer = new PacketWriter(stackalloc byte[PacketWriter.PacketBytesMax]);
+        value.CopyTo(writer.Chunk(type, 0, value.Length));
+        send(writer.Finish(PeerTag));
     }
 }

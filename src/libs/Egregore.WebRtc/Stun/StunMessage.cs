@@ -1,55 +1,33 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Egregore.WebRtc.Ice;
+using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Egregore.WebRtc.Stun;
 
 /// <summary>
-/// A STUN message read in place (RFC 8489 section 5). Nothing is copied; it lives as long as the datagram.
-/// </summary>
-/// <remarks>
+/// A STUN message, read in place (RFC 8489 section 5). Attributes after MESSAGE-INTEGRITY are unsigned, and so ignored.
 /// <code>
-/// 0                   1                   2                   3
-/// |0 0|   message type (14)       |   length of attributes        |
-/// |                    magic cookie 0x2112A442                    |
-/// |                    transaction id (96 bits)                   |
-/// then attributes: type (16), length (16), value padded to 4 bytes
+/// class and method 2, length of the attributes 2, magic cookie 4, transaction id 12
+/// attributes: type 2, length 2, value, padding to a multiple of 4
 /// </code>
-/// Attributes after MESSAGE-INTEGRITY are ignored, but for MESSAGE-INTEGRITY-SHA256 and FINGERPRINT (section 14.5).
-/// </remarks>
+/// </summary>
 internal readonly ref struct StunMessage
 {
     public const uint MagicCookie = 0x2112A442;
     public const int HeaderBytes = 20;
 
-    /// <summary>Real messages have up to twelve.</summary>
-    public const int AttributesMax = 32;
+    // Real messages have up to twelve attributes, and signed ones about 250 bytes.
+    private const int AttributesMax = 32;
+    private const int SignedBytesMax = 2048;
 
-    /// <summary>
-    /// The longest message whose integrity is computed; an ICE check has about 100 bytes, a TURN request about 250.
-    /// </summary>
-    public const int IntegrityBytesMax = 2048;
-
+    // The message up to MESSAGE-INTEGRITY, and that attribute's value if there is one.
     private readonly ReadOnlySpan<byte> _bytes;
-    private readonly int _end;
-    private readonly int _integrity;
-    private readonly int _integrity256;
+    private readonly ReadOnlySpan<byte> _integrity;
 
-    private StunMessage(
-        ReadOnlySpan<byte> bytes,
-        int end,
-        int integrity,
-        int integrity256,
-        bool hasFingerprint,
-        ushort unknownRequired
-    )
+    private StunMessage(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> integrity)
     {
         _bytes = bytes;
-        _end = end;
         _integrity = integrity;
-        _integrity256 = integrity256;
-        HasFingerprint = hasFingerprint;
-        UnknownRequired = unknownRequired;
     }
 
     public StunClass Class => (StunClass)(((_bytes[0] & 1) << 1) | ((_bytes[1] >> 4) & 1));
@@ -58,101 +36,67 @@ internal readonly ref struct StunMessage
 
     public TransactionId TransactionId => TransactionId.Read(_bytes[8..]);
 
-    public int Length => _bytes.Length;
+    /// <summary>The number of an error response; 0 if there is none.</summary>
+    public int ErrorCode =>
+        TryGet(StunAttribute.ErrorCode, out var bytes) && bytes.Length >= 4 ? ((bytes[2] & 7) * 100) + bytes[3] : 0;
 
-    public bool HasFingerprint { get; }
-
-    public bool HasIntegrity => _integrity != 0;
-
-    public bool HasIntegritySha256 => _integrity256 != 0;
-
-    /// <summary>
-    /// The first attribute that a receiver must understand and this one does not; 0 when there is none.
-    /// </summary>
-    public ushort UnknownRequired { get; }
-
-    /// <summary>Whether a datagram can be STUN at all (RFC 7983: first byte 0 to 3).</summary>
+    /// <summary>Whether a datagram has the header of STUN, and thus is not DTLS (RFC 7983).</summary>
     public static bool LooksLikeStun(ReadOnlySpan<byte> datagram) =>
-        datagram.Length >= HeaderBytes
-        && datagram[0] < 4
-        && BinaryPrimitives.ReadUInt32BigEndian(datagram[4..]) == MagicCookie;
+        datagram.Length >= HeaderBytes && datagram[0] < 4 && ReadUInt32BigEndian(datagram[4..]) == MagicCookie;
 
-    public static StunParseResult TryParse(ReadOnlySpan<byte> bytes, out StunMessage message)
+    /// <summary>Checks the lengths, and FINGERPRINT if there is one.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> bytes, out StunMessage message)
     {
         message = default;
-        if (bytes.Length < HeaderBytes)
-            return StunParseResult.TooShort;
-        if (!LooksLikeStun(bytes))
-            return StunParseResult.NotStun;
-        var length = BinaryPrimitives.ReadUInt16BigEndian(bytes[2..]);
-        if ((length & 3) != 0 || length != bytes.Length - HeaderBytes)
-            return StunParseResult.BadLength;
-
-        int end = bytes.Length,
-            integrity = 0,
-            integrity256 = 0,
-            count = 0;
-        var fingerprint = false;
-        ushort unknown = 0;
-        for (var at = HeaderBytes; at < bytes.Length; )
+        if (
+            !LooksLikeStun(bytes)
+            || bytes.Length % 4 != 0
+            || ReadUInt16BigEndian(bytes[2..]) != bytes.Length - HeaderBytes
+        )
         {
-            if (fingerprint)
-                return StunParseResult.BadFingerprint;
-            if (++count > AttributesMax)
-                return StunParseResult.TooManyAttributes;
-            if (bytes.Length - at < 4)
-                return StunParseResult.BadAttribute;
-            var type = (StunAttribute)BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
-            var size = BinaryPrimitives.ReadUInt16BigEndian(bytes[(at + 2)..]);
+            return false;
+        }
+        var parsed = new StunMessage(bytes, []);
+        for (int at = HeaderBytes, count = 1; at < bytes.Length; count++)
+        {
+            var type = (StunAttribute)ReadUInt16BigEndian(bytes[at..]);
+            var size = ReadUInt16BigEndian(bytes[(at + 2)..]);
             var next = at + 4 + ((size + 3) & ~3);
-            if (next > bytes.Length)
-                return StunParseResult.BadAttribute;
-            switch (type)
+            if (count > AttributesMax || next > bytes.Length)
+                return false;
+            var value = bytes.Slice(at + 4, size);
+            if (type == StunAttribute.MessageIntegrity && parsed._integrity.IsEmpty)
             {
-                case StunAttribute.MessageIntegrity when integrity == 0 && integrity256 == 0:
-                    if (size != 20)
-                        return StunParseResult.BadIntegrity;
-                    integrity = at;
-                    end = Math.Min(end, at);
-                    break;
-                case StunAttribute.MessageIntegritySha256 when integrity256 == 0:
-                    if (size is < 16 or > 32 || (size & 3) != 0)
-                        return StunParseResult.BadIntegrity;
-                    integrity256 = at;
-                    end = Math.Min(end, at);
-                    break;
-                case StunAttribute.Fingerprint:
-                    if (
-                        size != 4
-                        || BinaryPrimitives.ReadUInt32BigEndian(bytes[(at + 4)..]) != StunCrc.Fingerprint(bytes[..at])
-                    )
-                    {
-                        return StunParseResult.BadFingerprint;
-                    }
-
-                    fingerprint = true;
-                    end = Math.Min(end, at);
-                    break;
-                default:
-                    if (unknown == 0 && end == bytes.Length && (ushort)type < 0x8000 && !IsKnown(type))
-                        unknown = (ushort)type;
-                    break;
+                if (size != StunHashes.IntegrityBytes)
+                    return false;
+                parsed = new StunMessage(bytes[..at], value);
+            }
+            else if (type == StunAttribute.Fingerprint)
+            {
+                if (
+                    size != 4
+                    || next != bytes.Length
+                    || ReadUInt32BigEndian(value) != StunHashes.Fingerprint(bytes[..at])
+                )
+                {
+                    return false;
+                }
             }
 
             at = next;
         }
 
-        message = new StunMessage(bytes, end, integrity, integrity256, fingerprint, unknown);
-        return StunParseResult.Ok;
+        message = parsed;
+        return true;
     }
 
-    /// <summary>The first attribute of a type among those that integrity protects.</summary>
+    /// <summary>Finds the first attribute of a type.</summary>
     public bool TryGet(StunAttribute type, out ReadOnlySpan<byte> value)
     {
-        for (var at = HeaderBytes; at < _end; )
+        for (var at = HeaderBytes; at < _bytes.Length; )
         {
-            var size = BinaryPrimitives.ReadUInt16BigEndian(_bytes[(at + 2)..]);
-            if ((StunAttribute)BinaryPrimitives.ReadUInt16BigEndian(_bytes[at..]) == type)
+            var size = ReadUInt16BigEndian(_bytes[(at + 2)..]);
+            if ((StunAttribute)ReadUInt16BigEndian(_bytes[at..]) == type)
             {
                 value = _bytes.Slice(at + 4, size);
                 return true;
@@ -170,119 +114,44 @@ internal readonly ref struct StunMessage
     public bool TryGetUInt32(StunAttribute type, out uint value)
     {
         value = 0;
-        if (!TryGet(type, out var bytes) || bytes.Length != 4)
-            return false;
-        value = BinaryPrimitives.ReadUInt32BigEndian(bytes);
-        return true;
+        return TryGet(type, out var bytes) && bytes.Length == 4 && TryReadUInt32BigEndian(bytes, out value);
     }
 
-    public bool TryGetUInt64(StunAttribute type, out ulong value)
-    {
-        value = 0;
-        if (!TryGet(type, out var bytes) || bytes.Length != 8)
-            return false;
-        value = BinaryPrimitives.ReadUInt64BigEndian(bytes);
-        return true;
-    }
-
-    /// <summary>
-    /// The address of XOR-MAPPED-ADDRESS and its kind (section 14.2), or of MAPPED-ADDRESS and ALTERNATE-SERVER, which
-    /// are not XORed.
-    /// </summary>
+    /// <summary>Reads an address: <c>zero 1, family 1, port 2, address 4 or 16</c> (section 14.2).</summary>
     public bool TryGetAddress(StunAttribute type, out TransportAddress address)
     {
         address = default;
-        if (!TryGet(type, out var bytes) || bytes.Length < 8)
-            return false;
-        var size = bytes[1] switch
+        if (
+            !TryGet(type, out var bytes) || bytes is not ({ Length: 8 } and [_, 1, ..] or { Length: 20 } and [_, 2, ..])
+        )
         {
-            1 => 4,
-            2 => 16,
-            _ => 0,
-        };
-        if (size == 0 || bytes.Length != 4 + size)
             return false;
-        Span<byte> plain = stackalloc byte[16];
-        bytes.Slice(4, size).CopyTo(plain);
-        var port = BinaryPrimitives.ReadUInt16BigEndian(bytes[2..]);
-        if (type is StunAttribute.XorMappedAddress or StunAttribute.XorPeerAddress or StunAttribute.XorRelayedAddress)
+        }
+        Span<byte> plain = stackalloc byte[bytes.Length - 4];
+        bytes[4..].CopyTo(plain);
+        var port = ReadUInt16BigEndian(bytes[2..]);
+        if (type != StunAttribute.AlternateServer)
         {
             port ^= (ushort)(MagicCookie >> 16);
-            for (var i = 0; i < size; i++)
+            for (var i = 0; i < plain.Length; i++)
                 plain[i] ^= _bytes[4 + i];
         }
 
-        address = TransportAddress.FromBytes(plain[..size], port);
+        address = TransportAddress.FromBytes(plain, port);
         return true;
     }
 
-    /// <summary>The number of an error response: 300 to 699; 0 when there is none.</summary>
-    public int ErrorCode =>
-        TryGet(StunAttribute.ErrorCode, out var bytes)
-        && bytes.Length >= 4
-        && (bytes[2] & 7) is >= 3 and <= 6
-        && bytes[3] < 100
-            ? ((bytes[2] & 7) * 100) + bytes[3]
-            : 0;
-
-    /// <summary>Checks MESSAGE-INTEGRITY (HMAC-SHA1) in constant time. False where it is missing.</summary>
+    /// <summary>Checks MESSAGE-INTEGRITY in constant time. Returns false if it is missing.</summary>
     public bool CheckIntegrity(ReadOnlySpan<byte> key)
     {
-        Span<byte> mac = stackalloc byte[20];
-        return _integrity != 0
-            && Mac(_integrity, 20, key, mac, false)
-            && CryptographicOperations.FixedTimeEquals(mac, _bytes.Slice(_integrity + 4, 20));
-    }
-
-    /// <summary>
-    /// Checks MESSAGE-INTEGRITY-SHA256, which may be truncated to 16 bytes or more, in constant time. False where it is
-    /// missing.
-    /// </summary>
-    public bool CheckIntegritySha256(ReadOnlySpan<byte> key)
-    {
-        if (_integrity256 == 0)
+        if (_integrity.IsEmpty || _bytes.Length > SignedBytesMax)
             return false;
-        Span<byte> mac = stackalloc byte[32];
-        int size = BinaryPrimitives.ReadUInt16BigEndian(_bytes[(_integrity256 + 2)..]);
-        return Mac(_integrity256, size, key, mac, true)
-            && CryptographicOperations.FixedTimeEquals(mac[..size], _bytes.Slice(_integrity256 + 4, size));
+        Span<byte> signed = stackalloc byte[_bytes.Length];
+        Span<byte> mac = stackalloc byte[StunHashes.IntegrityBytes];
+        _bytes.CopyTo(signed);
+        // The length that is signed ends with the attribute itself (section 14.5).
+        WriteUInt16BigEndian(signed[2..], (ushort)(signed.Length + 4 + mac.Length - HeaderBytes));
+        StunHashes.Integrity(key, signed, mac);
+        return CryptographicOperations.FixedTimeEquals(mac, _integrity);
     }
-
-    private bool Mac(int at, int size, ReadOnlySpan<byte> key, Span<byte> mac, bool sha256)
-    {
-        if (at > IntegrityBytesMax)
-            return false;
-        Span<byte> copy = stackalloc byte[at];
-        _bytes[..at].CopyTo(copy);
-        // The length that is authenticated ends with the integrity attribute (section 14.5).
-        BinaryPrimitives.WriteUInt16BigEndian(copy[2..], (ushort)(at + 4 + size - HeaderBytes));
-        StunIntegrity.Compute(key, copy, mac, sha256);
-        return true;
-    }
-
-    private static bool IsKnown(StunAttribute type) =>
-        type
-            is StunAttribute.MappedAddress
-                or StunAttribute.Username
-                or StunAttribute.MessageIntegrity
-                or StunAttribute.ErrorCode
-                or StunAttribute.UnknownAttributes
-                or StunAttribute.ChannelNumber
-                or StunAttribute.Lifetime
-                or StunAttribute.XorPeerAddress
-                or StunAttribute.Data
-                or StunAttribute.Realm
-                or StunAttribute.Nonce
-                or StunAttribute.XorRelayedAddress
-                or StunAttribute.RequestedAddressFamily
-                or StunAttribute.EvenPort
-                or StunAttribute.RequestedTransport
-                or StunAttribute.DontFragment
-                or StunAttribute.MessageIntegritySha256
-                or StunAttribute.PasswordAlgorithm
-                or StunAttribute.UserHash
-                or StunAttribute.XorMappedAddress
-                or StunAttribute.ReservationToken
-                or StunAttribute.Priority
-                or StunAttribute.UseCandidate;
 }

@@ -1,12 +1,10 @@
 using System.Buffers.Binary;
-using System.Text;
 using Egregore.WebRtc.Ice;
 
 namespace Egregore.WebRtc.Stun;
 
 /// <summary>
-/// Writes one STUN message into a caller's buffer. Add integrity, then FINGERPRINT, last. What does not fit makes
-/// <see cref="Length"/> 0.
+/// Writes one STUN message into a caller's buffer. Add MESSAGE-INTEGRITY and FINGERPRINT last, in that order.
 /// </summary>
 internal ref struct StunWriter
 {
@@ -31,7 +29,7 @@ internal ref struct StunWriter
         SetLength(_at);
     }
 
-    /// <summary>Bytes of the message so far; 0 when something did not fit.</summary>
+    /// <summary>The length of the message so far; 0 if an attribute did not fit.</summary>
     public readonly int Length => _full ? 0 : _at;
 
     public void Add(StunAttribute type, scoped ReadOnlySpan<byte> value)
@@ -39,13 +37,6 @@ internal ref struct StunWriter
         var span = Reserve(type, value.Length);
         if (!_full)
             value.CopyTo(span);
-    }
-
-    public void AddText(StunAttribute type, string value)
-    {
-        var span = Reserve(type, Encoding.UTF8.GetByteCount(value));
-        if (!_full)
-            Encoding.UTF8.GetBytes(value, span);
     }
 
     public void AddUInt32(StunAttribute type, uint value)
@@ -62,17 +53,6 @@ internal ref struct StunWriter
             BinaryPrimitives.WriteUInt64BigEndian(span, value);
     }
 
-    /// <summary>USERNAME of a check: two parts with a colon between (RFC 8445 section 7.2.2).</summary>
-    public void AddUsername(scoped ReadOnlySpan<byte> first, scoped ReadOnlySpan<byte> second)
-    {
-        var span = Reserve(StunAttribute.Username, first.Length + 1 + second.Length);
-        if (_full)
-            return;
-        first.CopyTo(span);
-        span[first.Length] = (byte)':';
-        second.CopyTo(span[(first.Length + 1)..]);
-    }
-
     public void AddXorAddress(StunAttribute type, in TransportAddress address)
     {
         var size = address.IsIPv6 ? 16 : 4;
@@ -87,36 +67,20 @@ internal ref struct StunWriter
             span[4 + i] ^= _to[4 + i];
     }
 
-    public void AddError(int code, string reason)
-    {
-        var span = Reserve(StunAttribute.ErrorCode, 4 + Encoding.UTF8.GetByteCount(reason));
-        if (_full)
-            return;
-        span[0] = span[1] = 0;
-        span[2] = (byte)(code / 100);
-        span[3] = (byte)(code % 100);
-        Encoding.UTF8.GetBytes(reason, span[4..]);
-    }
-
-    public void AddIntegrity(ReadOnlySpan<byte> key) => AddIntegrity(key, StunAttribute.MessageIntegrity, 20, false);
-
-    public void AddIntegritySha256(ReadOnlySpan<byte> key) =>
-        AddIntegrity(key, StunAttribute.MessageIntegritySha256, 32, true);
-
     public void AddFingerprint()
     {
         var start = _at;
         var span = Reserve(StunAttribute.Fingerprint, 4);
         if (!_full)
-            BinaryPrimitives.WriteUInt32BigEndian(span, StunCrc.Fingerprint(_to[..start]));
+            BinaryPrimitives.WriteUInt32BigEndian(span, StunHashes.Fingerprint(_to[..start]));
     }
 
-    private void AddIntegrity(ReadOnlySpan<byte> key, StunAttribute type, int size, bool sha256)
+    public void AddIntegrity(scoped ReadOnlySpan<byte> key)
     {
         var start = _at;
-        var span = Reserve(type, size);
+        var span = Reserve(StunAttribute.MessageIntegrity, StunHashes.IntegrityBytes);
         if (!_full)
-            StunIntegrity.Compute(key, _to[..start], span, sha256);
+            StunHashes.Integrity(key, _to[..start], span);
     }
 
     private Span<byte> Reserve(StunAttribute type, int size)

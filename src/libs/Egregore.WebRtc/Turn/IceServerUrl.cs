@@ -10,10 +10,10 @@ internal enum IceServerKind
     TurnTls,
 }
 
-/// <summary>A server's URL, read (RFC 7064, RFC 7065).</summary>
+/// <summary>The URL of a STUN or TURN server (RFC 7064, RFC 7065).</summary>
 internal readonly record struct IceServerUrl(IceServerKind Kind, string Host, int Port)
 {
-    /// <returns>Null when it is none, or asks for what is not spoken here (stuns, DTLS to a TURN server).</returns>
+    /// <summary>Returns null for a malformed URL, and for STUN over TLS or TURN over DTLS.</summary>
     public static IceServerUrl? TryParse(string url)
     {
         var colon = url.IndexOf(':', StringComparison.Ordinal);

@@ -1,340 +1,326 @@
-using System.Buffers.Binary;
 using System.Text;
 using Egregore.WebRtc.Ice;
 using Egregore.WebRtc.Stun;
+using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Egregore.WebRtc.Turn;
 
-/// <summary>
-/// A TURN client for one allocation (RFC 8656) with long-term credentials (RFC 8489 section 9.2): messages of the
-/// server and the time go in, messages and data come out. Times are microseconds.
-/// </summary>
-/// <remarks>
-/// SHA-256 is used where the server offers it together with a nonce that protects the offer; else the protocol's MD5.
-/// Bounds: 64 permissions, 16 channels, 32 requests under way, three new nonces for a request.
-/// </remarks>
-internal sealed partial class TurnClient
+internal enum TurnState
 {
-    public const int PermissionsMax = 64,
-        ChannelsMax = 16,
-        TransactionsMax = 32,
-        NonceRetriesMax = 3,
-        MessageBytesMax = 2048;
+    New,
+    Allocating,
+    Allocated,
+    Closed,
+}
+
+/// <summary>What a TURN client tells its owner, from within its own methods. Spans are valid during the call.</summary>
+internal interface ITurnOutput
+{
+    void SendToServer(ReadOnlySpan<byte> message);
+
+    void OnAllocated(in TransportAddress relayed);
+
+    void OnData(in TransportAddress peer, ReadOnlySpan<byte> data);
+
+    /// <summary>The server has named another one (RFC 8489 section 10). The client is closed.</summary>
+    void OnRedirect(in TransportAddress server);
+
+    /// <summary>The allocation has failed or ended. The client is closed.</summary>
+    void OnFailed(string reason);
+}
+
+/// <summary>A TURN client for one allocation (RFC 8656). It does no I/O and is not thread-safe.</summary>
+/// <remarks>
+/// The first request is answered with a realm and a nonce, with which all later ones are signed (RFC 8489 section 9.2).
+/// Data goes to each peer through a channel, which is bound on first use. Binding also permits the peer's IP address to
+/// send, so there are no separate permissions. Data from another port of that address arrives as a Data indication.
+/// </remarks>
+/// <param name="output">Gets messages and events.</param>
+/// <param name="username">The user name of the long-term credential.</param>
+/// <param name="password">Its password.</param>
+/// <param name="isStream">Whether the server is reached over TCP or TLS, where nothing is retransmitted.</param>
+/// <param name="random">Creates transaction ids.</param>
+internal sealed class TurnClient(
+    ITurnOutput output,
+    string username,
+    string password,
+    bool isStream,
+    RandomSource random
+)
+{
+    /// <summary>How many new nonces one request may be given.</summary>
+    public const int ChallengesMax = 3;
+
+    private const int ChannelsMax = 100;
+    private const int MessageBytesMax = 2048;
     private const int TextBytesMax = 763;
-    private const long Second = 1_000_000,
-        RtoUs = Second / 2,
-        StreamTimeoutUs = 40 * Second;
-    private const long PermissionRefreshUs = 240 * Second,
-        ChannelRefreshUs = 540 * Second;
-    private const int AttemptsMax = 7;
+    private const ushort FirstChannel = 0x4000;
     private const uint LifetimeSeconds = 600;
 
-    private readonly ITurnOutput _output;
-    private readonly string _username;
-    private readonly string _password;
-    private readonly bool _stream;
-    private readonly RandomSource _random;
-    private readonly List<TurnTransaction> _transactions = [];
-    private readonly Dictionary<TransportAddress, TurnPermission> _permissions = [];
-    private readonly List<TurnChannel> _channels = [];
-    private byte[]? _key;
-    private string? _realm;
-    private byte[]? _nonce;
-    private byte[]? _algorithms;
-    private bool _sha256;
-    private long _refreshAtUs = long.MaxValue;
+    // A permission lasts five minutes.
+    private const long ChannelRefreshUs = 240_000_000;
 
-    /// <param name="output">Takes messages and events.</param>
-    /// <param name="username">Of the long-term credential.</param>
-    /// <param name="password">Of the long-term credential.</param>
-    /// <param name="stream">The server is reached over TCP or TLS: nothing is sent twice, channel data is
-    /// padded.</param>
-    /// <param name="random">Transaction ids.</param>
-    public TurnClient(ITurnOutput output, string username, string password, bool stream, RandomSource random)
-    {
-        _output = output;
-        _username = username;
-        _password = password;
-        _stream = stream;
-        _random = random;
-    }
+    private readonly List<Request> _requests = [];
+    private readonly List<Channel> _channels = [];
+    private (byte[] Realm, byte[] Nonce, byte[] Key)? _login;
 
     public TurnState State { get; private set; }
 
-    public long Dropped { get; private set; }
-
-    public long NextDeadlineUs
-    {
-        get
-        {
-            var next = _refreshAtUs;
-            foreach (var transaction in _transactions)
-                next = Math.Min(next, transaction.NextUs);
-            foreach (var permission in _permissions.Values)
-                next = Math.Min(next, permission.RefreshAtUs);
-            foreach (var channel in _channels)
-                next = Math.Min(next, channel.RefreshAtUs);
-            return next;
-        }
-    }
+    /// <summary>When <see cref="OnTimer"/> is due; <see cref="long.MaxValue"/> if no timer runs.</summary>
+    public long NextDeadlineUs => _requests.Count == 0 ? long.MaxValue : _requests.Min(request => request.NextUs);
 
     public void Start(long nowUs)
     {
         if (State != TurnState.New)
             return;
         State = TurnState.Allocating;
-        Request(new TurnTransaction(StunMethod.Allocate, default) { LifetimeSeconds = LifetimeSeconds }, nowUs);
+        Transmit(Schedule(StunMethod.Allocate, null, nowUs), nowUs);
     }
 
-    /// <summary>Gives the allocation back.</summary>
+    /// <summary>Releases the allocation, without waiting for an answer.</summary>
     public void Close(long nowUs)
     {
-        if (State == TurnState.Ready)
-        {
-            _transactions.Clear();
-            Request(new TurnTransaction(StunMethod.Refresh, default) { LifetimeSeconds = 0 }, nowUs);
-        }
-
+        var wasAllocated = State == TurnState.Allocated;
         State = TurnState.Closed;
-        _transactions.Clear();
-        _permissions.Clear();
-        _channels.Clear();
-        _refreshAtUs = long.MaxValue;
+        if (wasAllocated)
+            Transmit(Schedule(StunMethod.Refresh, null, nowUs), nowUs);
+        End();
     }
 
-    /// <summary>Sends a datagram to a peer through the relay. Asks for leave first where there is none.</summary>
-    public void Send(in TransportAddress peer, ReadOnlySpan<byte> data, long nowUs)
+    /// <summary>Sends a datagram to a peer. Until its channel is bound, only the latest datagram is kept.</summary>
+    public void Send(TransportAddress peer, ReadOnlySpan<byte> data, long nowUs)
     {
-        if (State != TurnState.Ready || data.Length > MessageBytesMax - 64)
+        if (State != TurnState.Allocated || data.Length > MessageBytesMax - 4)
             return;
-        foreach (var channel in _channels)
+        var channel = _channels.Find(channel => channel.Peer == peer);
+        if (channel is null)
         {
-            if (!channel.Ready || channel.Peer != peer)
-                continue;
-            SendChannelData(channel.Number, data);
-            return;
-        }
-
-        var host = peer.WithPort(0);
-        if (!_permissions.TryGetValue(host, out var permission))
-        {
-            if (_permissions.Count >= PermissionsMax)
-            {
-                Dropped++;
+            if (_channels.Count >= ChannelsMax)
                 return;
-            }
-
-            _permissions.Add(host, permission = new TurnPermission());
-            Request(new TurnTransaction(StunMethod.CreatePermission, default) { Peer = host }, nowUs);
+            _channels.Add(channel = new Channel((ushort)(FirstChannel + _channels.Count), peer));
+            Transmit(Schedule(StunMethod.ChannelBind, channel, nowUs), nowUs);
         }
 
-        if (permission.Ready)
-        {
-            SendIndication(peer, data);
-            return;
-        }
-
-        permission.Held = data.ToArray();
-        permission.HeldFor = peer;
+        if (channel.IsBound)
+            SendChannelData(channel, data);
+        else
+            channel.Waiting = data.ToArray();
     }
 
-    /// <summary>Asks for a channel: 4 bytes instead of 36 before each datagram.</summary>
-    public void BindChannel(in TransportAddress peer, long nowUs)
+    /// <summary>Handles one message of the server. One that is malformed or unexpected is ignored.</summary>
+    public void Receive(ReadOnlySpan<byte> message, long nowUs)
     {
-        if (State != TurnState.Ready || _channels.Count >= ChannelsMax)
-            return;
-        foreach (var known in _channels)
+        if (message.Length >= 4 && ReadUInt16BigEndian(message) - FirstChannel is >= 0 and var index)
         {
-            if (known.Peer == peer)
-                return;
+            if (index < _channels.Count && ReadUInt16BigEndian(message[2..]) <= message.Length - 4)
+                output.OnData(_channels[index].Peer, message.Slice(4, ReadUInt16BigEndian(message[2..])));
         }
-
-        var channel = new TurnChannel((ushort)(0x4000 + _channels.Count), peer);
-        _channels.Add(channel);
-        Request(new TurnTransaction(StunMethod.ChannelBind, default) { Peer = peer, Channel = channel.Number }, nowUs);
+        else if (StunMessage.TryParse(message, out var stun))
+        {
+            if (stun.Class is StunClass.Success or StunClass.Error)
+                OnResponse(stun, nowUs);
+            else if (stun.Method == StunMethod.Data)
+                OnIndication(stun);
+        }
     }
 
+    /// <summary>Repeats unanswered requests, and sends the refreshes that are due.</summary>
     public void OnTimer(long nowUs)
     {
-        for (var i = _transactions.Count - 1; i >= 0; i--)
+        while (_requests.Find(request => request.NextUs <= nowUs) is { } due)
         {
-            var transaction = _transactions[i];
-            if (transaction.NextUs > nowUs)
-                continue;
-            if (_stream || transaction.Attempts >= AttemptsMax)
-            {
-                _transactions.RemoveAt(i);
-                OnTimeout(transaction);
-                if (State == TurnState.Failed)
-                    return;
-                continue;
-            }
-
-            transaction.RtoUs *= 2;
-            Send(transaction, nowUs);
-        }
-
-        if (State != TurnState.Ready)
-            return;
-        if (_refreshAtUs <= nowUs)
-        {
-            _refreshAtUs = long.MaxValue;
-            Request(new TurnTransaction(StunMethod.Refresh, default) { LifetimeSeconds = LifetimeSeconds }, nowUs);
-        }
-
-        foreach (var (host, permission) in _permissions)
-        {
-            if (permission.RefreshAtUs > nowUs)
-                continue;
-            permission.RefreshAtUs = long.MaxValue;
-            Request(new TurnTransaction(StunMethod.CreatePermission, default) { Peer = host }, nowUs);
-        }
-
-        foreach (var channel in _channels)
-        {
-            if (channel.RefreshAtUs > nowUs)
-                continue;
-            channel.RefreshAtUs = long.MaxValue;
-            Request(
-                new TurnTransaction(StunMethod.ChannelBind, default) { Peer = channel.Peer, Channel = channel.Number },
-                nowUs
-            );
-        }
-    }
-
-    private void OnTimeout(TurnTransaction transaction)
-    {
-        switch (transaction.Method)
-        {
-            case StunMethod.Allocate:
-                Fail("the TURN server did not answer");
-                break;
-            case StunMethod.Refresh:
-                Fail("the TURN server did not answer a refresh");
-                break;
-            case StunMethod.CreatePermission:
-                _permissions.Remove(transaction.Peer);
-                break;
-            default:
-                RemoveChannel(transaction.Channel);
-                break;
-        }
-    }
-
-    private void Fail(string reason)
-    {
-        if (State is TurnState.Failed or TurnState.Closed)
-            return;
-        State = TurnState.Failed;
-        _transactions.Clear();
-        _permissions.Clear();
-        _channels.Clear();
-        _refreshAtUs = long.MaxValue;
-        _output.OnFailed(reason);
-    }
-
-    private void RemoveChannel(ushort number)
-    {
-        // The number is not used again for another peer: five minutes would have to pass (section 12).
-        foreach (var channel in _channels)
-        {
-            if (channel.Number == number)
-                channel.Ready = false;
-        }
-    }
-
-    private void Request(TurnTransaction transaction, long nowUs)
-    {
-        if (_transactions.Count >= TransactionsMax)
-        {
-            Dropped++;
-            return;
-        }
-
-        Renew(transaction);
-        _transactions.Add(transaction);
-        Send(transaction, nowUs);
-    }
-
-    private void Renew(TurnTransaction transaction)
-    {
-        Span<byte> id = stackalloc byte[TransactionId.SizeBytes];
-        _random(id);
-        transaction.Id = TransactionId.Read(id);
-        transaction.Attempts = 0;
-        transaction.RtoUs = RtoUs;
-    }
-
-    private void Send(TurnTransaction transaction, long nowUs)
-    {
-        Span<byte> buffer = stackalloc byte[MessageBytesMax];
-        var writer = new StunWriter(buffer, StunClass.Request, transaction.Method, transaction.Id);
-        switch (transaction.Method)
-        {
-            case StunMethod.Allocate:
-                writer.AddUInt32(StunAttribute.RequestedTransport, 17u << 24);
-                writer.AddUInt32(StunAttribute.Lifetime, transaction.LifetimeSeconds);
-                break;
-            case StunMethod.Refresh:
-                writer.AddUInt32(StunAttribute.Lifetime, transaction.LifetimeSeconds);
-                break;
-            case StunMethod.ChannelBind:
-                writer.AddUInt32(StunAttribute.ChannelNumber, (uint)transaction.Channel << 16);
-                writer.AddXorAddress(StunAttribute.XorPeerAddress, transaction.Peer);
-                break;
-            default:
-                writer.AddXorAddress(StunAttribute.XorPeerAddress, transaction.Peer);
-                break;
-        }
-
-        transaction.WasAuthenticated = _key is not null;
-        if (_key is not null)
-        {
-            writer.AddText(StunAttribute.Username, _username);
-            writer.AddText(StunAttribute.Realm, _realm!);
-            writer.Add(StunAttribute.Nonce, _nonce);
-            if (_algorithms is not null)
-            {
-                writer.Add(StunAttribute.PasswordAlgorithms, _algorithms);
-                writer.Add(StunAttribute.PasswordAlgorithm, [0, (byte)(_sha256 ? 2 : 1), 0, 0]);
-            }
-
-            if (_sha256)
-                writer.AddIntegritySha256(_key);
+            if (due.Attempts < (isStream ? 1 : StunRetransmission.AttemptsMax))
+                Transmit(due, nowUs);
             else
-                writer.AddIntegrity(_key);
+                Fail(due, "the TURN server did not answer");
+        }
+    }
+
+    private void OnIndication(in StunMessage stun)
+    {
+        if (
+            stun.TryGetAddress(StunAttribute.XorPeerAddress, out var peer)
+            && stun.TryGet(StunAttribute.Data, out var data)
+            && _channels.Exists(channel => channel.Peer with { Port = peer.Port } == peer)
+        )
+        {
+            output.OnData(peer, data);
+        }
+    }
+
+    private void OnResponse(in StunMessage stun, long nowUs)
+    {
+        var (id, method) = (stun.TransactionId, stun.Method);
+        if (_requests.Find(request => request.Id == id && request.Method == method) is not { } answered)
+            return;
+        var code = stun.Class == StunClass.Error ? stun.ErrorCode : 0;
+        // The server cannot sign these errors, because it has not accepted the login.
+        if (answered.IsSigned && code is not (300 or 400 or 401 or 438) && !stun.CheckIntegrity(_login!.Value.Key))
+            return;
+
+        if (stun.Class == StunClass.Success)
+        {
+            OnSuccess(answered, stun, nowUs);
+        }
+        else if (code == 438 || (code == 401 && !answered.IsSigned))
+        {
+            OnChallenge(answered, stun, nowUs);
+        }
+        else if (
+            code == 300
+            && method == StunMethod.Allocate
+            && stun.TryGetAddress(StunAttribute.AlternateServer, out var other)
+        )
+        {
+            End();
+            output.OnRedirect(other);
+        }
+        else
+        {
+            Fail(answered, code == 401 ? "the user name and password are refused" : $"TURN error {code}");
+        }
+    }
+
+    private void OnSuccess(Request request, in StunMessage stun, long nowUs)
+    {
+        _requests.Remove(request);
+        if (request.Channel is { } channel)
+        {
+            channel.IsBound = true;
+            if (channel.Waiting is { } waiting)
+                SendChannelData(channel, waiting);
+            channel.Waiting = null;
+            Schedule(StunMethod.ChannelBind, channel, nowUs + ChannelRefreshUs);
+            return;
+        }
+
+        var seconds = stun.TryGetUInt32(StunAttribute.Lifetime, out var granted) ? granted : LifetimeSeconds;
+        Schedule(StunMethod.Refresh, null, nowUs + (Math.Clamp(seconds, 60, 3_600) * 1_000_000L / 2));
+        if (request.Method != StunMethod.Allocate)
+            return;
+        if (!stun.TryGetAddress(StunAttribute.XorRelayedAddress, out var relayed) || !relayed.IsUnicast)
+        {
+            Fail(request, "the TURN server named no relayed address");
+            return;
+        }
+
+        State = TurnState.Allocated;
+        output.OnAllocated(relayed);
+    }
+
+    private void OnChallenge(Request request, in StunMessage stun, long nowUs)
+    {
+        if (
+            ++request.Challenges > ChallengesMax
+            || !stun.TryGet(StunAttribute.Nonce, out var nonce)
+            || !stun.TryGet(StunAttribute.Realm, out var realm)
+            || Math.Max(nonce.Length, realm.Length) > TextBytesMax
+        )
+        {
+            Fail(request, "the TURN server's challenge cannot be answered");
+            return;
+        }
+
+        var key = StunHashes.LongTermKey(username, Encoding.UTF8.GetString(realm), password);
+        (_login, request.Attempts) = ((realm.ToArray(), nonce.ToArray(), key), 0);
+        Transmit(request, nowUs);
+    }
+
+    /// <summary>Gives up a request. That ends its channel, or else the allocation.</summary>
+    private void Fail(Request request, string reason)
+    {
+        _requests.Remove(request);
+        if (request.Channel is { } channel)
+        {
+            channel.IsBound = false;
+            return;
+        }
+
+        End();
+        output.OnFailed(reason);
+    }
+
+    private void End()
+    {
+        State = TurnState.Closed;
+        _requests.Clear();
+        _channels.Clear();
+    }
+
+    private Request Schedule(StunMethod method, Channel? channel, long atUs)
+    {
+        _requests.Add(new Request(method, channel) { NextUs = atUs });
+        return _requests[^1];
+    }
+
+    private void Transmit(Request request, long nowUs)
+    {
+        if (request.Attempts++ == 0)
+        {
+            Span<byte> id = stackalloc byte[TransactionId.SizeBytes];
+            random(id);
+            request.Id = TransactionId.Read(id);
+        }
+
+        // A stream gets one attempt, with the longest timeout.
+        request.NextUs =
+            nowUs + StunRetransmission.TimeoutUs(isStream ? StunRetransmission.AttemptsMax - 1 : request.Attempts);
+        request.IsSigned = _login is not null;
+        Span<byte> buffer = stackalloc byte[MessageBytesMax];
+        var writer = new StunWriter(buffer, StunClass.Request, request.Method, request.Id!.Value);
+        if (request.Method == StunMethod.Allocate)
+            writer.AddUInt32(StunAttribute.RequestedTransport, 17u << 24); // UDP
+        if (request.Channel is { } channel)
+        {
+            writer.AddUInt32(StunAttribute.ChannelNumber, (uint)channel.Number << 16);
+            writer.AddXorAddress(StunAttribute.XorPeerAddress, channel.Peer);
+        }
+        else
+        {
+            writer.AddUInt32(StunAttribute.Lifetime, State == TurnState.Closed ? 0 : LifetimeSeconds);
+        }
+
+        if (_login is var (realm, nonce, key))
+        {
+            writer.Add(StunAttribute.Username, Encoding.UTF8.GetBytes(username));
+            writer.Add(StunAttribute.Realm, realm);
+            writer.Add(StunAttribute.Nonce, nonce);
+            writer.AddIntegrity(key);
         }
 
         writer.AddFingerprint();
-        transaction.Attempts++;
-        transaction.NextUs = nowUs + (_stream ? StreamTimeoutUs : transaction.RtoUs);
-        _output.SendToServer(buffer[..writer.Length]);
+        output.SendToServer(buffer[..writer.Length]);
     }
 
-    private void SendIndication(in TransportAddress peer, ReadOnlySpan<byte> data)
+    /// <summary>Sends <c>channel 2, length 2, data</c>, padded on a stream (RFC 8656 section 12.5).</summary>
+    private void SendChannelData(Channel channel, ReadOnlySpan<byte> data)
     {
-        Span<byte> id = stackalloc byte[TransactionId.SizeBytes];
-        _random(id);
-        Span<byte> buffer = stackalloc byte[MessageBytesMax];
-        var writer = new StunWriter(buffer, StunClass.Indication, StunMethod.Send, TransactionId.Read(id));
-        writer.AddXorAddress(StunAttribute.XorPeerAddress, peer);
-        writer.Add(StunAttribute.Data, data);
-        _output.SendToServer(buffer[..writer.Length]);
+        Span<byte> message = stackalloc byte[4 + (isStream ? (data.Length + 3) & ~3 : data.Length)];
+        WriteUInt16BigEndian(message, channel.Number);
+        WriteUInt16BigEndian(message[2..], (ushort)data.Length);
+        data.CopyTo(message[4..]);
+        output.SendToServer(message);
     }
 
-    private void SendChannelData(ushort number, ReadOnlySpan<byte> data)
+    /// <summary>A request that waits for its answer, or a refresh that waits for its time.</summary>
+    private sealed record Request(StunMethod Method, Channel? Channel)
     {
-        Span<byte> buffer = stackalloc byte[MessageBytesMax];
-        BinaryPrimitives.WriteUInt16BigEndian(buffer, number);
-        BinaryPrimitives.WriteUInt16BigEndian(buffer[2..], (ushort)data.Length);
-        data.CopyTo(buffer[4..]);
-        var length = 4 + data.Length;
-        // Over a stream padded to four bytes, which the length does not count (section 12.5).
-        for (; _stream && (length & 3) != 0; length++)
-            buffer[length] = 0;
-        _output.SendToServer(buffer[..length]);
+        /// <summary>Null until it is sent.</summary>
+        public TransactionId? Id { get; set; }
+
+        public long NextUs { get; set; }
+
+        public int Attempts { get; set; }
+
+        public int Challenges { get; set; }
+
+        public bool IsSigned { get; set; }
     }
 
-    private static string? Text(ReadOnlySpan<byte> bytes) =>
-        bytes.Length is > 0 and <= TextBytesMax ? Encoding.UTF8.GetString(bytes) : null;
+    private sealed record Channel(ushort Number, TransportAddress Peer)
+    {
+        public bool IsBound { get; set; }
+
+        public byte[]? Waiting { get; set; }
+    }
 }

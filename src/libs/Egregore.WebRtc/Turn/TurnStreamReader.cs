@@ -8,13 +8,13 @@ internal sealed class TurnStreamReader
     private readonly byte[] _buffer = new byte[16_384];
     private int _used;
 
-    /// <summary>Where to read into.</summary>
+    /// <summary>The buffer for the next read.</summary>
     public Memory<byte> Free => _buffer.AsMemory(_used);
 
     public void Advance(int bytes) => _used += bytes;
 
-    /// <summary>The next whole message.</summary>
-    /// <returns>Its bytes with padding; 0 when more is needed, -1 when the stream is none of TURN.</returns>
+    /// <summary>Gets the next complete message.</summary>
+    /// <returns>Its length with padding; 0 if it is incomplete; -1 if the stream is not TURN.</returns>
     public int Next(out ReadOnlySpan<byte> message)
     {
         message = default;
@@ -36,7 +36,7 @@ internal sealed class TurnStreamReader
         return whole;
     }
 
-    /// <summary>Lets a message go that <see cref="Next"/> returned.</summary>
+    /// <summary>Removes the message that <see cref="Next"/> returned.</summary>
     public void Consume(int bytes)
     {
         _buffer.AsSpan(bytes, _used - bytes).CopyTo(_buffer);

@@ -91,19 +91,10 @@ internal sealed class PacketCost : IDisposable
         var peer = Keep(
             new RtcPeerConnection(new RtcConfiguration { Certificate = _certificate }, Keep(_rtc.OpenPort()))
         );
-        var channel = peer.CreateDataChannel(
-            "motion",
-            new RtcDataChannelInit
-            {
-                Negotiated = true,
-                Id = 1,
-                Ordered = false,
-                MaxRetransmits = 0,
-            }
-        );
+        var channel = peer.Unreliable;
         var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        channel.Opened += _ => opened.TrySetResult();
-        channel.Message += (_, _, _) => Interlocked.Increment(ref _snapshots);
+        peer.ConnectionStateChanged += _ => opened.TrySetResult();
+        channel.Message += (_, _) => Interlocked.Increment(ref _snapshots);
         peer.SetLocalDescription(peer.CreateOffer());
         var offer = new Signal { Type = SignalType.Offer, Data = peer.LocalDescription!.Sdp };
         await SendAsync(socket, Envelope(Kind.Signal, offer.ToArray())).ConfigureAwait(false);
