@@ -136,7 +136,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     private static void Report(CompilationAnalysisContext context, Body[] all)
     {
         // Such as a project of tests, which is never sent.
-        if (!all.Any(body => Types(body.Owner).Any(GameReader.IsGameOrModule)))
+        if (!all.Any(body => Types(body.Owner).Any(Symbols.IsGameOrModule)))
         {
             return;
         }
@@ -148,7 +148,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             node is not IFieldSymbol
             && (
                 !candidates.Contains(node)
-                || GameReader.IsGameOrModule(node as INamedTypeSymbol)
+                || Symbols.IsGameOrModule(node as INamedTypeSymbol)
                 || IsCalledByClients(node)
             )
         );
@@ -162,7 +162,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
             if (
                 body is { HasInitializer: true, Node: ITypeSymbol }
-                && GameReader.Find(body.Owner, "ServerOnly") is not null
+                && Symbols.Find(body.Owner, "ServerOnly") is not null
             )
             {
                 Warn(Initializer, body.Owner.Locations[0], name);
@@ -192,7 +192,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
         }
 
-        foreach (var body in all.Where(body => GameReader.Find(body.Owner, "Effect") is not null))
+        foreach (var body in all.Where(body => Symbols.Find(body.Owner, "Effect") is not null))
         {
             foreach (var (used, location) in body.Uses.Where(use => IsTable(use.Member)))
             {
@@ -263,12 +263,12 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     }
 
     private static bool IsServerOnly(ISymbol symbol) =>
-        Types(symbol).Append(symbol).Any(one => GameReader.Find(one, "ServerOnly") is not null)
+        Types(symbol).Append(symbol).Any(one => Symbols.Find(one, "ServerOnly") is not null)
         || (symbol is IMethodSymbol method && method.Parameters.Any(one => one.Type.Name == "EffectContext"));
 
     private static bool IsServerRule(ISymbol symbol) =>
         symbol is IMethodSymbol method
-        && GameReader.IsGameOrModule(method.ContainingType)
+        && Symbols.IsGameOrModule(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
         && !HasFlag(method, "Predicted")
         && !IsSimulated(method);
@@ -308,34 +308,33 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         var fields = row
             .Constructors.SelectMany(constructor => constructor.Parameters)
             .Concat<ISymbol>(row.GetMembers());
-        return GameReader
+        return Symbols
                 .Find(row, "Table")
                 ?.NamedArguments.Any(one =>
                     one is { Key: "Private", Value.Value: true } or { Key: "Scope", Value.Value: not 0 }
                 ) == true
-            || fields.Any(field => (GameReader.Find(field, "Owner") ?? GameReader.Find(field, "Ranked")) is not null)
+            || fields.Any(field => (Symbols.Find(field, "Owner") ?? Symbols.Find(field, "Ranked")) is not null)
             || symbol
                 .ContainingType.GetMembers()
                 .OfType<IMethodSymbol>()
                 .Any(rule =>
-                    GameReader.Find(rule, "Visibility") is not null
+                    Symbols.Find(rule, "Visibility") is not null
                     && rule.Parameters.Any(one => SymbolEqualityComparer.Default.Equals(one.Type, row))
                 );
     }
 
     private static bool IsTable(ISymbol symbol) =>
-        GameReader.IsGameOrModule(symbol.ContainingType)
+        Symbols.IsGameOrModule(symbol.ContainingType)
         && ((symbol as IPropertySymbol)?.Type ?? (symbol as IMethodSymbol)?.ReturnType)
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
-        HasFlag(symbol, "Predicted") || IsSimulated(symbol) || GameReader.Find(symbol, "Query") is not null;
+        HasFlag(symbol, "Predicted") || IsSimulated(symbol) || Symbols.Find(symbol, "Query") is not null;
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 
     private static bool HasFlag(ISymbol reducer, string flag) =>
-        GameReader.Find(reducer, "Reducer")?.NamedArguments.Any(one => one.Key == flag && one.Value.Value is true)
-        == true;
+        Symbols.Find(reducer, "Reducer")?.NamedArguments.Any(one => one.Key == flag && one.Value.Value is true) == true;
 
     private static DiagnosticDescriptor Describe(
         string id,

@@ -208,7 +208,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
             || Nondeterminism.IsThought(method)
             || Nondeterminism.IsValidator(method)
-            || RuleAttributes.Any(name => GameReader.Find(method.AssociatedSymbol ?? method, name) is not null)
+            || RuleAttributes.Any(name => Symbols.Find(method.AssociatedSymbol ?? method, name) is not null)
             || (method.IsOverride && Nondeterminism.IsMotion(method.ContainingType))
         );
 

@@ -8,42 +8,11 @@ namespace Egregore.Generator;
 
 /// <summary>
 /// Completes a class derived from <c>Egregore.Game</c> or <c>Egregore.Module</c>: its records become tables, its
-/// methods reducers and queries (docs/guides/game.md). A declaration that it cannot honour is an error at its place.
+/// methods reducers and queries (docs/guides/game.md). An invalid declaration is reported as an error at its location.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class GameGenerator : IIncrementalGenerator
 {
-    private static readonly Dictionary<GameErrorKind, DiagnosticDescriptor> Descriptors = new()
-    {
-        [GameErrorKind.NotPartial] = Describe("EGGAME001", "A game or module is not partial"),
-        [GameErrorKind.OutsideOfGame] = Describe("EGGAME002", "A table or reducer outside of a game or module"),
-        [GameErrorKind.NoRecord] = Describe("EGGAME003", "A table that is no partial record of its fields"),
-        [GameErrorKind.Key] = Describe("EGGAME004", "A table without one key"),
-        [GameErrorKind.Type] = Describe("EGGAME005", "A type that cannot be stored or sent"),
-        [GameErrorKind.Default] = Describe("EGGAME006", "A default that cannot be stored or sent"),
-        [GameErrorKind.Reducer] = Describe("EGGAME007", "A method that cannot be a reducer"),
-        [GameErrorKind.Context] = Describe("EGGAME008", "A reducer without its context"),
-        [GameErrorKind.Taken] = Describe("EGGAME009", "A name that is taken"),
-        [GameErrorKind.Name] = Describe("EGGAME010", "A name that cannot be stored or sent"),
-        [GameErrorKind.Constructor] = Describe("EGGAME011", "A game that the server cannot make"),
-        [GameErrorKind.Schema] = Describe("EGGAME012", "A declaration that FlatBuffers refuses"),
-        [GameErrorKind.Query] = Describe("EGGAME013", "A method that cannot be a query"),
-        [GameErrorKind.Loop] = Describe("EGGAME014", "A reducer that cannot be a loop"),
-        [GameErrorKind.Smooth] = Describe("EGGAME015", "A field that cannot be interpolated"),
-        [GameErrorKind.Owner] = Describe("EGGAME016", "A field that cannot name a row's owner"),
-        [GameErrorKind.Visibility] = Describe("EGGAME017", "A method that cannot decide who sees a row"),
-        [GameErrorKind.Migration] = Describe("EGGAME018", "A method that cannot convert stored rows"),
-        [GameErrorKind.Room] = Describe("EGGAME040", "A method that cannot create or describe a room"),
-        [GameErrorKind.Effect] = Describe("EGGAME030", "A method that cannot be an effect"),
-        [GameErrorKind.EffectCallback] = Describe(
-            "EGGAME031",
-            "A method that cannot take the outcome of an effect or a task"
-        ),
-        [GameErrorKind.Scope] = Describe("EGGAME073", "A table that cannot be shared"),
-        [GameErrorKind.Ranked] = Describe("EGGAME074", "A field that cannot be ranked"),
-        [GameErrorKind.Body] = Describe("EGGAME086", "A rigid body or a contact method that cannot work"),
-    };
-
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
@@ -53,7 +22,7 @@ public sealed class GameGenerator : IIncrementalGenerator
                 (found, _) => Read(found)
             )
             .Where(game => game.Errors is not null);
-        // Errors name places, which move with every line that is written above them; the code does not.
+        // Errors have locations, which change with every edit above them. The model has none, so its code stays cached.
         var models = games.Select((game, _) => game.Game).Where(game => game is not null);
         context.RegisterSourceOutput(models, (output, game) =>
             output.AddSource(
@@ -62,12 +31,12 @@ public sealed class GameGenerator : IIncrementalGenerator
             )
         );
         context.RegisterSourceOutput(games.SelectMany((game, _) => game.Errors!), Report);
-        foreach (var attribute in GameReader.Declarations)
+        foreach (var attribute in Symbols.DeclaringAttributes)
         {
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
-        Check("Owner", GameReader.MisplacedOwner);
-        Check(GameReader.OnContact, symbol => Misplaced(symbol, "OnContact"));
+        Check("Owner", VisibilityReader.MisplacedOwner);
+        Check(BodyReader.OnContact, symbol => Misplaced(symbol, "OnContact"));
 
         void Check(string attribute, Func<ISymbol, GameError?> find) =>
             context.RegisterSourceOutput(
@@ -86,7 +55,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     {
         if (
             found.SemanticModel.GetDeclaredSymbol(found.Node) is not INamedTypeSymbol type
-            || !(GameReader.IsGame(type) || GameReader.IsModuleWithDeclarations(type))
+            || !(Symbols.IsGame(type) || Symbols.IsModuleWithDeclarations(type))
             // It registers its tables and reducers itself.
             || type.GetMembers("Register").Length > 0
             // A class may name its base in several of its parts.
@@ -100,7 +69,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     }
 
     private static GameError? Misplaced(ISymbol symbol, string attribute) =>
-        GameReader.IsGame(symbol.ContainingType) || GameReader.IsModule(symbol.ContainingType)
+        Symbols.IsGame(symbol.ContainingType) || Symbols.IsModule(symbol.ContainingType)
             ? null
             : new GameError(
                 GameErrorKind.OutsideOfGame,
@@ -109,8 +78,5 @@ public sealed class GameGenerator : IIncrementalGenerator
             );
 
     private static void Report(SourceProductionContext output, GameError error) =>
-        output.ReportDiagnostic(Diagnostic.Create(Descriptors[error.Kind], error.Place.ToLocation(), error.Message));
-
-    private static DiagnosticDescriptor Describe(string id, string title) =>
-        new(id, title, "{0}", "Egregore", DiagnosticSeverity.Error, isEnabledByDefault: true);
+        output.ReportDiagnostic(Diagnostic.Create(error.Kind.Descriptor, error.Place.ToLocation(), error.Message));
 }

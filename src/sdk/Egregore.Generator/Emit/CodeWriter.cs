@@ -57,7 +57,7 @@ internal sealed class CodeWriter
         Line(tail);
     }
 
-    /// <summary>The schema's own words, or else ours.</summary>
+    /// <summary>Writes the schema's documentation, or else a default.</summary>
     public void Summary(List<string> documentation, string fallback)
     {
         var text = documentation.Count == 0 ? fallback : Escape(string.Join(" ", documentation));
@@ -68,7 +68,7 @@ internal sealed class CodeWriter
 
     public static string Quote(string text) => "\"" + text.Replace("\\", "\\\\").Replace("\"", "\\\"") + "\"";
 
-    /// <summary>The same for several lines.</summary>
+    /// <summary>Returns a verbatim string literal.</summary>
     public static string QuoteLines(string text) => "@\"" + text.Replace("\"", "\"\"") + "\"";
 
     private static string Escape(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;");

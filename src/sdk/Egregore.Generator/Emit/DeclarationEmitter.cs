@@ -2,10 +2,10 @@ using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
 
-/// <summary>The files of C# that a declaration becomes.</summary>
+/// <summary>Chooses the emitters for a declaration.</summary>
 internal static class DeclarationEmitter
 {
-    /// <summary>Each with what follows the declaration's name in the file's.</summary>
+    /// <summary>Returns the code of each file, and the suffix of its name.</summary>
     public static (string Suffix, string Code)[] Emit(Declaration declaration) =>
         declaration switch
         {

@@ -22,7 +22,7 @@ internal static class DeclaredStruct
         EmitFields(code, type, value, 0);
     }
 
-    /// <summary>Makes a struct of the bytes from an offset on.</summary>
+    /// <summary>Returns an expression that reads a struct at an offset.</summary>
     public static string Read(StructDeclaration type, string bytes, int offset)
     {
         var fields = type.Fields.Select(field =>

@@ -3,8 +3,8 @@ using Egregore.Generator.Schema;
 namespace Egregore.Generator.Emit;
 
 /// <summary>
-/// Gives a type that exists already the form of a table. Most members belong to the interface alone, so that a game's
-/// code may use their names.
+/// Implements <c>IFlatTable</c> on a type that a game declares. Most members belong to the interface alone, so that a
+/// game's code may use their names.
 /// </summary>
 internal static class DeclaredTableEmitter
 {
@@ -14,7 +14,7 @@ internal static class DeclaredTableEmitter
     /// <param name="code">Receives the type.</param>
     /// <param name="table">Its table; <see cref="Declaration.Declared"/> names the type.</param>
     /// <param name="head">As in <c>partial record Coin</c>.</param>
-    /// <param name="emitMore">Writes what else the type gets.</param>
+    /// <param name="emitMore">Writes further members.</param>
     public static void Emit(CodeWriter code, TableDeclaration table, string head, Action emitMore)
     {
         var self = table.CSharp;
@@ -81,7 +81,7 @@ internal static class DeclaredTableEmitter
         code.Close();
     }
 
-    /// <summary>Copies what takes more than an expression: structs and vectors of them.</summary>
+    /// <summary>Reads structs and vectors of structs, which need statements.</summary>
     private static void EmitStructs(CodeWriter code, Field field)
     {
         if (field.Type.Declaration is StructDeclaration { Size: var size })

@@ -23,7 +23,7 @@ internal sealed class OwnNames
         }
         """;
 
-    /// <summary>For the example itself.</summary>
+    /// <summary>No reserved names; used to resolve the example.</summary>
     private static readonly OwnNames None = new();
 
     /// <summary>The names of this generator's code.</summary>
@@ -72,7 +72,7 @@ internal sealed class OwnNames
     /// <summary>Types that generated code uses, with their namespaces, and these namespaces.</summary>
     public HashSet<string> Outside { get; } = [];
 
-    /// <summary>What the types in a piece of code declare.</summary>
+    /// <summary>Returns the names of the members that a piece of code declares.</summary>
     public static IEnumerable<string> MembersOf(string code) =>
         CSharpSyntaxTree
             .ParseText(code)

@@ -37,7 +37,7 @@ internal static class RecordEmitter
         return code.ToString();
     }
 
-    /// <summary>Whether a C# expression for the field's presence is needed, and which.</summary>
+    /// <summary>Returns the C# condition under which a field is written.</summary>
     public static string Presence(Field field, string value)
     {
         var property = $"{value}.{field.Property}";
@@ -74,7 +74,7 @@ internal static class RecordEmitter
         return $"public {required}{name} {field.Property} {{ get; init; }}{(field.IsRequired ? "" : initial)}";
     }
 
-    /// <summary>What the schema says of a table, as a property.</summary>
+    /// <summary>Writes the property that describes the table's schema.</summary>
     public static void EmitSchema(CodeWriter code, TableDeclaration table)
     {
         code.Line("/// <inheritdoc/>");
@@ -162,7 +162,7 @@ internal static class RecordEmitter
         code.Close();
     }
 
-    /// <summary>Adds up in <c>size</c> what the table needs at most.</summary>
+    /// <summary>Writes statements that sum the table's largest size in <c>size</c>.</summary>
     public static void EmitSizeBody(CodeWriter code, TableDeclaration table, List<Field> fields)
     {
         var inline = fields.Sum(f => f.Type.InlineSize + (f.Type.Kind == TypeKind.Union ? 1 : 0));
@@ -196,7 +196,7 @@ internal static class RecordEmitter
         static string Span(string name) => $"{name}.AsSpan()";
     }
 
-    /// <summary>Equality by value, what vectors hold included.</summary>
+    /// <summary>Writes equality by value, including the elements of vectors.</summary>
     public static void EmitEquality(CodeWriter code, TableDeclaration table, List<Field> fields)
     {
         code.Line();

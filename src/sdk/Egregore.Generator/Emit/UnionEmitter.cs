@@ -3,8 +3,8 @@ using Egregore.Generator.Schema;
 namespace Egregore.Generator.Emit;
 
 /// <summary>
-/// Writes a union: an enum of tags, a record for the object form with one factory a member, and the parts that tables
-/// embed. On the wire it is a <c>ubyte</c> tag in the slot before the member's offset.
+/// Writes a union: an enum of tags, a record for the object form with a factory for each member, and the parts that
+/// tables embed. On the wire it is a <c>ubyte</c> tag in the slot before the member's offset.
 /// </summary>
 internal static class UnionEmitter
 {
@@ -76,7 +76,7 @@ internal static class UnionEmitter
         }
     }
 
-    /// <summary>The tag, and one reader a member.</summary>
+    /// <summary>Writes the tag's property, and a reader for each member.</summary>
     public static void EmitViewProperties(CodeWriter code, Field field)
     {
         var union = (UnionDeclaration)field.Type.Declaration!;
@@ -98,7 +98,7 @@ internal static class UnionEmitter
         }
     }
 
-    /// <summary>The object form's value from a view.</summary>
+    /// <summary>Returns an expression that converts a view's union to a record.</summary>
     public static string FromView(Field field)
     {
         var union = (UnionDeclaration)field.Type.Declaration!;

@@ -81,7 +81,7 @@ internal static class ViewEmitter
         return code.ToString();
     }
 
-    /// <summary>What a view has for a field.</summary>
+    /// <summary>Returns a view's members for one field.</summary>
     public static string EmitProperty(Field field)
     {
         var code = new CodeWriter();

@@ -3,7 +3,7 @@ using Egregore.Generator.Schema;
 namespace Egregore.Generator.Emit;
 
 /// <summary>
-/// Writes the code that writes a table: inline fields by falling alignment, then what they refer to, by id.
+/// Writes the code that writes a table: inline fields by descending alignment, then what they refer to, by id.
 /// </summary>
 internal static class WriteEmitter
 {

@@ -16,7 +16,7 @@ internal static class ArgumentChecks
                     parameter.Type,
                     "args." + propertyOf(parameter.Name),
                     parameter.Name,
-                    GameReader.Find(parameter, "AllowNonFinite") is not null
+                    Symbols.Find(parameter, "AllowNonFinite") is not null
                 )
             )
         );

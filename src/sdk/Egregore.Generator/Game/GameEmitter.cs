@@ -3,7 +3,7 @@ using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>Writes a game's other half: tables, calls, and the registration of both.</summary>
+/// <summary>Writes the generated part of a game's class: its tables, its calls, and their registration.</summary>
 internal static partial class GameEmitter
 {
     private const string Sdk = "global::Egregore.";
@@ -202,7 +202,7 @@ internal static partial class GameEmitter
             {
                 var onContact = table.OnContact.Length > 0 ? $"(ctx, r, c) => @{table.OnContact}(ctx, r, c)" : "null";
                 code.Line(
-                    $"{GameReader.BodyTables}.Add(_tableOf{table.Property}, static row => row.{table.Body}, "
+                    $"{BodyReader.BodyTables}.Add(_tableOf{table.Property}, static row => row.{table.Body}, "
                         + $"static (row, body) => row with {{ {table.Body} = body }}, {onContact});"
                 );
             }
@@ -254,7 +254,7 @@ internal static partial class GameEmitter
         code.Close();
     }
 
-    /// <summary>The calls on a table's definition that say how to take over its stored rows.</summary>
+    /// <summary>The calls on a table's definition that say how to migrate its stored rows.</summary>
     private static string MigrationsOf(TableModel table, GameModel game, Dictionary<string, TableDeclaration> tables)
     {
         var names = string.Join(", ", table.EarlierNames.Select(CodeWriter.Quote));
@@ -317,7 +317,7 @@ internal static partial class GameEmitter
     }
 
     /// <summary>
-    /// The least that lets code around a table with an error compile, so that the build names this error alone.
+    /// Writes a stub for an invalid table, so that its error causes no further ones.
     /// </summary>
     private static void EmitUnsound(CodeWriter code, string record, string type)
     {

@@ -3,90 +3,48 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>
-/// What is wrong with a game's declaration; each value is one diagnostic id (docs/guides/game.md lists them).
-/// </summary>
-internal enum GameErrorKind
+/// <summary>The diagnostics of a game's declarations. docs/guides/game.md lists them.</summary>
+internal sealed class GameErrorKind(string id, string title)
 {
-    /// <summary>EGGAME001: the build cannot add to the class.</summary>
-    NotPartial = 1,
+    public static readonly GameErrorKind NotPartial = new("EGGAME001", "A game or module is not partial");
+    public static readonly GameErrorKind OutsideOfGame = new(
+        "EGGAME002",
+        "A table or reducer outside of a game or module"
+    );
+    public static readonly GameErrorKind NoRecord = new("EGGAME003", "A table that is not a partial positional record");
+    public static readonly GameErrorKind Key = new("EGGAME004", "A table without exactly one valid key");
+    public static readonly GameErrorKind Type = new("EGGAME005", "A type that cannot be stored or sent");
+    public static readonly GameErrorKind Default = new("EGGAME006", "A default that cannot be stored or sent");
+    public static readonly GameErrorKind Reducer = new("EGGAME007", "A method that cannot be a reducer");
+    public static readonly GameErrorKind Context = new("EGGAME008", "A reducer without its context");
+    public static readonly GameErrorKind Taken = new("EGGAME009", "A name that is taken");
+    public static readonly GameErrorKind Name = new("EGGAME010", "A name that cannot be stored or sent");
+    public static readonly GameErrorKind Constructor = new("EGGAME011", "A game that the server cannot instantiate");
+    public static readonly GameErrorKind Schema = new("EGGAME012", "A declaration that FlatBuffers refuses");
+    public static readonly GameErrorKind Query = new("EGGAME013", "A method that cannot be a query");
+    public static readonly GameErrorKind Loop = new("EGGAME014", "A reducer that cannot be a loop");
+    public static readonly GameErrorKind Smooth = new("EGGAME015", "A field that cannot be interpolated");
+    public static readonly GameErrorKind Owner = new("EGGAME016", "A field that cannot name a row's owner");
+    public static readonly GameErrorKind Visibility = new("EGGAME017", "A method that cannot decide who sees a row");
+    public static readonly GameErrorKind Migration = new("EGGAME018", "A method that cannot convert stored rows");
+    public static readonly GameErrorKind Effect = new("EGGAME030", "A method that cannot be an effect");
+    public static readonly GameErrorKind EffectCallback = new(
+        "EGGAME031",
+        "A method that cannot take the outcome of an effect or a task"
+    );
+    public static readonly GameErrorKind Room = new("EGGAME040", "A method that cannot create or describe a room");
+    public static readonly GameErrorKind Scope = new("EGGAME073", "A table that cannot be shared");
+    public static readonly GameErrorKind Ranked = new("EGGAME074", "A field that cannot be ranked");
+    public static readonly GameErrorKind Body = new("EGGAME086", "A rigid body or a contact method that cannot work");
 
-    /// <summary>EGGAME002: a table, reducer or query that no game has.</summary>
-    OutsideOfGame = 2,
-
-    /// <summary>EGGAME003: a table is a partial record whose parameters are the fields.</summary>
-    NoRecord = 3,
-
-    /// <summary>EGGAME004: a row has one key.</summary>
-    Key = 4,
-
-    /// <summary>EGGAME005: a type that rows and arguments cannot have.</summary>
-    Type = 5,
-
-    /// <summary>EGGAME006: a default that rows and arguments cannot have.</summary>
-    Default = 6,
-
-    /// <summary>EGGAME007: a method that cannot be a reducer.</summary>
-    Reducer = 7,
-
-    /// <summary>EGGAME008: the first parameter of a reducer is its context.</summary>
-    Context = 8,
-
-    /// <summary>EGGAME009: a name that is taken.</summary>
-    Taken = 9,
-
-    /// <summary>EGGAME010: a name that a world or a schema cannot have.</summary>
-    Name = 10,
-
-    /// <summary>EGGAME011: the server cannot make the game.</summary>
-    Constructor = 11,
-
-    /// <summary>EGGAME012: FlatBuffers refuses it.</summary>
-    Schema = 12,
-
-    /// <summary>EGGAME013: a method that cannot be a query.</summary>
-    Query = 13,
-
-    /// <summary>EGGAME014: a reducer that cannot be a loop.</summary>
-    Loop = 14,
-
-    /// <summary>EGGAME015: a field that cannot be interpolated.</summary>
-    Smooth = 15,
-
-    /// <summary>EGGAME016: a field that cannot name a row's owner.</summary>
-    Owner = 16,
-
-    /// <summary>EGGAME017: a method that cannot decide who sees a row.</summary>
-    Visibility = 17,
-
-    /// <summary>EGGAME018: a method that cannot convert stored rows.</summary>
-    Migration = 18,
-
-    /// <summary>EGGAME030: a method that cannot be an effect.</summary>
-    Effect = 30,
-
-    /// <summary>EGGAME031: a method that cannot take an effect's outcome.</summary>
-    EffectCallback = 31,
-
-    /// <summary>EGGAME040: a method that cannot create or describe a room.</summary>
-    Room = 40,
-
-    /// <summary>EGGAME073: a table that cannot be shared.</summary>
-    Scope = 73,
-
-    /// <summary>EGGAME074: a field that cannot be ranked.</summary>
-    Ranked = 74,
-
-    /// <summary>
-    /// EGGAME086: a table that cannot hold rigid bodies, or a method that cannot take their contacts.
-    /// </summary>
-    Body = 86,
+    public DiagnosticDescriptor Descriptor { get; } =
+        new(id, title, "{0}", "Egregore", DiagnosticSeverity.Error, isEnabledByDefault: true);
 }
 
-/// <summary>An error with its place; equal by value.</summary>
+/// <summary>An error with its location; equal by value.</summary>
 internal sealed record GameError(GameErrorKind Kind, Place Place, string Message);
 
-/// <summary>A place in a file of C#; equal by value, unlike the compiler's.</summary>
+/// <summary>A location in a C# file. Unlike the compiler's, it is equal by value.</summary>
 internal sealed record Place(string Path, TextSpan Span, LinePositionSpan Lines)
 {
     public static Place Of(ISymbol symbol) => Of(symbol.Locations[0]);

@@ -1,15 +1,15 @@
 namespace Egregore.Generator.Game;
 
-/// <summary>What a game's class declares; equal by value, without places in files.</summary>
-/// <param name="Namespace">Of the class, or empty.</param>
-/// <param name="Heads">The class's declaration, as in <c>partial class CoinRush</c>, behind those of the types that it
-/// stands in.</param>
-/// <param name="FullName">With its namespace.</param>
+/// <summary>What a game's class declares; equal by value, without source locations.</summary>
+/// <param name="Namespace">The class's namespace, or empty.</param>
+/// <param name="Heads">The class's declaration, as in <c>partial class CoinRush</c>, after those of its containing
+/// types.</param>
+/// <param name="FullName">The class's name with its namespace.</param>
 /// <param name="Schema">Its rows and arguments as a FlatBuffers schema.</param>
-/// <param name="Types">What the schema's declarations are in C#.</param>
+/// <param name="Types">The C# types of the schema's declarations.</param>
 /// <param name="Tables">Its tables; those with an error are not in the schema.</param>
 /// <param name="Reducers">Its reducers; none is in the schema if that has an error.</param>
-/// <param name="Queries">Its queries; the same.</param>
+/// <param name="Queries">Its queries; none is in the schema if that has an error.</param>
 internal sealed record GameModel(
     string Namespace,
     ValueList<string> Heads,
@@ -43,8 +43,8 @@ internal sealed record GameModel(
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
 
-/// <param name="Name">In the schema.</param>
-/// <param name="CSharp">As generated code writes it.</param>
+/// <param name="Name">Its name in the schema.</param>
+/// <param name="CSharp">Its full name in generated code.</param>
 /// <param name="Members">In the order of the schema's fields, or of an enum's values.</param>
 internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberModel> Members)
 {
@@ -52,7 +52,7 @@ internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberMod
     public bool IsFlags { get; init; }
 }
 
-/// <param name="Name">In C#.</param>
+/// <param name="Name">Its name in C#.</param>
 /// <param name="IsNullable">Whether it may be null.</param>
 internal sealed record MemberModel(string Name, bool IsNullable)
 {
@@ -69,12 +69,12 @@ internal sealed record MemberModel(string Name, bool IsNullable)
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as generated code writes it.</param>
 /// <param name="Property">The game's property that opens the table.</param>
-/// <param name="Name">In the world.</param>
-/// <param name="Key">The field that names a row.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
+/// <param name="Key">The key field.</param>
 /// <param name="KeyType">Its type.</param>
-/// <param name="Cell">The member that says where a row is; empty: none.</param>
+/// <param name="Cell">The member that holds a row's cell; empty if there is none.</param>
 /// <param name="IsPrivate">Whether no player sees it.</param>
-/// <param name="Indexes">By which rows are found, too.</param>
+/// <param name="Indexes">Its secondary indexes.</param>
 internal sealed record TableModel(
     string Record,
     string CSharp,
@@ -126,7 +126,7 @@ internal sealed record TableModel(
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as generated code writes it.</param>
-/// <param name="Name">In the world.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="IsHeldBack">Whether a rollback client plays it only once its tick is confirmed.</param>
 internal sealed record EventModel(string Record, string CSharp, string Name, bool IsHeldBack);
 
@@ -134,26 +134,26 @@ internal sealed record EventModel(string Record, string CSharp, string Name, boo
 /// <param name="CSharp">The record as generated code writes it.</param>
 internal sealed record RecordModel(string Record, string CSharp);
 
-/// <param name="Name">In the world.</param>
-/// <param name="Member">The field, or what is calculated from fields.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
+/// <param name="Member">The field or computed property.</param>
 /// <param name="Type">Its type.</param>
-/// <param name="Cast">As in <c>(int)</c>, where it is kept as another type; else empty.</param>
+/// <param name="Cast">A cast such as <c>(int)</c> if it is stored as another type; otherwise empty.</param>
 internal sealed record IndexModel(string Name, string Member, string Type, string Cast);
 
-/// <param name="Name">In the world.</param>
-/// <param name="Member">The field, or what is calculated from fields.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
+/// <param name="Member">The field or computed property.</param>
 /// <param name="IsAscending">Whether the lowest score is the best.</param>
-/// <param name="Per">The member whose values each have their own ranking; empty: none.</param>
+/// <param name="Per">The member whose values each have their own ranking; empty if there is none.</param>
 /// <param name="PerType">Its type.</param>
 internal sealed record RankingModel(string Name, string Member, bool IsAscending, string Per, string PerType);
 
 /// <param name="Method">The game's method.</param>
-/// <param name="Name">In the world.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="Arguments">The name of its arguments' table.</param>
-/// <param name="IsPredicted">Whether players' machines run it ahead.</param>
+/// <param name="IsPredicted">Whether clients predict it.</param>
 /// <param name="IsInternal">Whether players may not call it.</param>
 /// <param name="IsPublic">Whether its call can be public: its parameters' types are.</param>
-/// <param name="Parameters">Behind the context.</param>
+/// <param name="Parameters">The parameters after the context.</param>
 /// <param name="Checks">See <see cref="ArgumentChecks.Of"/>.</param>
 internal sealed record ReducerModel(
     string Method,
@@ -175,7 +175,7 @@ internal sealed record ReducerModel(
     /// <summary>Whether other services may call it.</summary>
     public bool IsWebhook { get; init; }
 
-    /// <summary>The role that a calling player needs; null: none.</summary>
+    /// <summary>The role that a calling player needs; null if there is none.</summary>
     public string? Role { get; init; }
 
     /// <summary>The table that holds the return value; null for a void reducer.</summary>
@@ -186,11 +186,11 @@ internal sealed record ReducerModel(
 }
 
 /// <param name="Method">The game's method.</param>
-/// <param name="Name">In the world.</param>
+/// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="Arguments">The name of its arguments' table.</param>
-/// <param name="Result">The name of the table with what it gives.</param>
-/// <param name="ResultType">The type of that.</param>
-/// <param name="Parameters">All of them.</param>
+/// <param name="Result">The name of the table that holds its result.</param>
+/// <param name="ResultType">The result's type.</param>
+/// <param name="Parameters">The method's parameters.</param>
 internal sealed record QueryModel(
     string Method,
     string Name,
@@ -200,7 +200,7 @@ internal sealed record QueryModel(
     ValueList<ParameterModel> Parameters
 );
 
-/// <param name="Name">As code writes it.</param>
-/// <param name="Type">With a <c>?</c> where it may be null.</param>
+/// <param name="Name">Its name in generated code.</param>
+/// <param name="Type">Its type, with <c>?</c> if it is nullable.</param>
 /// <param name="HasDefault">Whether a caller may leave it out.</param>
 internal sealed record ParameterModel(string Name, string Type, bool HasDefault);

@@ -6,10 +6,10 @@ namespace Egregore.Generator.Game;
 /// <summary>How names in a game's code become names of tables, reducers and fields.</summary>
 internal static class GameNames
 {
-    /// <summary>Most letters of a table's or reducer's name in a world.</summary>
+    /// <summary>The longest registered name of a table or reducer.</summary>
     public const int LengthMax = 48;
 
-    /// <summary>What the engine itself registers with each game.</summary>
+    /// <summary>The names that the engine registers in every game.</summary>
     public static readonly string[] OfEngine =
     [
         "kept_places",
@@ -27,7 +27,7 @@ internal static class GameNames
         "kept_spectators",
     ];
 
-    private static readonly string[] Hissing = ["s", "x", "z", "ch", "sh"];
+    private static readonly string[] SibilantEndings = ["s", "x", "z", "ch", "sh"];
 
     /// <summary><c>HighScores</c> becomes <c>high_scores</c>, and <c>HTTPPort</c> <c>http_port</c>.</summary>
     public static string Snake(string name)
@@ -55,7 +55,7 @@ internal static class GameNames
     public static string Plural(string name)
     {
         var lower = name.ToLowerInvariant();
-        if (Hissing.Any(end => lower.EndsWith(end, StringComparison.Ordinal)))
+        if (SibilantEndings.Any(end => lower.EndsWith(end, StringComparison.Ordinal)))
         {
             return name + "es";
         }
@@ -67,7 +67,7 @@ internal static class GameNames
             : name + "s";
     }
 
-    /// <summary>Why a name cannot be a field's, a table's or a reducer's; null: it can.</summary>
+    /// <summary>Returns why a name is invalid for a field, table or reducer; null if it is valid.</summary>
     public static string? Refusal(string name) =>
         !SyntaxFacts.IsValidIdentifier(name)
         || !name.All(c => c is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z') or (>= '0' and <= '9'))

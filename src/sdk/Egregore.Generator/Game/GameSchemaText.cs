@@ -3,7 +3,7 @@ using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>The schema of a game as it grows, and where in the game's code each line comes from.</summary>
+/// <summary>Builds a game's schema, and records the source location of each line.</summary>
 internal sealed class GameSchemaText
 {
     private readonly StringBuilder _text = new();
@@ -21,7 +21,7 @@ internal sealed class GameSchemaText
         _places.AddRange(other._places);
     }
 
-    /// <summary>What FlatBuffers has against it, or null.</summary>
+    /// <summary>Returns the first error in the schema, or null.</summary>
     public GameError? Check()
     {
         try

@@ -6,7 +6,7 @@ using TypeKind = Microsoft.CodeAnalysis.TypeKind;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>What C#'s types are in a schema; declares the enums and structs among them once.</summary>
+/// <summary>Maps C# types to schema types, and declares each enum and struct once.</summary>
 internal sealed class GameTypes(List<GameError> errors)
 {
     public const string Allowed =
@@ -19,15 +19,15 @@ internal sealed class GameTypes(List<GameError> errors)
     private readonly Dictionary<ISymbol, string?> _names = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<string, ISymbol> _taken = [];
 
-    /// <summary>The enums and structs, each behind what it needs.</summary>
+    /// <summary>The enums and structs, each after those that it uses.</summary>
     public GameSchemaText Schema { get; } = new();
 
     public List<TypeModel> Types { get; } = [];
 
-    /// <summary>As generated code writes a type.</summary>
+    /// <summary>Returns a type's full name for generated code.</summary>
     public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
 
-    /// <summary>Takes a name in the schema; false: another declaration has it, and that is an error.</summary>
+    /// <summary>Reserves a name in the schema. Returns false after reporting a duplicate.</summary>
     public bool TryTake(string name, ISymbol symbol, Place place)
     {
         if (!_taken.TryGetValue(name, out var other))
@@ -46,7 +46,7 @@ internal sealed class GameTypes(List<GameError> errors)
         return false;
     }
 
-    /// <summary>A field of a row, or a parameter, as the schema writes it; null: there is an error.</summary>
+    /// <summary>Returns the schema's line for a field or parameter; null after an error.</summary>
     public string? Field(IParameterSymbol parameter, out MemberModel member)
     {
         var place = Place.Of(parameter);
@@ -85,7 +85,7 @@ internal sealed class GameTypes(List<GameError> errors)
         return $"{GameNames.Snake(parameter.Name)}: {name}{value};";
     }
 
-    /// <summary>What a query gives, as the schema writes it; null: there is an error.</summary>
+    /// <summary>Returns the schema's line for a return value; null after an error.</summary>
     public string? Answer(IMethodSymbol query, ITypeSymbol written, out MemberModel member)
     {
         (var type, var isNullable) = Unwrap(written);
@@ -97,7 +97,7 @@ internal sealed class GameTypes(List<GameError> errors)
 
     private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
 
-    /// <summary>The name in the schema; null: there is an error.</summary>
+    /// <summary>Returns a type's name in the schema; null after an error.</summary>
     private string? NameOf(ITypeSymbol written, ITypeSymbol type, bool isNullable, Place place)
     {
         if (NameOf(type, place) is { } name && !(isNullable && (name == "string" || name[0] == '[')))
@@ -165,7 +165,7 @@ internal sealed class GameTypes(List<GameError> errors)
         {
             return null;
         }
-        // FlatBuffers wants them to rise, each number once.
+        // FlatBuffers requires distinct values in ascending order.
         var values = type.GetMembers()
             .OfType<IFieldSymbol>()
             .Where(value => value.HasConstantValue)
@@ -181,7 +181,7 @@ internal sealed class GameTypes(List<GameError> errors)
         // Stored values read as the first name of their number, so a later alias does not excuse a new first name.
         var members = values.Select(same => new MemberModel(same.First().Name, false)
         {
-            RenamedFrom = string.Join(",", same.Select(GameReader.RenamedFrom).Where(names => names.Length > 0)),
+            RenamedFrom = string.Join(",", same.Select(Symbols.RenamedFrom).Where(names => names.Length > 0)),
         });
         Types.Add(
             new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members))
@@ -224,7 +224,7 @@ internal sealed class GameTypes(List<GameError> errors)
             false
         )
         {
-            RenamedFrom = GameReader.RenamedFrom(field),
+            RenamedFrom = Symbols.RenamedFrom(field),
         });
         Types.Add(new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members)));
         return _names[type] = type.Name;
@@ -234,8 +234,7 @@ internal sealed class GameTypes(List<GameError> errors)
         type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, place) : null;
 
     /// <summary>
-    /// The parameters that make a struct, each also a property of it: those of a readonly record struct. Empty: it is
-    /// none.
+    /// Returns the positional parameters of a readonly record struct; empty for any other type.
     /// </summary>
     public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
     {

@@ -195,7 +195,7 @@ internal sealed class Mutations(Compilation compilation)
             ),
             // A computed property may return a new object.
             IPropertyReferenceOperation { Property: { IsIndexer: false } property }
-                when !GameReader.IsAutomatic(property) => null,
+                when !Symbols.IsAutomatic(property) => null,
             _ => SourceOf(ContainerOf(value)),
         };
 

@@ -201,8 +201,8 @@ internal static class Nondeterminism
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type) || IsNpcKind(type))
-        && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
+        && (member.IsStatic || Symbols.IsGameOrModule(type) || IsMotion(type) || IsNpcKind(type))
+        && (member is IFieldSymbol || (member is IPropertySymbol property && Symbols.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: false, IsConst: false } or IPropertySymbol { SetMethod.IsInitOnly: false };

@@ -5,7 +5,7 @@ namespace Egregore.Generator.Schema;
 
 /// <summary>
 /// Gives everything in a schema its name in C#. FlatBuffers reserves next to no names; C# and the generated code do. A
-/// name that one of them needs gets <c>Value</c> behind it, and a word of C# an <c>@</c> before it.
+/// name that one of them needs gets <c>Value</c> appended, and a C# keyword an <c>@</c> before it.
 /// </summary>
 internal sealed class CSharpNames(OwnNames own)
 {
@@ -48,13 +48,13 @@ internal sealed class CSharpNames(OwnNames own)
         "Clone",
     ];
 
-    /// <summary>A name as code writes it. Every word of C#, today's and later ones, is in lower case.</summary>
+    /// <summary>A name as code writes it. Only lower-case names can be keywords, now or in future.</summary>
     public static string Identifier(string name) => name.Any(char.IsUpper) ? name : "@" + name;
 
     /// <summary>A name with dots, as code writes it.</summary>
     public static string Dotted(string name) => string.Join(".", name.Split('.').Select(Identifier));
 
-    /// <summary>Names types, and those that come with them.</summary>
+    /// <summary>Names the types, including their views and tag enums.</summary>
     public void NameTypes(SchemaFile file)
     {
         var taken = new HashSet<string>(own.Outside);
@@ -71,7 +71,7 @@ internal sealed class CSharpNames(OwnNames own)
             var members = MembersOf(declaration);
             declaration.TypeName = declaration.Name;
             while (
-                // No code around a type of this name could say var any more, and not the generated code either.
+                // A type with this name would break every use of var, also in generated code.
                 declaration.TypeName == "var"
                 || members.Contains(declaration.TypeName)
                 || taken.Contains(declaration.FullTypeName)
@@ -118,7 +118,7 @@ internal sealed class CSharpNames(OwnNames own)
         }
     }
 
-    /// <summary>Names a union's members: values of its enum, and what makes a value of the union.</summary>
+    /// <summary>Names a union's members: the values of its enum, and its factory methods.</summary>
     public void NameMembers(UnionDeclaration union)
     {
         var taken = new HashSet<string>([.. MembersOf(union), "Clone", "None", OfEnums, union.TypeName]);
@@ -138,8 +138,8 @@ internal sealed class CSharpNames(OwnNames own)
     }
 
     /// <summary>
-    /// Names the fields of a struct, or those of a table by rising id: a field that a later version of the schema adds
-    /// leaves the older ones their names.
+    /// Names the fields of a struct, or those of a table by ascending id: a field that a later version of the schema
+    /// adds leaves the older ones their names.
     /// </summary>
     public void NameFields(Declaration owner, List<Field> fields)
     {
@@ -178,7 +178,7 @@ internal sealed class CSharpNames(OwnNames own)
         }
     }
 
-    /// <summary>All that a field becomes: in a view its text, its presence, its union's members.</summary>
+    /// <summary>The names of all properties that are generated for a field.</summary>
     private static IEnumerable<string> PropertiesOf(Declaration owner, Field field) =>
         owner is TableDeclaration
             ? [field.Property, .. OwnNames.MembersOf($"struct View {{ {ViewEmitter.EmitProperty(field)} }}")]
@@ -197,7 +197,7 @@ internal sealed class CSharpNames(OwnNames own)
     private static string ParentOf(string space) =>
         space.Contains('.') ? space.Substring(0, space.LastIndexOf('.')) : "";
 
-    /// <summary>What the type declares for itself; a type cannot be named as one of its members.</summary>
+    /// <summary>The generated members of a type, whose names the type itself cannot have.</summary>
     private IEnumerable<string> MembersOf(Declaration declaration) =>
         declaration switch
         {

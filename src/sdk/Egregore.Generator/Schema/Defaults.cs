@@ -155,7 +155,7 @@ internal static class Defaults
             : (sign + digits, sign + digits + (isFloat ? "f" : "d"));
     }
 
-    /// <summary>As C writes it, such as <c>0x1.8p1</c> for 3; null: it is something else.</summary>
+    /// <summary>Parses a hexadecimal float, such as <c>0x1.8p1</c> for 3; null for other text.</summary>
     private static double? ParseHexReal(string text)
     {
         var match = Regex.Match(text.ToLowerInvariant(), @"^0x(?=\.?[0-9a-f])([0-9a-f]*)\.?([0-9a-f]*)p([-+]?[0-9]+)$");

@@ -6,7 +6,7 @@ internal enum SchemaErrorKind
     /// <summary>EGFB001: the text is not a FlatBuffers schema.</summary>
     Syntax = 1,
 
-    /// <summary>EGFB002: FlatBuffers has it, this generator does not.</summary>
+    /// <summary>EGFB002: a feature of FlatBuffers that this generator does not support.</summary>
     Unsupported = 2,
 
     /// <summary>EGFB003: a name that no declaration in the file has.</summary>
@@ -18,19 +18,19 @@ internal enum SchemaErrorKind
     Invalid = 4,
 }
 
-/// <summary>A place in a schema file; both numbers count from 0.</summary>
+/// <summary>A position in a schema file; both numbers count from 0.</summary>
 internal readonly struct SchemaPosition(int line, int column)
 {
     public int Line { get; } = line;
 
     public int Column { get; } = column;
 
-    /// <summary>Of two places the one further down.</summary>
+    /// <summary>Returns the later of two positions.</summary>
     public static SchemaPosition Later(SchemaPosition one, SchemaPosition other) =>
         (one.Line, one.Column).CompareTo((other.Line, other.Column)) > 0 ? one : other;
 }
 
-/// <summary>Ends the reading of one schema file; becomes one build error at its place.</summary>
+/// <summary>Ends the reading of one schema file; becomes one build error at its position.</summary>
 internal sealed class SchemaException(SchemaErrorKind kind, SchemaPosition position, string message)
     : Exception(message)
 {

@@ -120,7 +120,7 @@ internal sealed class EnumValue
     public List<string> Documentation { get; set; } = [];
 }
 
-/// <summary>A union: a hidden <c>ubyte</c> enum with one value a member table, and the member itself.</summary>
+/// <summary>A union: a hidden <c>ubyte</c> enum with one value for each member table, and the member itself.</summary>
 internal sealed class UnionDeclaration : Declaration
 {
     public List<UnionMember> Members { get; } = [];
@@ -173,7 +173,7 @@ internal sealed class TableDeclaration : Declaration
     /// <summary>In the order of ids.</summary>
     public List<Field> Fields { get; set; } = [];
 
-    /// <summary>Those that are still written.</summary>
+    /// <summary>The fields that are not deprecated.</summary>
     public List<Field> LiveFields => [.. Fields.Where(declared => !declared.IsDeprecated)];
 
     /// <summary>How many vtable slots the schema names.</summary>
@@ -211,13 +211,13 @@ internal sealed class TypeReference
 
     public Declaration? Declaration { get; set; }
 
-    /// <summary>What a vector holds.</summary>
+    /// <summary>The element type of a vector.</summary>
     public TypeReference? Element { get; set; }
 
     public bool IsBytes =>
         Kind == TypeKind.Vector && Element!.Kind == TypeKind.Scalar && Element.Scalar!.Name == "ubyte";
 
-    /// <summary>Bytes it takes where it stands: a scalar's or struct's own, an offset's otherwise.</summary>
+    /// <summary>Its inline size in bytes: that of the scalar or struct, or else of an offset.</summary>
     public int InlineSize =>
         Kind switch
         {
@@ -229,7 +229,7 @@ internal sealed class TypeReference
 
     public int Alignment => Kind == TypeKind.Struct ? ((StructDeclaration)Declaration!).Alignment : InlineSize;
 
-    /// <summary>The value type's name in C#, for kinds that stand inline.</summary>
+    /// <summary>The value type's name in C#, for inline types.</summary>
     public string CSharp =>
         Kind switch
         {

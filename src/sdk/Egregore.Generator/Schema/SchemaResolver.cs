@@ -17,7 +17,7 @@ internal sealed class SchemaResolver
         _names = names;
     }
 
-    /// <param name="file">As it was read; becomes the result.</param>
+    /// <param name="file">The parsed schema, which is resolved in place.</param>
     /// <param name="own">Names that generated code needs for itself.</param>
     public static SchemaFile Resolve(SchemaFile file, OwnNames own)
     {

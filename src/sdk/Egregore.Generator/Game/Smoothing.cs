@@ -1,70 +1,24 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-/// <content>Game loops, events and smoothed fields.</content>
-internal sealed partial class GameReader
+/// <summary>Writes the code that interpolates the <c>[Smooth]</c> fields of a table.</summary>
+internal static class Smoothing
 {
-    private const int EveryMsMin = 10;
-    private const int EveryMsMax = 86_400_000;
-
-    private readonly List<EventModel> _events = [];
-
-    /// <summary>A loop's period in milliseconds; 0 if the reducer is not a loop, or has an error.</summary>
-    private int PeriodOf(IMethodSymbol method, AttributeData attribute)
-    {
-        if (Argument(attribute, "EveryMs") is not int period)
-        {
-            return 0;
-        }
-        var problem =
-            period is < EveryMsMin or > EveryMsMax ? $"EveryMs is {period}; it must be {EveryMsMin} to {EveryMsMax}"
-            : method.Parameters.Length > 1 ? $"a loop has no caller: declare it as {method.Name}(ReducerContext ctx)"
-            : !method.ReturnsVoid ? "a loop has no caller to return a value to: declare it as void"
-            : Argument(attribute, "Predicted") is true ? "a loop runs on the server only: remove Predicted"
-            : null;
-        if (problem is null)
-        {
-            return period;
-        }
-        Fail(GameErrorKind.Loop, method, problem);
-        return 0;
-    }
-
-    private void ReadEvent(INamedTypeSymbol record)
-    {
-        if (FieldsOf(record) is not { } fields)
-        {
-            Fail(GameErrorKind.NoRecord, record, $"declare the event as 'partial record {record.Name}(...);'");
-            return;
-        }
-        CheckMembers(record, fields, "sent");
-        if (
-            TryTake(record.Name, record, "event")
-            && Describe(record.Name, record, fields, out var members) is { } schema
-        )
-        {
-            _schema.Add(schema);
-            _types.Types.Add(new TypeModel(record.Name, GameTypes.CSharp(record), new ValueList<MemberModel>(members)));
-        }
-        var isHeldBack = Find(record, "Event")!
-            .NamedArguments.Any(one => one is { Key: "Confirmed", Value.Value: true });
-        _events.Add(new EventModel(record.Name, GameTypes.CSharp(record), GameNames.Snake(record.Name), isHeldBack));
-    }
-
     /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
-    private string SmoothingOf(ImmutableArray<IParameterSymbol> fields)
+    public static string Of(DeclarationContext context, ImmutableArray<IParameterSymbol> fields)
     {
         List<(string Name, string Blend)> smooth = [];
         List<string> paths = [];
-        foreach (var field in fields.Where(field => Find(field, "Smooth") is not null || IsBody(field)))
+        foreach (var field in fields.Where(field => Find(field, "Smooth") is not null || BodyReader.IsBody(field)))
         {
-            if (IsBody(field))
+            if (BodyReader.IsBody(field))
             {
                 // Only the pose: a change of velocity between two frames must not hold the drawn body back.
                 var name = field.Name;
-                smooth.Add((name, $"{BodyTables}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                smooth.Add((name, $"{BodyReader.BodyTables}.Blend(a.{name}, b.{name}, t, row.{name})"));
                 paths.AddRange([$"{name}.At", $"{name}.Rotation"]);
                 continue;
             }
@@ -74,7 +28,7 @@ internal sealed partial class GameReader
                 paths.Add(field.Name);
                 continue;
             }
-            Fail(
+            context.Fail(
                 GameErrorKind.Smooth,
                 field,
                 $"{field.Name} cannot be interpolated: use float, double, an integer of up to 32 bits, or a struct of "

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-internal sealed partial class GameReader
+/// <summary>Reads who sees the rows of a table: its <c>[Owner]</c> field and its <c>[Visibility]</c> method.</summary>
+internal static class VisibilityReader
 {
-    private const string PlayerType = "Egregore.PeerId";
-
     /// <summary>The error for an <c>[Owner]</c> that is not on a table's field, where it would hide nothing.</summary>
     public static GameError? MisplacedOwner(ISymbol parameter) =>
         parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor
@@ -24,7 +24,12 @@ internal sealed partial class GameReader
             );
 
     /// <summary>The owner of <c>row</c> as code; empty if rows have none.</summary>
-    private string OwnerOf(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, AttributeData table)
+    public static string OwnerOf(
+        DeclarationContext context,
+        INamedTypeSymbol record,
+        ImmutableArray<IParameterSymbol> fields,
+        AttributeData table
+    )
     {
         var owners = fields.Where(field => Find(field, "Owner") is not null).ToArray();
         if (owners.Length == 0)
@@ -34,7 +39,7 @@ internal sealed partial class GameReader
         var (owner, type) = (owners[0], owners[0].Type.ToDisplayString());
         if (owners.Length > 1)
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Owner,
                 owners[1],
                 $"a row of {record.Name} has one owner: remove this [Owner], and show the row to {owners[1].Name} "
@@ -43,11 +48,15 @@ internal sealed partial class GameReader
         }
         else if (type is not (PlayerType or PlayerType + "?"))
         {
-            Fail(GameErrorKind.Owner, owner, $"{owner.Name} cannot name a player: use PeerId in place of {type}");
+            context.Fail(
+                GameErrorKind.Owner,
+                owner,
+                $"{owner.Name} cannot name a player: use PeerId in place of {type}"
+            );
         }
         else if (Argument(table, "Private") is true)
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Owner,
                 owner,
                 $"{record.Name} is private, so not even its owner would see a row: remove Private or [Owner]"
@@ -61,48 +70,49 @@ internal sealed partial class GameReader
     }
 
     /// <summary>Assigns the visibility methods to their tables, which must have been read.</summary>
-    private void ReadVisibilityMethods()
+    public static void AssignMethods(DeclarationContext context, List<TableModel> tables)
     {
-        foreach (var method in _game.GetMembers().OfType<IMethodSymbol>())
+        foreach (var method in context.Methods)
         {
-            if (Find(method, "Visibility") is not null && TryAssign(method) is { } problem)
+            if (Find(method, "Visibility") is not null && TryAssign(context, tables, method) is { } problem)
             {
-                Fail(GameErrorKind.Visibility, method, problem);
+                context.Fail(GameErrorKind.Visibility, method, problem);
             }
         }
     }
 
     /// <returns>What is wrong with the method, or null.</returns>
-    private string? TryAssign(IMethodSymbol method)
+    private static string? TryAssign(DeclarationContext context, List<TableModel> tables, IMethodSymbol method)
     {
         if (
             method is not { ReturnType.SpecialType: SpecialType.System_Boolean, Arity: 0, Parameters.Length: 2 }
             || method.Parameters[0].Type.ToDisplayString() != PlayerType
-            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || HasRefParameters(method)
         )
         {
             return $"declare it as 'bool {method.Name}(PeerId viewer, Row row)', with a table's record in place of Row";
         }
         var row = method.Parameters[1].Type;
-        if (Find(row, "Table") is null || !SymbolEqualityComparer.Default.Equals(row.ContainingType, _game))
+        if (Find(row, "Table") is null || !SymbolEqualityComparer.Default.Equals(row.ContainingType, context.Game))
         {
-            return $"{row.Name} is not a table of {_game.Name}: make the second parameter one of its [Table] records";
+            return $"{row.Name} is not a table of {context.Game.Name}: make the second parameter one of its "
+                + "[Table] records";
         }
-        var at = _tables.FindIndex(table => table.Record == row.Name);
+        var at = tables.FindIndex(table => table.Record == row.Name);
         // The table has an error of its own.
         if (at < 0)
         {
             return null;
         }
-        if (_tables[at].IsPrivate)
+        if (tables[at].IsPrivate)
         {
             return $"{row.Name} is private, so no player would see a row: remove Private or this method";
         }
-        if (_tables[at].Visibility is { Length: > 0 } other)
+        if (tables[at].Visibility is { Length: > 0 } other)
         {
             return $"{other} already decides who sees a row of {row.Name}: combine both methods into one";
         }
-        _tables[at] = _tables[at] with { Visibility = method.Name };
+        tables[at] = tables[at] with { Visibility = method.Name };
         return null;
     }
 }

@@ -1,27 +1,28 @@
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-/// <content>Effects, and the methods that take their outcomes.</content>
-internal sealed partial class GameReader
+/// <summary>Reads effects, their callbacks, and the reducers that receive the results of tasks.</summary>
+internal sealed class EffectReader(DeclarationContext context)
 {
     private const int AttemptsMax = 1_000;
     private const int TimeoutSecondsMax = 3_600;
 
-    private readonly List<EffectModel> _effects = [];
+    public List<EffectModel> Effects { get; } = [];
 
-    private void ReadEffect(IMethodSymbol method, AttributeData attribute)
+    public void ReadEffect(IMethodSymbol method, AttributeData attribute)
     {
         var task = method.ReturnType as INamedTypeSymbol;
         if (
             method is { IsGenericMethod: true }
             || task is not { Name: "Task" }
-            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || HasRefParameters(method)
             || method.Parameters.FirstOrDefault()?.Type.Name != "EffectContext"
             || Find(method, "Reducer") is not null
         )
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Effect,
                 method,
                 $"declare the effect as 'async Task {method.Name}(EffectContext ctx, ...)' or with Task<T>, not "
@@ -31,22 +32,16 @@ internal sealed partial class GameReader
         }
         var parameters = method.Parameters.Skip(1).ToArray();
         var result = task.TypeArguments.FirstOrDefault();
-        if (
-            !TryTake(method.Name, method, "reducer")
-            || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
-            || (result is not null && !TryAddResult(method, schema, result))
-        )
+        if (!context.TryReserve(method.Name, method, "reducer") || !context.TryAddCall(method, parameters, result))
         {
             return;
         }
-        _schema.Add(schema);
-        AddArguments(method, members);
         var arguments = parameters.Select(parameter => (GameTypes.CSharp(parameter.Type), parameter.Name)).ToArray();
         var resultType = result is null ? "" : GameTypes.CSharp(result);
-        _effects.Add(
+        Effects.Add(
             new EffectModel(
                 InternalCall(method, parameters),
-                result is null ? null : method.Name + Result,
+                result is null ? null : method.Name + DeclarationContext.Result,
                 resultType,
                 Callback(
                     method,
@@ -61,7 +56,7 @@ internal sealed partial class GameReader
         );
         if (result is not null && Argument(attribute, "OnSuccess") is null)
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.EffectCallback,
                 method,
                 $"nothing takes the result of {method.Name}: name a method with [Effect(OnSuccess = nameof(...))], or "
@@ -71,14 +66,14 @@ internal sealed partial class GameReader
     }
 
     /// <summary>The <c>T</c> of a parameter of the type <c>TaskResult&lt;T&gt;</c>; null for other types.</summary>
-    private static ITypeSymbol? TaskResultOf(IParameterSymbol parameter) =>
+    public static ITypeSymbol? TaskResultOf(IParameterSymbol parameter) =>
         parameter.Type is INamedTypeSymbol { Name: "TaskResult", Arity: 1 } type
         && type.ContainingNamespace.ToDisplayString() == "Egregore.Tasks"
             ? type.TypeArguments[0]
             : null;
 
     /// <summary>A reducer that takes the result of <c>ctx.Compute</c>. It is registered as an effect is.</summary>
-    private void ReadTaskReducer(IMethodSymbol method, AttributeData attribute)
+    public void ReadTaskReducer(IMethodSymbol method, AttributeData attribute)
     {
         if (
             TaskResultOf(method.Parameters[method.Parameters.Length - 1]) is not { } result
@@ -86,7 +81,7 @@ internal sealed partial class GameReader
             || attribute.NamedArguments.Any(argument => argument is not { Key: "Internal", Value.Value: true })
         )
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.EffectCallback,
                 method,
                 $"declare it as '[Reducer] void {method.Name}(ReducerContext ctx, ..., TaskResult<T> result)': only "
@@ -96,20 +91,22 @@ internal sealed partial class GameReader
         }
         if (result.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected)
         {
-            Fail(GameErrorKind.EffectCallback, method, $"Calls.{method.Name} uses {result.Name}: make that internal");
+            context.Fail(
+                GameErrorKind.EffectCallback,
+                method,
+                $"Calls.{method.Name} uses {result.Name}: make that internal"
+            );
             return;
         }
         var parameters = method.Parameters.Skip(1).Take(method.Parameters.Length - 2).ToArray();
         if (
-            !TryTake(method.Name, method, "reducer")
-            || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
+            !context.TryReserve(method.Name, method, "reducer") || !context.TryAddCall(method, parameters, result: null)
         )
         {
             return;
         }
-        _schema.Add(schema);
-        AddArguments(method, members);
-        _effects.Add(
+
+        Effects.Add(
             new EffectModel(InternalCall(method, parameters), null, GameTypes.CSharp(result), null, null, 0, 0)
             {
                 IsTask = true,
@@ -121,7 +118,7 @@ internal sealed partial class GameReader
         new(
             method.Name,
             GameNames.Snake(method.Name),
-            method.Name + Arguments,
+            method.Name + DeclarationContext.Arguments,
             IsPredicted: false,
             IsInternal: true,
             parameters.All(parameter => IsPublic(parameter.Type)),
@@ -129,7 +126,7 @@ internal sealed partial class GameReader
             Checks: ""
         );
 
-    /// <summary>The name of the method that an effect names; null if it names none, or a wrong one.</summary>
+    /// <summary>Returns the name of an effect's callback; null if it has none, or an invalid one.</summary>
     private string? Callback(
         IMethodSymbol effect,
         AttributeData attribute,
@@ -142,18 +139,18 @@ internal sealed partial class GameReader
             return null;
         }
         string[] types = ["global::Egregore.ReducerContext", .. parameters.Select(parameter => parameter.Type)];
-        var method = _game
-            .GetMembers(name)
+        var method = context
+            .Game.GetMembers(name)
             .OfType<IMethodSymbol>()
             .FirstOrDefault(candidate =>
                 candidate is { ReturnsVoid: true, IsAsync: false, IsGenericMethod: false }
-                && candidate.Parameters.All(parameter => parameter.RefKind == RefKind.None)
+                && !HasRefParameters(candidate)
                 && candidate.Parameters.Select(parameter => GameTypes.CSharp(parameter.Type)).SequenceEqual(types)
             );
         if (method is null)
         {
             var list = string.Concat(parameters.Select(one => $", {one.Type.Replace("global::", "")} {one.Name}"));
-            Fail(
+            context.Fail(
                 GameErrorKind.EffectCallback,
                 effect,
                 $"declare the {property} method of {effect.Name} as 'void {name}(ReducerContext ctx{list})'"
@@ -162,7 +159,7 @@ internal sealed partial class GameReader
         }
         if (Find(method, "Reducer") is { } reducer && Argument(reducer, "Internal") is not true)
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.EffectCallback,
                 method,
                 $"players could forge the outcome of {effect.Name} by calling {name}: remove [Reducer] from it"
@@ -176,7 +173,7 @@ internal sealed partial class GameReader
         var value = Argument(attribute, property) as int?;
         if (value < 1 || value > max)
         {
-            Fail(GameErrorKind.Effect, effect, $"{property} is {value}; it must be 1 to {max}");
+            context.Fail(GameErrorKind.Effect, effect, $"{property} is {value}; it must be 1 to {max}");
         }
         return value ?? 0;
     }

@@ -1,20 +1,26 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-/// <content>Tables whose rows are rigid bodies, and their contact methods.</content>
-internal sealed partial class GameReader
+/// <summary>Reads tables whose rows are rigid bodies, and their contact methods.</summary>
+internal static class BodyReader
 {
     public const string BodyTables = "global::Egregore.Physics.BodyTables";
     public const string OnContact = "Physics.OnContact";
 
     private const string BodyType = "Egregore.Physics.RigidBody";
 
-    private static bool IsBody(IParameterSymbol field) => field.Type.ToDisplayString() == BodyType;
+    public static bool IsBody(IParameterSymbol field) => field.Type.ToDisplayString() == BodyType;
 
     /// <summary>The name of a table's field of type <c>RigidBody</c>; empty if it has none.</summary>
-    private string BodyOf(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, string scope)
+    public static string BodyOf(
+        DeclarationContext context,
+        INamedTypeSymbol record,
+        ImmutableArray<IParameterSymbol> fields,
+        string scope
+    )
     {
         var bodies = fields.Where(field => field.Type.ToDisplayString().Contains(BodyType)).ToArray();
         if (bodies.Length == 0)
@@ -30,46 +36,46 @@ internal sealed partial class GameReader
         {
             return bodies[0].Name;
         }
-        Fail(GameErrorKind.Body, bodies[bodies.Length - 1], problem);
+        context.Fail(GameErrorKind.Body, bodies[bodies.Length - 1], problem);
         return "";
     }
 
     /// <summary>Assigns the contact methods to their tables, which must have been read.</summary>
-    private void ReadContactMethods()
+    public static void AssignContactMethods(DeclarationContext context, List<TableModel> tables)
     {
-        foreach (var method in _game.GetMembers().OfType<IMethodSymbol>())
+        foreach (var method in context.Methods)
         {
-            if (Find(method, OnContact) is not null && TryAssignContact(method) is { } problem)
+            if (Find(method, OnContact) is not null && TryAssign(context, tables, method) is { } problem)
             {
-                Fail(GameErrorKind.Body, method, problem);
+                context.Fail(GameErrorKind.Body, method, problem);
             }
         }
     }
 
     /// <returns>What is wrong with the method, or null.</returns>
-    private string? TryAssignContact(IMethodSymbol method)
+    private static string? TryAssign(DeclarationContext context, List<TableModel> tables, IMethodSymbol method)
     {
         if (
             method is not { ReturnsVoid: true, IsAsync: false, Arity: 0, Parameters.Length: 3 }
-            || method.Parameters[0].Type.ToDisplayString() != "Egregore.ReducerContext"
+            || !TakesContext(method)
             || method.Parameters[2].Type.ToDisplayString() != "Egregore.Physics.Contact"
-            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || HasRefParameters(method)
         )
         {
             return $"declare it as 'void {method.Name}(ReducerContext ctx, Row row, Contact contact)', with a table's "
                 + "record in place of Row";
         }
         var row = method.Parameters[1].Type;
-        var at = _tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
-        if (at < 0 || _tables[at].Body.Length == 0)
+        var at = tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
+        if (at < 0 || tables[at].Body.Length == 0)
         {
-            return $"{row.Name} is not a table of {_game.Name} with a RigidBody field";
+            return $"{row.Name} is not a table of {context.Game.Name} with a RigidBody field";
         }
-        if (_tables[at].OnContact is { Length: > 0 } other)
+        if (tables[at].OnContact is { Length: > 0 } other)
         {
             return $"{other} already takes the contacts of {row.Name}: combine both methods into one";
         }
-        _tables[at] = _tables[at] with { OnContact = method.Name };
+        tables[at] = tables[at] with { OnContact = method.Name };
         return null;
     }
 }

@@ -1,26 +1,28 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-/// <content>A room's options, and its entry in the room list.</content>
-internal sealed partial class GameReader
+/// <summary>Reads a room's options, its match rules, and its entry in the room list.</summary>
+internal sealed class RoomReader(DeclarationContext context)
 {
-    private readonly List<RecordModel> _records = [];
+    /// <summary>The records of the options and the listing, unless they are tables or events.</summary>
+    public List<RecordModel> Records { get; } = [];
 
-    /// <summary>Returns the statements that register both. Tables and events must have been read.</summary>
-    private ValueList<string> ReadRoom()
+    /// <summary>Returns the statements that register them.</summary>
+    public ValueList<string> Read()
     {
-        var methods = _game.GetMembers().OfType<IMethodSymbol>().ToArray();
-        var creators = methods.Where(method => method.Name == "OnCreate" && IsGame(_game)).ToArray();
+        var methods = context.Methods.ToArray();
+        var creators = methods.Where(method => method.Name == "OnCreate" && IsGame(context.Game)).ToArray();
         var listers = methods.Where(method => Find(method, "RoomListing") is not null).ToArray();
         if (creators.Length > 1)
         {
-            Fail(GameErrorKind.Room, creators[1], "a game has one OnCreate: with options or without");
+            context.Fail(GameErrorKind.Room, creators[1], "a game has one OnCreate: with options or without");
         }
         if (listers.Length > 1)
         {
-            Fail(GameErrorKind.Room, listers[1], $"{listers[0].Name} already describes the room: remove one");
+            context.Fail(GameErrorKind.Room, listers[1], $"{listers[0].Name} already describes the room: remove one");
         }
         string?[] statements =
         [
@@ -28,7 +30,7 @@ internal sealed partial class GameReader
                 ? ReadOptions(creator)
                 : null,
             listers.Length > 0 ? ReadListing(listers[0]) : null,
-            IsGame(_game)
+            IsGame(context.Game)
                 ? ReadMatch([.. methods.Where(method => method.Name == "OnMatch")], creators.FirstOrDefault())
                 : null,
         ];
@@ -39,12 +41,12 @@ internal sealed partial class GameReader
     {
         if (
             method is not { ReturnsVoid: true, IsAsync: false, Arity: 0, Parameters.Length: 2 }
-            || method.Parameters[0].Type.ToDisplayString() != "Egregore.ReducerContext"
-            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || !TakesContext(method)
+            || HasRefParameters(method)
             || Find(method, "Reducer") is not null
         )
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Room,
                 method,
                 "declare it without [Reducer], as 'protected override void OnCreate(ReducerContext ctx)', or with a "
@@ -71,8 +73,8 @@ internal sealed partial class GameReader
         if (
             methods.Length == 1
             && method is { Arity: 0, Parameters.Length: 2 }
-            && method.Parameters.All(parameter => parameter.RefKind == RefKind.None)
-            && method.Parameters[0].Type.ToDisplayString() == "Egregore.ReducerContext"
+            && !HasRefParameters(method)
+            && TakesContext(method)
             && method.ReturnType.ToDisplayString() == "Egregore.MatchRules"
             && creator is { Parameters.Length: 2 }
             && SymbolEqualityComparer.Default.Equals(method.Parameters[1].Type, creator.Parameters[1].Type)
@@ -81,7 +83,7 @@ internal sealed partial class GameReader
         {
             return $"RegisterMatch<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(OnMatch);";
         }
-        Fail(
+        context.Fail(
             GameErrorKind.Room,
             method,
             "declare it once and without [Reducer], as 'protected override MatchRules OnMatch(ReducerContext ctx)', "
@@ -93,9 +95,13 @@ internal sealed partial class GameReader
 
     private string? ReadListing(IMethodSymbol method)
     {
-        if (method is not { Arity: 0, Parameters.Length: 0, ReturnsVoid: false } || !IsGame(_game))
+        if (method is not { Arity: 0, Parameters.Length: 0, ReturnsVoid: false } || !IsGame(context.Game))
         {
-            Fail(GameErrorKind.Room, method, $"declare it in the game as 'Lobby? {method.Name}()', with your record");
+            context.Fail(
+                GameErrorKind.Room,
+                method,
+                $"declare it in the game as 'Lobby? {method.Name}()', with your record"
+            );
             return null;
         }
         return DeclareRecord(method.ReturnType, method) is null
@@ -111,32 +117,26 @@ internal sealed partial class GameReader
     {
         if (
             NotNull(type) is not INamedTypeSymbol record
-            || !SymbolEqualityComparer.Default.Equals(record.ContainingType, _game)
+            || !SymbolEqualityComparer.Default.Equals(record.ContainingType, context.Game)
             || FieldsOf(record) is not { } fields
         )
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Room,
                 user,
-                $"declare {type.Name} in {_game.Name} as 'partial record {type.Name}(...);'"
+                $"declare {type.Name} in {context.Game.Name} as 'partial record {type.Name}(...);'"
             );
             return null;
         }
         var isDeclared =
             Find(record, "Table") is not null
             || Find(record, "Event") is not null
-            || _records.Exists(known => known.Record == record.Name);
+            || Records.Exists(known => known.Record == record.Name);
         if (!isDeclared)
         {
-            CheckMembers(record, fields, "sent");
-            if (Describe(record.Name, record, fields, out var members) is { } schema)
-            {
-                _schema.Add(schema);
-                _types.Types.Add(
-                    new TypeModel(record.Name, GameTypes.CSharp(record), new ValueList<MemberModel>(members))
-                );
-            }
-            _records.Add(new RecordModel(record.Name, GameTypes.CSharp(record)));
+            context.CheckMembers(record, fields, "sent");
+            context.AddRecord(record, fields);
+            Records.Add(new RecordModel(record.Name, GameTypes.CSharp(record)));
         }
         return fields;
     }

@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
@@ -6,7 +7,7 @@ namespace Egregore.Generator.Game;
 /// <param name="Record">The record of the table whose rows it returns.</param>
 /// <param name="From">The version of the rows that it takes.</param>
 /// <param name="Arguments">The name of its parameters' table.</param>
-/// <param name="Parameters">All of them.</param>
+/// <param name="Parameters">The method's parameters.</param>
 internal sealed record MigrationModel(
     string Method,
     string Record,
@@ -15,65 +16,81 @@ internal sealed record MigrationModel(
     ValueList<ParameterModel> Parameters
 );
 
-internal sealed partial class GameReader
+/// <summary>Reads the versions and earlier names of tables, and the methods that convert stored rows.</summary>
+internal static class MigrationReader
 {
-    private readonly List<MigrationModel> _migrations = [];
-
     /// <summary>A table's earlier names in the world. A record's name stands for its plural too.</summary>
-    private static ValueList<string> EarlierNamesOf(INamedTypeSymbol record) =>
+    public static ValueList<string> EarlierNamesOf(INamedTypeSymbol record) =>
         new(
             Names(record, "RenamedFrom")
                 .SelectMany(name => new[] { name, GameNames.Plural(name) })
                 .Select(GameNames.Snake)
         );
 
-    private int VersionOf(INamedTypeSymbol record, AttributeData table)
+    public static int VersionOf(DeclarationContext context, INamedTypeSymbol record, AttributeData table)
     {
         var version = Argument(table, "Version") as int? ?? 1;
         if (version < 1)
         {
-            Fail(GameErrorKind.Migration, record, $"the Version of {record.Name} is {version}; the first one is 1");
+            context.Fail(
+                GameErrorKind.Migration,
+                record,
+                $"the Version of {record.Name} is {version}; the first one is 1"
+            );
         }
         return version;
     }
 
-    /// <summary>Reads the migration methods. The tables must have been read.</summary>
-    private void ReadMigrations()
+    public static ValueList<MigrationModel> Read(DeclarationContext context)
     {
-        foreach (var method in _game.GetMembers().OfType<IMethodSymbol>())
+        List<MigrationModel> migrations = [];
+        foreach (var method in context.Methods)
         {
             if (Find(method, "Migration") is not { } attribute)
             {
                 continue;
             }
             var from = Argument(attribute, "From") as int? ?? 1;
-            if (ProblemOfMigration(method, from) is { } problem)
+            if (ProblemOf(context, migrations, method, from) is { } problem)
             {
-                Fail(GameErrorKind.Migration, method, problem);
+                context.Fail(GameErrorKind.Migration, method, problem);
             }
-            else if (Describe(method.Name + Arguments, method, method.Parameters, out var members) is { } schema)
+            else if (context.TryAddCall(method, method.Parameters, result: null))
             {
-                _schema.Add(schema);
-                AddArguments(method, members);
                 var parameters = ParametersOf(method.Parameters);
-                _migrations.Add(new(method.Name, method.ReturnType.Name, from, method.Name + Arguments, parameters));
+                migrations.Add(
+                    new(
+                        method.Name,
+                        method.ReturnType.Name,
+                        from,
+                        method.Name + DeclarationContext.Arguments,
+                        parameters
+                    )
+                );
             }
         }
+
+        return new(migrations);
     }
 
-    private string? ProblemOfMigration(IMethodSymbol method, int from)
+    private static string? ProblemOf(
+        DeclarationContext context,
+        List<MigrationModel> migrations,
+        IMethodSymbol method,
+        int from
+    )
     {
         var row = method.ReturnType;
         if (
             Find(row, "Table") is not { } table
-            || !SymbolEqualityComparer.Default.Equals(row.ContainingType, _game)
+            || !SymbolEqualityComparer.Default.Equals(row.ContainingType, context.Game)
             || method.Arity > 0
             || Find(method, "Gone") is not null
-            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || HasRefParameters(method)
         )
         {
             return $"declare it as 'static Row? {method.Name}(int id, ...)': it takes the stored fields by name, and "
-                + $"returns one of the [Table] records of {_game.Name}";
+                + $"returns one of the [Table] records of {context.Game.Name}";
         }
         if (from < 1 || from >= (Argument(table, "Version") as int? ?? 1))
         {
@@ -81,7 +98,7 @@ internal sealed partial class GameReader
                 ? $"From is {from}; the first version of a table is 1"
                 : $"{method.Name} would never run: write [Table(Version = {from + 1})] on {row.Name}";
         }
-        return _migrations.Find(other => other.Record == row.Name && other.From == from) is { } twin
+        return migrations.Find(other => other.Record == row.Name && other.From == from) is { } twin
             ? $"{twin.Method} already converts version {from} of {row.Name}: remove one, or correct its From"
             : null;
     }

@@ -1,12 +1,19 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
 
 namespace Egregore.Generator.Game;
 
-internal sealed partial class GameReader
+/// <summary>Reads the scope and the rankings of a table that rooms share.</summary>
+internal static class SharedTableReader
 {
     /// <summary>The member of <c>Egregore.Scope</c> that a table has; empty for a room's table.</summary>
-    private string ScopeOf(INamedTypeSymbol record, ISymbol[] members, AttributeData table)
+    public static string ScopeOf(
+        DeclarationContext context,
+        INamedTypeSymbol record,
+        ISymbol[] members,
+        AttributeData table
+    )
     {
         if (Argument(table, "Scope") is not int scope || scope is not (1 or 2))
         {
@@ -14,13 +21,17 @@ internal sealed partial class GameReader
         }
         if (Argument(table, "Durable") is false)
         {
-            Fail(GameErrorKind.Scope, record, $"{record.Name} is shared, so it is stored: remove Durable = false");
+            context.Fail(
+                GameErrorKind.Scope,
+                record,
+                $"{record.Name} is shared, so it is stored: remove Durable = false"
+            );
         }
         foreach (var attribute in new[] { "Cell", "Smooth" })
         {
             if (members.FirstOrDefault(member => Find(member, attribute) is not null) is { } member)
             {
-                Fail(
+                context.Fail(
                     GameErrorKind.Scope,
                     member,
                     $"{record.Name} is shared by all rooms, so it cannot have [{attribute}]: keep {member.Name} in a "
@@ -30,12 +41,15 @@ internal sealed partial class GameReader
         }
         var hasPlayer = members.Any(member =>
             Find(member, "Owner") is not null
-            || (Find(member, "Key") is not null && KeptAs(TypeOf(member))?.ToDisplayString() == PlayerType)
+            || (
+                Find(member, "Key") is not null
+                && TableReader.KeyTypeOf(TypeOf(member))?.ToDisplayString() == PlayerType
+            )
             || (Find(member, "Index") is not null && TypeOf(member).ToDisplayString() == PlayerType)
         );
         if (scope == 1 && !hasPlayer)
         {
-            Fail(
+            context.Fail(
                 GameErrorKind.Scope,
                 record,
                 $"no field says whose account a row of {record.Name} belongs to: write [Key], [Owner] or [Index] "
@@ -45,7 +59,12 @@ internal sealed partial class GameReader
         return scope == 1 ? "Account" : "Game";
     }
 
-    private ImmutableArray<RankingModel> RankingsOf(INamedTypeSymbol record, ISymbol[] members, string scope)
+    public static ImmutableArray<RankingModel> RankingsOf(
+        DeclarationContext context,
+        INamedTypeSymbol record,
+        ISymbol[] members,
+        string scope
+    )
     {
         var rankings = ImmutableArray.CreateBuilder<RankingModel>();
         foreach (var member in members)
@@ -70,7 +89,7 @@ internal sealed partial class GameReader
                 : null;
             if (problem is not null)
             {
-                Fail(GameErrorKind.Ranked, member, problem);
+                context.Fail(GameErrorKind.Ranked, member, problem);
                 continue;
             }
             rankings.Add(
