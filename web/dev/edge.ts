@@ -69,8 +69,8 @@ const checks = {
     const opened = await until(() => states.every((s) => s.includes(1)));
     const sent = [
       sides[0].send(indices[0]!, RtcEvent.Reliable, Uint8Array.of(1, 2)),
-      sides[0].send(indices[0]!, RtcEvent.Reflex, Uint8Array.of(3)),
-      sides[1].send(indices[1]!, RtcEvent.Reflex, new Uint8Array(70_000)),
+      sides[0].send(indices[0]!, RtcEvent.Motion, Uint8Array.of(3)),
+      sides[1].send(indices[1]!, RtcEvent.Motion, new Uint8Array(70_000)),
       sides[0].send(99, RtcEvent.Reliable, new Uint8Array(1)),
     ];
     await until(() => got.length === 2);

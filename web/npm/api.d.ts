@@ -533,7 +533,7 @@ export interface Link {
   readonly rttMs: number | null;
   readonly bytesSent: number;
   readonly bytesReceived: number;
-  readonly reflexDropped: number;
+  readonly motionDropped: number;
 }
 
 /** When local motion states were sent and other players' latest were read, in milliseconds since the Unix epoch. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Field } from '../src/client/description';
 import { RowFormat } from '../src/client/rows';
-import { readDistance, Road } from '../src/edge/distance';
+import { readDistance, SimulatedLink } from '../src/edge/distance';
 import { argumentOf, askFor, exampleOf } from '../src/inspect/calls';
 import { inSight, matching, Rows, SHOWN_MS, textOf } from '../src/inspect/rows';
 
@@ -120,32 +120,32 @@ describe('distance', () => {
 
   it('takes half of the time each way, and keeps the order where it matters', () => {
     const random = [1, 0];
-    const road = new Road({ latency: 100, jitter: 40, loss: 0 }, () => random.shift()!);
+    const link = new SimulatedLink({ latency: 100, jitter: 40, loss: 0 }, () => random.shift()!);
     const arrived: string[] = [];
-    const send = (what: string, mayBeLost: boolean) => road.send('out', mayBeLost, () => arrived.push(what), 0);
+    const send = (what: string, mayBeLost: boolean) => link.send('out', mayBeLost, () => arrived.push(what), 0);
     send('first', false); // due after 70 ms
     send('second', false); // due after 50 ms, and waits for the first
-    road.release(69.9);
+    link.release(69.9);
     expect(arrived).toEqual([]);
-    road.release(70);
+    link.release(70);
     expect(arrived).toEqual(['first', 'second']);
     // Each is rolled for twice: whether it is lost, and how late it is.
     random.push(0.5, 0.5, 0.5, 0);
     send('late state', true);
     send('early state', true);
-    road.release(60);
+    link.release(60);
     expect(arrived.slice(2)).toEqual(['early state', 'late state']);
   });
 
   it('loses what may be lost, and nothing else', () => {
     let tenth = 0;
-    const road = new Road({ latency: 0, jitter: 0, loss: 50 }, () => (tenth++ % 10) / 10);
+    const link = new SimulatedLink({ latency: 0, jitter: 0, loss: 50 }, () => (tenth++ % 10) / 10);
     const arrived = { state: 0, row: 0 };
     for (let i = 0; i < 20; i++) {
-      road.send('in', true, () => arrived.state++, 0);
-      road.send('in', false, () => arrived.row++, 0);
+      link.send('in', true, () => arrived.state++, 0);
+      link.send('in', false, () => arrived.row++, 0);
     }
-    road.release(0);
+    link.release(0);
     expect(arrived.row).toBe(20);
     expect(arrived.state).toBeGreaterThan(0);
     expect(arrived.state).toBeLessThan(20);

@@ -48,7 +48,7 @@ function receive(core: ThinCore, bytes: Uint8Array, lines: string[]): void {
   const envelope = Envelope.read(bytes);
   core.receive(envelope, bytes);
   if (envelope.header.kind !== Kind.Snapshot) return;
-  for (const { name, x, y, state } of core.crowd.others.values())
+  for (const { name, x, y, state } of core.visible.others.values())
     lines.push(`see ${name} ${x * 256} ${y * 256} ${toBase64(state!.subarray(0, -1))}`);
 }
 

@@ -1,6 +1,6 @@
 let banner: HTMLElement | null = null;
 
-/** For pages that do not say themselves how they are connected: a sentence at the bottom, or nothing. */
+/** Shows the connection status at the bottom of a page that has no status display of its own. Empty text hides it. */
 export function showBanner(text: string): void {
   if (!text || !globalThis.document) {
     banner?.remove();

@@ -9,14 +9,14 @@ import type { Core, Identity } from './core';
 
 const RETRY_MS_FIRST = 500;
 const RETRY_MS_MAX = 8_000;
-/** A server that hangs accepts connections all the same. */
+/** The handshake's timeout, because a server that hangs still accepts connections. */
 const HANDSHAKE_MS_MAX = 5_000;
-/** After a shorter session, the delay between attempts goes on growing. */
+/** A session must last this long to reset the reconnect delay. */
 const STEADY_MS = 10_000;
 /** After a page has woken, its socket has this long and two round trips to prove that it still works. */
 const PROBE_MS = 2_000;
 
-/** These end a live session too, in which other refusals are of one message. */
+/** These refusals also end a live session. Others reject only one message. */
 const ENDS_SESSION = [
   RefusalCode.Replaced,
   RefusalCode.Removed,
@@ -24,7 +24,7 @@ const ENDS_SESSION = [
   RefusalCode.SignedOut,
   RefusalCode.SignInRequired,
 ];
-/** Another attempt would end the same way. */
+/** These refusals are not retried. */
 const FINAL = [
   ...ENDS_SESSION,
   RefusalCode.VersionMismatch,
@@ -60,7 +60,7 @@ export class Connection {
   readonly #core: () => Core;
   #path: string;
   #handoff: wire.Read<typeof wire.Handoff> | null = null;
-  /** The last message, if it was a refusal: the server gives its reason before it closes. */
+  /** The last message, if it was a refusal: the server sends its reason before it closes. */
   #lastWord: Refusal | null = null;
   #retryMs = RETRY_MS_FIRST;
   #dialedMs = Infinity;
@@ -111,7 +111,7 @@ export class Connection {
     this.drop();
   }
 
-  /** Closes the socket for good. The first reason stands. */
+  /** Closes the socket for good. The first reason is kept. */
   stop(refusal = this.refusal): void {
     if (this.state === 'refused') return;
     this.#attempt++;

@@ -5,7 +5,7 @@ import type { GameDescription } from './description';
 import type { Point, Sighting } from './players';
 import type { Row } from './rows';
 
-/** Who joins what. */
+/** The player and the room of a join. */
 export interface Identity {
   game: GameDescription;
   /** The player's id. */
@@ -35,7 +35,7 @@ export interface CoreHost {
   shared(key: string, json: string | null): void;
   module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
   notice(text: string): void;
-  /** Ends the session, for a reason that another attempt would meet again. */
+  /** Ends the session for a reason that a retry cannot fix. */
   giveUp(code: number, text: string): void;
 }
 
@@ -61,7 +61,7 @@ export interface Core {
   opened(ticket: string): void;
   receive(envelope: Read<typeof Envelope>, bytes: Uint8Array): void;
   closed(): void;
-  /** Says goodbye. With `mayReturn`, the player only drops. */
+  /** Tells the server that the player leaves. With `mayReturn`, its seat is reserved. */
   leave(mayReturn: boolean): void;
   /** Runs the timers, and the motion ticks that are due. */
   step(nowMs: number, input: Uint8Array): Frame;
@@ -86,12 +86,12 @@ export interface LinkMetrics {
   /** Players with a direct link, and players that the server relays. */
   direct: number;
   relayed: number;
-  /** Round trip to them over direct links, and by way of the server, median; null: unknown. */
+  /** The median round trip to those players, directly and through the server; null if unknown. */
   directMs: number | null;
   viaServerMs: number | null;
   /** The counters of direct links, since the page opened. */
   rtc: Record<string, number>;
 }
 
-/** Cells around the player's own whose rows are watched: `RelevantRows.RadiusDefault`. */
+/** The default subscription radius in cells, as `RelevantRows.RadiusDefault`. */
 export const VIEW_DEFAULT = 6;

@@ -1,4 +1,4 @@
-/** What the server says of its game in `/_egregore/game.json`. Names are as in C#: rows' in snake_case. */
+/** The game's description, from `/_egregore/game.json`. Table and field names are in snake_case. */
 export interface GameDescription {
   name: string;
   version: number;
@@ -10,7 +10,7 @@ export interface GameDescription {
   onDemand: string[];
   /** The names of the game's modules. */
   modules: string[];
-  /** Another one is another game: the page then starts anew. */
+  /** Identifies the game's build. The page reloads when it changes. */
   hash: string;
   /** The world's seed, as decimal text: it does not fit a number. */
   seed: string;
@@ -19,13 +19,13 @@ export interface GameDescription {
   /** Whether the game has no motion. */
   still: boolean;
   smoothDelayMs: number;
-  /** When a page loads .NET, unless it says otherwise. With `required`, it has no choice. */
+  /** When a page loads .NET by default. A page cannot override `required`. */
   runtime: 'required' | 'first' | 'later' | 'never';
   motion: MotionDescription;
   tables: TableDescription[];
   /** A reducer's return value is the one field of `result`; a void reducer has none. */
   reducers: { name: string; arguments: Field[]; result?: Field[] }[];
-  /** What a query gives is the one field of `result`. */
+  /** A query's return value is the one field of `result`. */
   queries: { name: string; arguments: Field[]; result: Field[] }[];
   events: { name: string; fields: Field[] }[];
   /** The record that `OnCreate` takes, if it takes one. */
@@ -37,14 +37,14 @@ export interface GameDescription {
 export interface MotionDescription {
   inputBytes: number;
   input: FixedField[];
-  /** Bytes of a state; the input that led to it follows. */
+  /** The size of a motion state in bytes. The input that led to it follows the state. */
   stateBytes: number;
   state: FixedField[];
 }
 
 export interface TableDescription {
   name: string;
-  /** The field that names a row. */
+  /** The key field. */
   key: string;
   fields: Field[];
   /** The fields that the page interpolates. */
@@ -61,11 +61,11 @@ export interface Field {
   /** Its slot in the vtable. */
   id: number;
   type: FieldType;
-  /** What a row without the field has, as the schema writes it; `null` for a field that may be empty. */
+  /** The default as the schema writes it; `null` for an optional field. */
   default?: string;
 }
 
-/** A field at a place of its own, in a struct or a motion's state. */
+/** A field at a fixed offset, in a struct or a motion state. */
 export interface FixedField {
   name: string;
   type: FixedType;

@@ -5,7 +5,7 @@ import { call, logError, type Table } from './table';
 const SLOTS_MAX = 8;
 const TOP_MAX = 100;
 const AROUND_MAX = 10;
-/** How long a request waits after a failure that may pass. */
+/** How long a request waits after a transient failure. */
 const RETRY_MS = 2_000;
 
 export interface LeaderboardOptions {

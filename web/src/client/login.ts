@@ -5,9 +5,9 @@ import { RefusalCode } from '../wire/egregore_generated';
 import type { Login } from './connection';
 import type { GameDescription } from './description';
 
-/** For this long after the page has begun to load the game, a login relies on what it learned then. */
+/** For this long after loading has begun, a login reuses the description and ticket fetched then. */
 const FRESH_MS = 2_000;
-/** A page that is still here this long after it has asked for a reload has had that cancelled. */
+/** If the page still runs this long after it asked for a reload, the reload was cancelled. */
 const RELOAD_MS_MAX = 30_000;
 
 const UPGRADING = 'the server is being upgraded, and this world still runs another version than this page';
@@ -44,8 +44,8 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => b
         // A sign-in may have replaced the device's key.
         return modules.includes('accounts') ? sessionTicket() : first.ticket;
       }
-      // In this order, since the server may come back in between. Without a game for pages, it says itself what has
-      // changed.
+      // In this order, because the server may restart in between. A server without a description reports changes
+      // itself.
       await sessionFind(path);
       const ticket = await sessionTicket();
       const game = await describe(sessionAddress('/')).catch((error: unknown) => {
@@ -53,7 +53,7 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => b
         throw error;
       });
       if (!game || game.hash === hash) return ticket;
-      // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
+      // During a rolling upgrade, this page's node may still serve the old rules, and the page would reload for ever.
       if ((await describe()).hash !== game.hash) throw new Refused(RefusalCode.Overloaded, UPGRADING, 'unreachable');
       if (!wouldLose()) {
         location.reload();

@@ -9,7 +9,7 @@ export interface Program {
   sample(): void;
   /** After a step, when the browser draws a frame. */
   draw(): void;
-  /** The last moment of a page; it may come back out of the browser's cache. */
+  /** The page is being unloaded. It may return from the back/forward cache. */
   leave(): void;
   /** The page is visible again, or its network has changed. */
   wake(): void;
@@ -35,7 +35,7 @@ export function runInPage(program: Program): () => void {
   (navigator as { connection?: EventTarget }).connection?.addEventListener('typechange', wake);
   for (const type of ['keydown', 'keyup', 'pointerdown', 'pointerup'])
     addEventListener(type, () => runs() && program.sample());
-  // Ticks that piled up while the page was frozen are one.
+  // Ticks that piled up while the page was frozen run as one.
   const stopTicker = clockTicker(
     () => clockNow() - steppedAtMs > (document.hidden ? TICK_MS / 2 : STALLED_MS) && step(),
   );

@@ -38,8 +38,7 @@ export interface LoadOptions {
 }
 
 /**
- * The player and the room. Without a room, it is the one that the page's address names (`?room=NAME`), or else the
- * server's own world.
+ * The player and the room. The default room is the one in the page's address (`?room=NAME`), or else the main world.
  */
 export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
@@ -60,15 +59,15 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   /** A JSON Web Token of the host, which signs this device in. */
   token?: string;
   /**
-   * Whether other players are not to learn this machine's network address: direct links then go through the world's
-   * TURN server, and where it has none, the server relays.
+   * Hides this machine's IP address from other players. Direct links then go through the world's TURN server; if there
+   * is none, the server relays.
    */
   hideAddress?: boolean;
   /**
    * Whether to resolve before the server has answered, for pages whose modules work without it: rows may be missing.
    */
   early?: boolean;
-  /** As `world.onStatus`, from the beginning. With it, the page waits for a place where the server is full. */
+  /** Like `world.onStatus`, but also during the join. If it is set, `join` waits for a slot on a full server. */
   onStatus?: EnterOptions['onStatus'];
   /** How long `join` waits in all, in milliseconds; ten minutes by default. */
   timeoutMs?: number;
@@ -88,7 +87,7 @@ interface Joined {
 
 const TIMEOUT_MS = 600_000;
 
-/** A server that went while the page was loading is asked again after so many milliseconds. */
+/** The retry interval in milliseconds if the server goes down while the page loads. */
 const BACK_EVERY_MS = 2_000;
 
 /** The page draws its first frames before .NET competes for the processor. */
@@ -144,8 +143,8 @@ export async function load(options: LoadOptions & { onProgress?: (share: number)
 }
 
 /**
- * Joins a world: loads the game, connects, and resolves when the player and all tables are here. Rejects with an
- * {@link EgregoreError}. Until that world has ended, another call gives the same one.
+ * Joins a world: loads the game, connects, and resolves when the player and all tables have arrived. Rejects with an
+ * {@link EgregoreError}. Until that world has ended, further calls resolve with the same one.
  */
 export function join(options: JoinOptions = {}): Promise<World> {
   const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
@@ -208,8 +207,8 @@ async function joinInTurn(options: JoinOptions, progress: Progress): Promise<Wor
 }
 
 /**
- * Where a player is now, by id: `room` is a public room's name, empty in the server's own world, and null in a private
- * room or a match. Null: the player is not here.
+ * Finds a player by id, or resolves to null if the player is not on the server. `room` is a public room's name, empty
+ * in the main world, and null in a private room or a match.
  */
 export function find(player: string): ReturnType<typeof sessionFindPlayer> {
   return sessionFindPlayer(player).catch((error: unknown) => Promise.reject(startError(error)));
@@ -258,7 +257,7 @@ export async function helping(options: LoadOptions = {}): Promise<Helping> {
   }
 }
 
-/** A world belongs to one player, and so does whatever the page has built on it. */
+/** Reloads the page if the device has become another player, because a world belongs to one player. */
 function followPlayer(id: string): void {
   if (player && player !== id) location.reload();
 }
@@ -304,7 +303,7 @@ function start(): Promise<GameDescription> {
   return loaded;
 }
 
-/** When .NET is loaded. */
+/** Decides when .NET is loaded. */
 function runtimeOf(game: GameDescription, { runtime, early }: JoinOptions): NonNullable<JoinOptions['runtime']> {
   if (runtime && !['first', 'later', 'never'].includes(runtime))
     throw new EgregoreError('bad-arguments', `runtime is '${runtime}'; it must be first, later or never.`);
@@ -324,7 +323,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   if (options.token !== undefined || game.modules.includes('accounts'))
     player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, early));
   progress.signal.throwIfAborted();
-  // Last, since a place in a match is kept for some seconds only.
+  // Last, because a seat in a match is reserved for only a few seconds.
   const asked = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
@@ -360,7 +359,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   return entered;
 }
 
-/** Null: the server's own world. */
+/** Resolves to null for the main world. */
 async function findRoom(wanted: RoomRequest, search: (() => Promise<string>) | null): Promise<Named | null> {
   if (wanted.room) return sessionRoom(wanted);
   if (wanted.private || wanted.create)
@@ -388,7 +387,7 @@ async function pause(progress: Progress): Promise<void> {
   progress.signal.throwIfAborted();
 }
 
-/** The next `join` begins anew. */
+/** Clears the current join, so that the next `join` starts from the beginning. */
 function forget(reason: ErrorCode): void {
   // A revoked device is not reloaded, so that its player can read why the world has ended.
   if (reason === 'signed-out') checkAccount(() => (player = null));
@@ -399,8 +398,8 @@ function forget(reason: ErrorCode): void {
 }
 
 /**
- * Loads the game, and waits while the server is unreachable. If the server went while .NET was loading, the page is
- * loaded anew as soon as it is back, with the game that it has then.
+ * Loads the game, and waits while the server is unreachable. If the server went down while .NET was loading, the page
+ * reloads when it is back, because the game may have changed.
  */
 async function startWhenBack(options: JoinOptions, progress: Progress): Promise<GameDescription> {
   const isOutage = (error: unknown) => startError(error).code === 'unreachable';

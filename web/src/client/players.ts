@@ -8,27 +8,24 @@ export type Point = { x: number; y: number; z: number };
 export const distance = (a: Point, b: Point) => Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
 
 /**
- * A player in sight: the same object from frame to frame. It also has what the game's state and input are made of;
- * where names clash, the place counts first, then the state.
+ * A visible player. The object stays the same from frame to frame. It also has the fields of the game's motion state
+ * and input; if names collide, the position wins, then the state.
  */
 export interface Player {
   /** 32 hexadecimal digits, as in tables. */
   readonly id: string;
   name: string;
-  /** The place in the game's units. */
+  /** The position, in the game's units. */
   x: number;
   y: number;
   z: number;
-  /**
-   * How the newest word of the player came: from browser to browser, through the server, from the server itself, or
-   * from others who hear the player.
-   */
+  /** The route of the player's latest update; null for the local player. */
   way: 'direct' | 'server' | null;
-  /** Round trip by that way; null while it is unknown, and for the own player. */
+  /** The round-trip time on that route; null while it is unknown, and for the local player. */
   latencyMs: number | null;
-  /** Nothing was heard of the player for a second. */
+  /** Whether no update about the player has arrived for a second. */
   isStale: boolean;
-  /** The player broke the rules within the last two seconds, and is shown where they allow. */
+  /** Whether the player's direct inputs were forged or too fast in the last two seconds. */
   isCorrected: boolean;
   [field: string]: unknown;
 }
@@ -41,7 +38,7 @@ export type Sighting = Point & Pick<Player, 'id' | 'name' | keyof typeof UNLINKE
 
 /** The visible players. */
 export class Players {
-  /** All, the own player first. A spectator is not among them. */
+  /** The visible players, the local player first. A spectator is not among them. */
   readonly all: Player[] = [];
   readonly me: Player;
   readonly #isSpectator: boolean;
@@ -59,7 +56,7 @@ export class Players {
     for (const field of motion.state) add(field, 0);
   }
 
-  /** Applies a frame, and returns who has come and who has gone. */
+  /** Applies a frame, and returns the players that have appeared and disappeared. */
   show(sightings: readonly Sighting[]): { came: Player[]; went: Player[] } {
     const [before, came] = [this.#others, [] as Player[]];
     this.#others = new Map();
@@ -84,7 +81,7 @@ export async function playerId(key: Uint8Array): Promise<string> {
   return toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', key.slice()), 0, 16));
 }
 
-/** Writes what a player wants: numbers that the motion's input can hold, and 0 for what is not said. */
+/** Returns a function that serializes an input. Values are clamped to their fields, and omitted fields are 0. */
 export function inputWriter(motion: MotionDescription): (input: Record<string, unknown>) => Uint8Array {
   const fields = new Map(
     motion.input.map(({ name, type, offset }) => [camelCase(name), { type, offset, value: fixedValue(type) }]),

@@ -2,7 +2,7 @@ import { EgregoreError } from '../edge/errors';
 import { showBanner } from './banner';
 import type { StatusChange } from './world';
 
-/** A step of joining that takes longer than this is named to the player, in milliseconds. */
+/** A step of joining that takes longer than this many milliseconds is shown to the player. */
 const SLOW_MS = 5_000;
 /** The longest delay that `setTimeout` takes. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
@@ -62,7 +62,7 @@ export class Progress {
     this.#slow = setTimeout(() => this.tell(text), SLOW_MS);
   }
 
-  /** Says now why the player waits. */
+  /** Shows at once why the player waits. */
   tell(text: string): void {
     clearTimeout(this.#slow);
     if (this.#isOver || text === this.#text) return;

@@ -2,7 +2,7 @@ import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
 import { camelCase, type Field, type FieldType } from './description';
 import { fixedValue, shown } from './values';
 
-/** A row, or the arguments of a reducer, as JavaScript has them: values by camelCase name. */
+/** A row, or the arguments of a reducer: values by their camelCase names. */
 export type Row = Record<string, unknown>;
 
 /** The protocol's messages also have lists of tables, which a game's rows do not. */
@@ -28,14 +28,14 @@ export class RowFormat {
     this.#vtableBytes = Math.max(4, ...this.#fields.map(({ slot }) => slot + 2));
   }
 
-  /** `bytes` are the server's, or of this page's own .NET. Throws a `RangeError` for an offset beyond them. */
+  /** Reads bytes from the server or from this page's .NET. Throws a `RangeError` for an offset out of bounds. */
   read(bytes: Uint8Array): Row {
     const view = viewOf(bytes);
     return this.readTable(view, view.getUint32(0, true));
   }
 
   /**
-   * Writes the values in the order of {@link names}. Throws a sentence where one does not fit its field. With
+   * Writes the values in the order of {@link names}. Throws a `TypeError` if one does not fit its field. With
    * `hasDefaults`, a field without a value gets its default.
    */
   write(values: readonly unknown[], hasDefaults = false): Uint8Array {
@@ -132,7 +132,7 @@ function codecOf(type: WireType | { table: readonly WireField[] }): Codec {
   return { ...value, write: (out, at, given, what) => value.write(out.view, at, given, what) };
 }
 
-/** A value that lies elsewhere, behind an offset. `append` returns its position. */
+/** A value that is stored behind an offset. `append` returns its position. */
 function indirect(
   empty: unknown,
   read: Codec['read'],
@@ -160,7 +160,7 @@ function listOf({ size, align, read, write }: Codec): Codec {
   );
 }
 
-/** A copy, so that what is kept does not hold the whole message. */
+/** Returns a copy, so that the result does not keep the whole message alive. */
 function readBytes(view: DataView, at: number): Uint8Array {
   return new Uint8Array(view.buffer, view.byteOffset + at + 4, view.getUint32(at, true)).slice();
 }

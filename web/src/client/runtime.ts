@@ -24,7 +24,7 @@ export const dotnet: {
 
 export function loadRuntime(game: GameDescription): Promise<Runtime> {
   return (dotnet.loading ??= new Promise((resolve, reject) => {
-    // .NET's loader sometimes waits for ever if the server goes.
+    // .NET's loader sometimes waits for ever if the server goes down.
     const fail = (error: Error) => (clearInterval(timer), reject(error));
     const onError = (error: Error) => startError(error).code === 'rate-limited' || fail(error);
     const timer = setInterval(() => describe('', { timeoutMs: CHECK_MS_MAX }).catch(onError), CHECK_MS);

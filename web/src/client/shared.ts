@@ -1,9 +1,8 @@
 import { call } from './table';
 
 /**
- * A map that all players' pages share, for what no row needs to hold: who types, where a pointer is, a vote on the next
- * map. The last one who writes wins. Anybody may write any key, so check what you read. It needs no server, and is gone
- * with the last player.
+ * A map that all players' pages share, for transient state such as cursors and votes. The last write wins. Any player
+ * may write any key, so validate what you read. It needs no server, and ends when the last player leaves.
  */
 export class SharedMap {
   readonly #values = new Map<string, unknown>();
@@ -18,7 +17,7 @@ export class SharedMap {
     return this.#values.size;
   }
 
-  /** Undefined: there is none. */
+  /** Returns undefined if the key has no value. */
   get(key: string): unknown {
     return this.#values.get(key);
   }
@@ -27,7 +26,7 @@ export class SharedMap {
     return this.#values.entries();
   }
 
-  /** Anything that JSON can hold, at most 4 KiB. False: too long, or too much at once. */
+  /** Sets a JSON value of at most 4 KiB. Returns false if it is too long, or too much is written at once. */
   set(key: string, value: unknown): boolean {
     const text = JSON.stringify(value);
     return text !== undefined && this.#write(key, text);
@@ -37,14 +36,14 @@ export class SharedMap {
     return this.#write(key, null);
   }
 
-  /** Calls back with each value that is there, then with each change; undefined: it is gone. */
+  /** Calls back with each existing value, then with each change. A deleted value is undefined. */
   onChange(listener: (key: string, value: unknown) => void): () => void {
     this.#listeners.add(listener);
     for (const [key, value] of [...this.#values]) call(() => listener(key, value));
     return () => this.#listeners.delete(listener);
   }
 
-  /** What another page wrote may be no JSON: then it is as good as gone. */
+  /** Applies another page's write. Invalid JSON counts as a deletion. */
   take(key: string, text: string | null): () => void {
     const value = text === null ? undefined : parsed(text);
     if (value === undefined) this.#values.delete(key);
@@ -55,7 +54,7 @@ export class SharedMap {
   }
 }
 
-/** What another page wrote; undefined: no JSON. */
+/** Parses JSON from another page. Returns undefined if it is invalid. */
 export function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

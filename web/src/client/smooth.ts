@@ -10,7 +10,7 @@ interface Track {
   row: Row;
   /** The server's values of these fields, oldest first. */
   versions: { atMs: number; values: unknown[] }[];
-  /** What the drawn values were off by at the last correction. */
+  /** The error of the drawn values at the last correction. */
   error?: { atMs: number; values: unknown[] } | undefined;
 }
 

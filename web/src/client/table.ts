@@ -1,7 +1,7 @@
 import type { Row } from './rows';
 import type { Smoother } from './smooth';
 
-/** Gets a row as it is now, and as it was before: undefined for a row that was not there, or is not any more. */
+/** Gets the new and the old row. `before` is undefined for an insert, and `now` is undefined for a delete. */
 export type ChangeListener = (now: Row | undefined, before: Row | undefined) => void;
 
 /** A live table: the rows that the server has, with the player's own predicted changes on top. */
@@ -38,11 +38,9 @@ export class Table implements Iterable<Row> {
     return [...this].filter(test);
   }
 
-  /**
-   * Calls the listener with each row that is there, and then with each change. Returns a function that ends it.
-   */
+  /** Calls back with each existing row, then with each change. Returns a function that unsubscribes. */
   onChange(listener: ChangeListener): () => void {
-    // A function of its own, so that the same listener can be there twice.
+    // A wrapper, so that the same listener can be added twice.
     const own: ChangeListener = (now, before) => listener(now, before);
     const there = [...this];
     this.listeners = [...this.listeners, own];
@@ -51,8 +49,8 @@ export class Table implements Iterable<Row> {
   }
 
   /**
-   * Puts a row in, or takes it out. Returns a function that tells the listeners, to be called when the changes that
-   * belong together are all here. The times are those of {@link Smoother.change}.
+   * Inserts, updates or deletes a row. Returns a function that notifies the listeners; call it once the whole batch is
+   * applied. The times are those of {@link Smoother.change}.
    */
   change(row: Row, isThere: boolean, atMs = 0, delayMs = 0): () => void {
     const key = comparable(row[this.keyName]);
@@ -77,7 +75,7 @@ export function comparable(key: unknown): unknown {
   return `{${fields.sort().join()}}`;
 }
 
-/** Runs a game's function: what goes wrong in it is shown in the console and stops nothing else. */
+/** Runs a game's callback. An exception is logged to the console, and stops nothing else. */
 export function call(run: () => void): void {
   try {
     run();

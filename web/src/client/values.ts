@@ -1,13 +1,13 @@
 import { camelCase, type FixedField, type FixedType, type Scalar } from './description';
 
-/** Reads and writes values of one type that always take the same bytes, little-endian. */
+/** Reads and writes little-endian values of one fixed-size type. */
 export interface FixedValue {
   readonly size: number;
   readonly align: number;
-  /** What a row has where nothing was written. */
+  /** The value of a field that was not written. */
   readonly empty: unknown;
   read(view: DataView, at: number): unknown;
-  /** Throws a sentence where the value does not fit; `what` names the field in it. */
+  /** Throws a `TypeError` if the value does not fit; `what` names the field in the message. */
   write(view: DataView, at: number, value: unknown, what: string): void;
 }
 
@@ -35,7 +35,7 @@ export function fixedValue(type: FixedType): FixedValue {
   return 'enum' in type ? enumeration(type.enum, type.base) : struct(type.struct, type.size);
 }
 
-/** The nearest value that the type can hold: 0 for what is no number. */
+/** Returns the nearest value that the type can hold; 0 if the value is not a number. */
 export function clamped(type: FixedType, value: unknown): unknown {
   if (typeof type !== 'string' || type === 'peer' || type === 'length' || type === 'bool') return value;
   const [, , min, max] = SCALARS[type] as readonly [string, number, (number | bigint)?, (number | bigint)?];
@@ -131,7 +131,7 @@ const length: FixedValue = {
   },
 };
 
-/** A player's id: two numbers in C#, 32 hexadecimal digits here; zeros there, which name nobody, are null. */
+/** A player's id: two 64-bit numbers on the wire, and 32 hexadecimal digits here. The id zero is null. */
 const peer: FixedValue = {
   size: 16,
   align: 8,
@@ -153,7 +153,7 @@ function hex(value: bigint): string {
   return value.toString(16).padStart(16, '0');
 }
 
-/** The value as a person would write it. */
+/** Formats a value for an error message. */
 export function shown(value: unknown): string {
   if (value === undefined) return 'missing';
   return typeof value === 'string' ? `"${value.slice(0, 40)}"` : String(value);

@@ -24,11 +24,11 @@ import { parsed, SharedMap } from './shared';
 import { Smoother } from './smooth';
 import { call, logError, Table } from './table';
 
-/** Steps that may fail one after the other before the page gives up. */
+/** The page gives up after this many consecutive failed steps. */
 const FAILED_STEPS_MAX = 5;
-/** Attempts that the server may refuse, for a reason that might pass, before `join` rejects. */
+/** `join` rejects after this many transient refusals. */
 const REFUSALS_MAX = 3;
-/** Notices that wait for somebody to listen. */
+/** The notices that are buffered until a listener is added. */
 const NOTICES_MAX = 8;
 
 export type Status = 'live' | 'connecting' | 'refused';
@@ -37,27 +37,27 @@ export interface StatusChange {
   status: Status;
   /** A sentence for the player; empty while all is well. */
   text: string;
-  /** With `refused`: why. */
+  /** The reason, if the status is `refused`. */
   code?: ErrorCode;
-  /** The same for a page of its own, once the world is closed to this page: its button reloads the page. */
+  /** The texts for an error screen, once the world is closed to this page. Its button reloads the page. */
   end?: { title: string; text: string; button: string };
 }
 
-/** What a player has said. */
+/** A chat message. */
 export interface Said {
   /** The speaker's id. */
   id: string;
   /** The speaker's name. */
   name: string;
-  /** People write it: show it with `textContent`, never as HTML. */
+  /** Untrusted text: show it with `textContent`, never as HTML. */
   text: string;
 }
 
-/** What another player's page has told all others. */
-export interface Told {
+/** A value that another player's page has broadcast. */
+export interface Broadcast {
   id: string;
   name: string;
-  /** Anybody can send anything: check it. */
+  /** Any player can send anything, so validate it. */
   value: unknown;
 }
 
@@ -67,10 +67,10 @@ export type Reducer = (...args: unknown[]) => Promise<unknown>;
 /** What a page calls for a query. */
 export type Query = (...args: unknown[]) => unknown;
 
-/** What a player wants, or a function that says it. */
+/** The player's input, or a function that returns it. */
 export type Wish = Record<string, unknown> | (() => Record<string, unknown>);
 
-/** Figures for a panel that shows how the game is connected. */
+/** Connection metrics, for a status panel. */
 export interface Figures extends LinkMetrics {
   /** Round trip to the server. */
   serverMs: number | null;
@@ -85,9 +85,9 @@ export interface EnterOptions {
   /** .NET, if it is to run the session from the start. */
   runtime?: Runtime;
   loadRuntime: () => Promise<Runtime>;
-  /** Whether the page has use for a world that the server has not answered yet. */
+  /** Whether `join` resolves before the server has answered. */
   early?: boolean;
-  /** As `onStatus`, from the beginning; with it, a full server is waited for. */
+  /** Like `onStatus`, but also during the join. If it is set, the join waits for a slot on a full server. */
   onStatus: ((change: StatusChange) => void) | undefined;
   /** Reports the wait until the player is in, and ends it when the time is up. */
   progress: Progress;
@@ -108,12 +108,12 @@ interface Listeners {
   join: Set<(player: Player) => void>;
   leave: Set<(player: Player) => void>;
   say: Set<(said: Said) => void>;
-  broadcast: Set<(told: Told) => void>;
+  broadcast: Set<(message: Broadcast) => void>;
   notice: Set<(text: string) => void>;
   status: Set<(change: StatusChange) => void>;
 }
 
-/** Resolves once the player and all rows are here; rejects with a sentence where the server does not let them in. */
+/** Resolves once the player and all rows have arrived. Rejects with an `EgregoreError` if the server refuses. */
 export function enterWorld(identity: Identity, options: EnterOptions): Promise<World> {
   return new Promise((resolve, reject) => new World(identity, options, { resolve, reject }));
 }
@@ -122,16 +122,16 @@ export function enterWorld(identity: Identity, options: EnterOptions): Promise<W
 export class World {
   /** The player's id. */
   readonly self: string;
-  /** The room's name, with which others can join it; null: the server's own world. */
+  /** The room's name, with which others can join it; null in the main world. */
   readonly room: string | null;
   readonly isSpectator: boolean;
-  /** All tables, also those whose name a member of the world has. */
+  /** All tables, including any whose name collides with another member. */
   readonly tables: Readonly<Record<string, Table>>;
-  /** All reducers, also those whose name a member of the world has. */
+  /** All reducers, including any whose name collides with another member. */
   readonly reducers: Readonly<Record<string, Reducer>>;
-  /** All queries, also those whose name a member of the world has. */
+  /** All queries, including any whose name collides with another member. */
   readonly queries: Readonly<Record<string, Query>>;
-  /** The `on…` functions of all events, also those whose name a member of the world has. */
+  /** The `on…` functions of all events, including any whose name collides with another member. */
   readonly events: Readonly<Record<string, OnEvent>>;
   /** A map that all players' pages share. */
   readonly shared: SharedMap;
@@ -140,7 +140,7 @@ export class World {
   readonly #modules: readonly Module[];
   readonly #cores: Cores;
   readonly #connection: Connection;
-  /** What the core has reported since the last frame. Each applies a change, and returns what tells the listeners. */
+  /** The core's changes since the last frame. Each applies itself, and returns a function that notifies listeners. */
   readonly #reported: (() => () => void)[] = [];
   #haveRowsChanged = false;
   readonly #options: EnterOptions;
@@ -269,12 +269,12 @@ export class World {
     return this.#cores.runtime!.replay(Replay, options);
   }
 
-  /** The own player, ahead of the server. */
+  /** The local player, predicted ahead of the server. */
   get me(): Player {
     return this.#inSight.me;
   }
 
-  /** Players in sight, the own one first. */
+  /** The visible players, the local player first. */
   get players(): readonly Player[] {
     return this.#inSight.all;
   }
@@ -317,17 +317,17 @@ export class World {
     return this.#calls.size;
   }
 
-  /** Whether calls wait, and the page shows its player what becomes of them: it listens to `onStatus`. */
+  /** Whether calls are unanswered, and the page listens to `onStatus`, so that it can report their loss. */
   get tellsLoss(): boolean {
     return this.#calls.size > 0 && this.#listeners.status.size > 0;
   }
 
-  /** How long .NET took in the last step, with what it did since the step before. */
+  /** The milliseconds spent in .NET in the last step, including its work since the previous step. */
   get stepMs(): number {
     return this.#cores.runtime?.stepMs ?? 0;
   }
 
-  /** How far rows that have a place are watched, in cells of 16 units around the player's own. */
+  /** The radius of interest for rows with a cell, in cells of 16 units. */
   get view(): number {
     return this.#view;
   }
@@ -338,8 +338,8 @@ export class World {
   }
 
   /**
-   * What the player wants from now on, by the names of the game's input; what is left out is 0. A function is asked
-   * before each step, also in a hidden tab, and at each key, button and touch. A press counts however short it is.
+   * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a
+   * hidden tab, and at each key, button and touch. A press counts however short it is.
    */
   move(wish: Wish): void {
     if (typeof wish === 'function') {
@@ -351,7 +351,7 @@ export class World {
     this.#latch.sample(input);
   }
 
-  /** The player's name, also of one who has left; the beginning of the id where the server has forgotten it. */
+  /** The name of a current or former player; the start of the id if the server no longer stores the name. */
   nameOf(id: string): string {
     const row = this.tables['keptSpectators']?.get(id) ?? this.tables['keptNames']?.get(id);
     return (row?.['name'] as string | undefined) || id.slice(0, 6);
@@ -374,58 +374,61 @@ export class World {
     return stop;
   }
 
-  /** Another player has come into sight. */
+  /** Calls back when another player becomes visible. */
   onJoin(listener: (player: Player) => void): () => void {
     return this.#listen('join', listener);
   }
 
-  /** Another player has left, or is out of sight. */
+  /** Calls back when another player leaves or is no longer visible. */
   onLeave(listener: (player: Player) => void): () => void {
     return this.#listen('leave', listener);
   }
 
   /**
-   * Reports a player who breaks the rules; the reason has 1 to 200 bytes. The server asks others who see the player.
-   * False: there is no server, the player is not near, or the reason does not fit.
+   * Reports a player for breaking the rules, with a reason of 1 to 200 bytes. The server asks other players who can see
+   * that player. Returns false if there is no connection, the player is not near, or the reason is empty or too long.
    */
   report(id: string, reason: string): boolean {
     return this.#core.report(id, reason);
   }
 
-  /** What another player needs for {@link meet}. It changes a moment after this page has taken that player's code. */
+  /**
+   * The code that another player passes to {@link meet}. It changes shortly after this page has used that player's
+   * code.
+   */
   meetingCode(): Uint8Array {
     return this.#tab.meetingCode();
   }
 
   /**
-   * Takes another player's {@link meetingCode}. Three codes, to and fro, open a link without any server. False: it is
-   * no code, the own one, or of somebody who is linked already.
+   * Uses another player's {@link meetingCode}. Exchanging three codes opens a link without a server. Returns false if
+   * the code is invalid or this player's own, or if the link exists.
    */
   meet(code: Uint8Array): boolean {
     return this.#tab.meet(code);
   }
 
-  /** Says something to all players; false: it is empty, longer than 1,024 bytes, or too soon after the last. */
+  /** Sends a chat message to all players. Returns false if it is empty, over 1,024 bytes, or rate limited. */
   say(text: string): boolean {
     return this.#core.say(text);
   }
 
-  /** A player says something, this one included. */
+  /** Calls back with each chat message, including the local player's. */
   onSay(listener: (said: Said) => void): () => void {
     return this.#listen('say', listener);
   }
 
   /**
-   * Tells all other pages something that JSON can hold, at most 1 KiB. Nobody keeps it. False: too long, more than
-   * ten a second, or the game has no mesh.
+   * Sends a JSON value of at most 1 KiB to all other pages, without storing it. Returns false if it is too long or over
+   * ten a second, or if the game has no mesh.
    */
   broadcast(value: unknown): boolean {
     const text = JSON.stringify(value);
     return text !== undefined && this.#core.broadcast(text);
   }
 
-  /** Another player's page tells something. */
-  onBroadcast(listener: (told: Told) => void): () => void {
+  /** Calls back with each value that another page broadcasts. */
+  onBroadcast(listener: (message: Broadcast) => void): () => void {
     return this.#listen('broadcast', listener);
   }
 
@@ -434,8 +437,8 @@ export class World {
   }
 
   /**
-   * Something for the player to know: the server refuses what is no call, such as too many messages, or the browser
-   * keeps nothing. Also calls back with what was to be said before.
+   * Calls back with notices for the player: the server has refused something other than a call, such as too many
+   * messages, or the browser cannot store data. Earlier notices are delivered too.
    */
   onNotice(listener: (text: string) => void): () => void {
     const stop = this.#listen('notice', listener);
@@ -451,17 +454,20 @@ export class World {
     };
   }
 
-  /** What the browser says of each direct link. */
+  /** The browser's WebRTC statistics for each direct link. */
   async links(): Promise<LinkStats[]> {
     return this.#cores.runtime?.links.stats() ?? [];
   }
 
-  /** When states left and came since the last call, at most 4,096 of each; the first call turns it on. */
+  /**
+   * The send and receive times of motion states since the last call, at most 4,096 of each. The first call starts
+   * tracing.
+   */
   trace(): StateTrace {
     return this.hasRuntime ? (JSON.parse(this.#tab.trace()) as StateTrace) : { sent: [], heard: [] };
   }
 
-  /** Ends it for this page; `join` can then enter another world. */
+  /** Leaves the world; `join` can then enter another one. */
   leave(): void {
     if (this.status === 'refused' || this.#options.isAwaited?.()) return;
     this.#core.leave(false);
@@ -541,7 +547,7 @@ export class World {
     this.#show(frame);
   }
 
-  /** All of a frame is applied before any listener hears of it. */
+  /** Applies the whole frame before it notifies any listener. */
   #show({ timeMs, smoothTimeMs, delayMs, rttMs, isReady, players }: Frame): void {
     const haveRowsChanged = this.#haveRowsChanged;
     [this.#timeMs, this.#delayMs, this.#rttMs, this.#haveRowsChanged] = [timeMs, delayMs, rttMs, false];
@@ -637,7 +643,7 @@ export class World {
   #become(change: StatusChange): void {
     if (this.#change.status === change.status && this.#change.text === change.text) return;
     if (this.#entering) {
-      // The page hears `live` when the player is in; until then, the rows are on their way.
+      // The status becomes `live` only when the player and all rows have arrived.
       if (change.text) this.#options.progress.tell(change.text);
       else this.#options.progress.begin('Receiving the world…');
     } else showBanner(this.#listeners.status.size > 0 ? '' : change.text);

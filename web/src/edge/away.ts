@@ -2,7 +2,7 @@ import { RefusalCode } from '../wire/egregore_generated';
 import { EgregoreError, messageOf, sessionCode, type ErrorCode } from './errors';
 import { Refused } from './session';
 
-/** What the server said when it gave no session, or ended it; `RefusalCode.None`: it did not answer. */
+/** The server's reason for refusing or ending a session; `RefusalCode.None` if it did not answer. */
 export interface Refusal {
   code: number;
   text: string;
@@ -27,7 +27,7 @@ export function awayText({ code, text, errorCode }: Refusal): string {
   return text.replace(/^(?!http)./, (first) => first.toUpperCase()).replace(/\.$/, '');
 }
 
-/** The page for what only a person can change: what has happened, and what the button does about it. */
+/** The title, text and button of the error screen for a refusal that is not retried. */
 export function endText(
   { code, text }: Refusal,
   pendingActions: number,

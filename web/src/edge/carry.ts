@@ -1,7 +1,7 @@
-/** Hands a message over; the way `in` leads to this page. One that `mayBeLost` belongs to an unreliable channel. */
+/** Delivers a message; `in` means towards this page. `mayBeLost` is set for an unreliable channel. */
 export type Carry = (way: 'in' | 'out', mayBeLost: boolean, deliver: () => void) => void;
 
-/** At once, unless the page plays from far away. */
+/** Delivers at once, unless the page simulates latency (distance.ts). */
 export let carry: Carry = (_way, _mayBeLost, deliver) => deliver();
 
 /** Call it before anything connects. */

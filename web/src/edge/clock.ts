@@ -5,7 +5,7 @@ export function clockNow(): number {
 
 export const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
-/** How often {@link clockTicker} calls if nobody says otherwise, in milliseconds. */
+/** The default interval of {@link clockTicker}, in milliseconds. */
 export const TICK_MS = 50;
 
 /**

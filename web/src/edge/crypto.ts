@@ -14,9 +14,9 @@ import { readValue, storeOpen, tabValue, writeValue } from './store';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const SIGNATURE = { name: 'ECDSA', hash: 'SHA-256' } as const;
 const PREFIX = 'identity/';
-/** Numbered players of one browser; further tabs share one. */
+/** The numbered identities of one browser. Further tabs share one. */
 const IDENTITIES_MAX = 32;
-/** How long a tab that has the identity, but does not answer, is waited for: it hangs, or takes long to close. */
+/** How long to wait for a tab that holds the identity's lock but does not answer, because it hangs or is closing. */
 const SILENT_TAB_MS = 10_000;
 
 interface Identity {
@@ -29,9 +29,9 @@ let certifiedKey: Uint8Array | null = null;
 let name = '';
 
 /**
- * Loads or makes the identity; before any other function here. Resolves to its name. Throws where WebCrypto is missing
- * (a page that is not from https or localhost). A page that does not play `shares` the identity of its tab, or else of
- * the browser's first player, with any tab that has it.
+ * Loads or creates the identity, and resolves to its name. Call it before any other function here. Throws if WebCrypto
+ * is missing, as on a page that is not from HTTPS or localhost. With `shares`, for a page that does not play, it uses
+ * the tab's identity or the browser's first one, even if another tab has it.
  */
 export async function cryptoStart(query: string, shares = false): Promise<string> {
   if (!globalThis.crypto?.subtle)
@@ -47,7 +47,7 @@ export async function cryptoStart(query: string, shares = false): Promise<string
   else name = shares ? (tabValue('egregore.identity') ?? 'tab:1') : await tabIdentity();
   const kept = (await readValue(PREFIX + name)) as Identity | undefined;
   await useKeys(kept?.keys ?? (await fresh));
-  // A key that could not be read this time is not written over.
+  // A key that could not be read this time is not overwritten.
   if (!kept?.keys) await storeKeys(kept === undefined ? 'add' : 'put');
   return name;
 }
@@ -87,7 +87,7 @@ function storeKeys(how: 'add' | 'put'): Promise<boolean> {
   return writeValue(PREFIX + name, { keys: keys! } satisfies Identity, how);
 }
 
-/** The store's key for a value of this player: two tabs would write over each other's. */
+/** The storage key for a value of this identity, so that two tabs do not overwrite each other's. */
 export function ownKey(key: string): string {
   return name === 'tab:1' ? key : `${key}@${name}`;
 }
@@ -139,7 +139,7 @@ export function cryptoRandom(count: number): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(count));
 }
 
-/** Keys seen lately: a neighbour signs a checkpoint every second or so, and importing costs more than verifying. */
+/** Recently imported public keys are cached, because a peer signs often, and importing costs more than verifying. */
 const IMPORTED_MAX = 64;
 const importedKeys = new Map<string, Promise<CryptoKey>>();
 
@@ -164,14 +164,14 @@ async function tabIdentity(): Promise<string> {
       return `tab:${number}`;
     }
   } catch {
-    // A browser that refuses this keeps no keys either: a new player at each load.
+    // A browser that refuses this stores no keys either, so each load creates a new player.
   }
   return 'tab:more';
 }
 
 /**
- * Resolves to false when another tab has the identity. Its lock alone does not tell: after a reload the page before may
- * keep the lock for seconds on a busy machine. A page that stays answers when it is asked; one that goes lets go.
+ * Resolves to false if another tab has the identity. The lock alone does not show that: after a reload, the previous
+ * page may hold it for seconds. So the holder is asked; an open page answers, and a closing one releases it.
  */
 function takeIdentity(identity: string, isReload: boolean): Promise<boolean> {
   const channel = new BroadcastChannel(`egregore.${identity}`);

@@ -5,7 +5,7 @@ import { cryptoPublicKey, cryptoReplaceKey } from './crypto';
 import { EgregoreError, type ErrorCode } from './errors';
 import { post, sessionAddress, sessionTicket } from './session';
 
-/** What a module's script, a bundle of its own, uses of this page's key and server. */
+/** The page's key and server, for a module's script, which is a separate bundle. */
 export const device = {
   /** Sends a request below `/api/account` in this device's name. Rejects with an {@link EgregoreError}. */
   async ask<T>(path: string, body: object = {}): Promise<T> {
@@ -29,7 +29,7 @@ export const device = {
 
 export type Device = typeof device;
 
-/** What `/modules/accounts.js` makes of a {@link Device}. */
+/** What `/modules/accounts.js` creates from a {@link Device}. */
 export interface AccountSession {
   readonly account: Account;
   /** Fills {@link account} unless that has happened. A device that was signed out goes on as a guest. */

@@ -1,30 +1,30 @@
 import type { Carry } from './carry';
 import { clockNow, clockTicker } from './clock';
 
-/** How often waiting messages are looked at, in milliseconds. */
+/** How often delayed messages are checked, in milliseconds. */
 const RELEASE_MS = 4;
 
-/** What a distance is made of, and the most that it can be. */
+/** The parameters of a simulated connection, with their maximums. */
 export const BOUNDS = {
-  /** Added to the way there and back, half to each, in milliseconds. */
+  /** The added round-trip time in milliseconds, half in each direction. */
   latency: 2000,
-  /** Up to so much more, at random, in milliseconds. */
+  /** The largest random extra delay, in milliseconds. */
   jitter: 500,
-  /** Messages of a hundred that an unreliable channel loses, each way. */
+  /** The loss on unreliable channels in each direction, in percent. */
   loss: 50,
 } as const;
 
 export type Distance = Record<keyof typeof BOUNDS, number>;
 
-/** Reads `?latency=150&jitter=40&loss=2`; what is missing or no number is 0. */
+/** Reads `?latency=150&jitter=40&loss=2`. A missing or invalid value is 0. */
 export function readDistance(address: string): Distance {
   const query = new URLSearchParams(address);
   const read = (name: keyof Distance) => Math.min(Math.max(Number(query.get(name)) || 0, 0), BOUNDS[name]);
   return { latency: read('latency'), jitter: read('jitter'), loss: read('loss') };
 }
 
-/** Messages under way. Those of reliable channels keep their order. */
-export class Road {
+/** Delays and drops messages. Those of reliable channels keep their order. */
+export class SimulatedLink {
   private readonly distance: Distance;
   private readonly random: () => number;
   private readonly last = { in: 0, out: 0 };
@@ -51,14 +51,14 @@ export class Road {
 }
 
 export function distance(address: string): Carry {
-  const road = new Road(readDistance(address));
+  const link = new SimulatedLink(readDistance(address));
   let isLeaving = false;
-  clockTicker(() => road.release(clockNow()), RELEASE_MS);
-  // A page that goes has no time left: the rest, and its goodbye, go at once.
+  clockTicker(() => link.release(clockNow()), RELEASE_MS);
+  // A page that is closing cannot wait, so its remaining messages are sent at once.
   window.addEventListener('pagehide', () => {
     isLeaving = true;
-    road.release(Infinity);
+    link.release(Infinity);
   });
   window.addEventListener('pageshow', () => (isLeaving = false));
-  return (way, mayBeLost, deliver) => (isLeaving ? deliver() : road.send(way, mayBeLost, deliver, clockNow()));
+  return (way, mayBeLost, deliver) => (isLeaving ? deliver() : link.send(way, mayBeLost, deliver, clockNow()));
 }

@@ -9,14 +9,14 @@ interface KernelExports {
 
 const modules: WebAssembly.Module[] = [];
 
-/** Compiles a kernel that the game brings along; its number. */
+/** Compiles one of the game's kernels, and returns its index. */
 export function kernelLoad(kernel: ByteView): number {
   return modules.push(new WebAssembly.Module(kernel.slice())) - 1;
 }
 
 /**
- * Runs a kernel in this thread, so little fuel is given (docs/guides/kernels.md). Null: it refused, trapped, or
- * answered too much. `lend/abi.ts` does the same for strangers' kernels, in workers, and says what went wrong.
+ * Runs a kernel on this thread, and therefore with little fuel (docs/guides/kernels.md). Returns null if it fails,
+ * traps or returns too much. Untrusted kernels run in workers instead.
  */
 export function kernelRun(kernel: number, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
   try {

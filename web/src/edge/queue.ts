@@ -1,14 +1,12 @@
 import type { ByteView } from './bytes';
 
-/**
- * Bytes of a record's head: `[u16 source][u8 type][u8 0][u32 length]`, little-endian; `length` bytes of body follow.
- */
+/** The size of a record's header: `[u16 source][u8 type][u8 0][u32 length]`, little-endian. The body follows. */
 export const RECORD_HEAD_BYTES = 8;
 
 /** Called after a record came into an empty queue; the page sets it. */
 let arrived: () => void = () => {};
 
-/** `listener` is called when something waits in a queue that was empty, in the task that brought it. */
+/** Sets the listener that is called, in the same task, when a record enters an empty queue. */
 export function onArrival(listener: () => void): void {
   arrived = listener;
 }
@@ -20,9 +18,8 @@ interface QueuedRecord {
 }
 
 /**
- * A bounded queue of records that C# drains once a frame into one buffer of its own, records packed one behind the
- * other. A record over either bound is refused and counted; the caller decides what that means (drop it, or close the
- * transport).
+ * A bounded queue of records, which C# drains into its own buffer once a frame. A record beyond either bound is refused
+ * and counted; the caller then drops it or closes the transport.
  */
 export class RecordQueue {
   private records: QueuedRecord[] = [];
@@ -35,7 +32,7 @@ export class RecordQueue {
   /** Records refused since the start. */
   refused = 0;
 
-  /** `bytesMax` counts bodies and heads. */
+  /** `bytesMax` counts bodies and headers. */
   constructor(recordsMax: number, bytesMax: number) {
     this.recordsMax = recordsMax;
     this.bytesMax = bytesMax;
@@ -49,10 +46,7 @@ export class RecordQueue {
     return this.bytes;
   }
 
-  /**
-   * Returns false, and counts, when the record does not fit. `force` is for events that must not be lost; there are few
-   * of them.
-   */
+  /** Returns false if the record does not fit. `force` is for the few events that must not be lost. */
   push(source: number, type: number, body: Uint8Array, force = false): boolean {
     const size = RECORD_HEAD_BYTES + body.byteLength;
     if (!force && (this.count >= this.recordsMax || this.bytes + size > this.bytesMax)) {
@@ -121,7 +115,9 @@ export interface DrainedRecord {
   body: Uint8Array<ArrayBuffer>;
 }
 
-/** Unpacks records as {@link RecordQueue.drain} and C# pack them; bodies are copies. Throws on a cut record. */
+/**
+ * Unpacks records as {@link RecordQueue.drain} and C# pack them, and copies their bodies. Throws on a truncated one.
+ */
 export function readRecords(bytes: Uint8Array): DrainedRecord[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const records: DrainedRecord[] = [];

@@ -5,7 +5,7 @@ import { nextTask } from './task';
 
 /**
  * Direct links: one RTCPeerConnection for each neighbour, with two negotiated data channels: id 0 `reliable` (ordered)
- * and id 1 `reflex` (unordered, maxRetransmits 0). C# decides who dials (the lower peer id, so that two offers never
+ * and id 1 `motion` (unordered, maxRetransmits 0). C# decides who dials (the lower peer id, so that two offers never
  * meet), carries the signals, and closes a link that does not open in time.
  *
  * A link has an index, returned by `rtcOffer` and `rtcSignal`, unique while it lives. Drained records (queue.ts;
@@ -13,12 +13,12 @@ import { nextTask } from './task';
  * | type | body |
  * |---|---|
  * | 0 reliable | one message |
- * | 1 reflex | one message |
+ * | 1 motion | one message |
  * | 16 signal | a signal to carry to the peer:
  * `[u32 connection][u8 SignalType][u8 mid length][mid, UTF-8][SDP or candidate, UTF-8]`; an empty candidate ends them |
  * | 17 state | `[u8 LinkState]`; after `Failed` or `Closed` the index is gone |
  */
-export const RtcEvent = { Reliable: 0, Reflex: 1, Signal: 16, State: 17 } as const;
+export const RtcEvent = { Reliable: 0, Motion: 1, Signal: 16, State: 17 } as const;
 
 /** As in egregore.fbs. */
 export const SignalType = { Offer: 0, Answer: 1, Candidate: 2, Bye: 3 } as const;
@@ -26,16 +26,16 @@ export const SignalType = { Offer: 0, Answer: 1, Candidate: 2, Bye: 3 } as const
 /** `Open`: both channels can send. `Disconnected`: ICE lost the path and may find it again. */
 export const LinkState = { Connecting: 0, Open: 1, Disconnected: 2, Failed: 3, Closed: 4 } as const;
 
-/** What {@link RtcLinks.send} answers. */
+/** The results of {@link RtcLinks.send}. */
 export const SendResult = { Sent: 0, NotOpen: 1, BufferFull: 2, TooLarge: 3 } as const;
 
 /** The link to this id leads to the server. It is not counted among the direct links. */
 const SERVER = '0'.repeat(32);
 const LINKS_MAX = 32;
-/** Chromium takes 256 KiB, the specification's floor is 64 KiB. */
+/** Chromium accepts 256 KiB, and the specification's minimum is 64 KiB. */
 const MESSAGE_BYTES_MAX = 64 * 1024;
-/** A reflex state that would wait behind this much is late already. */
-const REFLEX_BUFFER_BYTES_MAX = 64 * 1024;
+/** A motion state that would wait behind this many bytes is outdated, and is dropped. */
+const MOTION_BUFFER_BYTES_MAX = 64 * 1024;
 const RELIABLE_BUFFER_BYTES_MAX = 1024 * 1024;
 const CANDIDATES_WAITING_MAX = 64;
 const RECORDS_MAX = 8192;
@@ -51,25 +51,23 @@ export interface LinkStats {
   rttMs: number | null;
   bytesSent: number;
   bytesReceived: number;
-  reflexDropped: number;
+  motionDropped: number;
 }
 
 interface Link {
   index: number;
   peer: string;
   connection: number;
-  /**
-   * Null until the task after the dial: making one takes milliseconds, which the frame that asks for it does not have.
-   */
+  /** Null until the next task, because creating it takes milliseconds that the current frame does not have. */
   pc: RTCPeerConnection | null;
   reliable: RTCDataChannel | null;
-  reflex: RTCDataChannel | null;
+  motion: RTCDataChannel | null;
   state: number;
   /** Signals are applied one after the other. */
   work: Promise<void>;
   waiting: RTCIceCandidateInit[];
   remoteSet: boolean;
-  reflexDropped: number;
+  motionDropped: number;
 }
 
 /** All links of one peer. The page has one ({@link rtcOffer} and its siblings); tests make two and join them. */
@@ -79,9 +77,9 @@ export class RtcLinks {
   private readonly queue = new RecordQueue(RECORDS_MAX, BYTES_MAX);
   private nextIndex = 0;
   private iceServers: RTCIceServer[] = [];
-  /** Whether peers see the address of a TURN server alone. */
+  /** Whether peers see only the address of a TURN server. */
   hidesAddress = false;
-  readonly counters = { opened: 0, failed: 0, ignoredSignals: 0, reflexDropped: 0, reliableRefused: 0 };
+  readonly counters = { opened: 0, failed: 0, ignoredSignals: 0, motionDropped: 0, reliableRefused: 0 };
 
   /**
    * Applies to links made from now on. `urls` as in RFC 7064 and 7065; empty: host candidates only. User name and
@@ -91,7 +89,9 @@ export class RtcLinks {
     this.iceServers = urls.map((url) => (/^turns?:/i.test(url) ? { urls: url, username, credential } : { urls: url }));
   }
 
-  /** Dials. Replaces a link to the same peer. Returns the index, or -1 when there are too many links or no WebRTC. */
+  /**
+   * Offers a link, replacing any to the same peer. Returns its index, or -1 if there are too many links or no WebRTC.
+   */
   offer(peer: string, connection: number): number {
     const link = this.create(peer, connection);
     if (!link) return -1;
@@ -103,8 +103,7 @@ export class RtcLinks {
   }
 
   /**
-   * Takes a signal from a peer. An offer makes (or replaces) the link. Returns its index, or -1 when the signal was
-   * ignored.
+   * Handles a peer's signal. An offer creates or replaces the link. Returns its index, or -1 if the signal is ignored.
    */
   signal(peer: string, connection: number, type: number, data: string, mid: string): number {
     let link = this.byPeer.get(peer);
@@ -153,19 +152,19 @@ export class RtcLinks {
 
   send(index: number, channel: number, message: Uint8Array<ArrayBuffer>): number {
     const link = this.byIndex.get(index);
-    const target = channel === RtcEvent.Reflex ? link?.reflex : link?.reliable;
+    const target = channel === RtcEvent.Motion ? link?.motion : link?.reliable;
     if (!link || !target || target.readyState !== 'open') return SendResult.NotOpen;
     if (message.byteLength > MESSAGE_BYTES_MAX) return SendResult.TooLarge;
-    if (channel === RtcEvent.Reflex && target.bufferedAmount > REFLEX_BUFFER_BYTES_MAX) {
-      link.reflexDropped++;
-      this.counters.reflexDropped++;
+    if (channel === RtcEvent.Motion && target.bufferedAmount > MOTION_BUFFER_BYTES_MAX) {
+      link.motionDropped++;
+      this.counters.motionDropped++;
       return SendResult.BufferFull;
     }
-    if (channel !== RtcEvent.Reflex && target.bufferedAmount > RELIABLE_BUFFER_BYTES_MAX) {
+    if (channel !== RtcEvent.Motion && target.bufferedAmount > RELIABLE_BUFFER_BYTES_MAX) {
       this.counters.reliableRefused++;
       return SendResult.BufferFull;
     }
-    carry('out', channel === RtcEvent.Reflex, () => target.readyState === 'open' && target.send(message));
+    carry('out', channel === RtcEvent.Motion, () => target.readyState === 'open' && target.send(message));
     return SendResult.Sent;
   }
 
@@ -211,12 +210,12 @@ export class RtcLinks {
       connection,
       pc: null,
       reliable: null,
-      reflex: null,
+      motion: null,
       state: LinkState.Connecting,
       work: nextTask(),
       waiting: [],
       remoteSet: false,
-      reflexDropped: 0,
+      motionDropped: 0,
     };
     this.byPeer.set(peer, link);
     this.byIndex.set(index, link);
@@ -227,7 +226,7 @@ export class RtcLinks {
     // The server has a public address, and knows this machine's already.
     const pc = (link.pc = link.peer === SERVER ? new RTCPeerConnection() : this.makeConnection());
     const reliable = (link.reliable = pc.createDataChannel('reliable', { negotiated: true, id: 0, ordered: true }));
-    const reflex = (link.reflex = pc.createDataChannel('reflex', {
+    const motion = (link.motion = pc.createDataChannel('motion', {
       negotiated: true,
       id: 1,
       ordered: false,
@@ -241,8 +240,8 @@ export class RtcLinks {
       else if (pc.connectionState === 'disconnected') this.setState(link, LinkState.Disconnected);
       else if (pc.connectionState === 'connected') this.openWhenReady(link);
     };
-    for (const channel of [reliable, reflex]) {
-      const type = channel === reflex ? RtcEvent.Reflex : RtcEvent.Reliable;
+    for (const channel of [reliable, motion]) {
+      const type = channel === motion ? RtcEvent.Motion : RtcEvent.Reliable;
       channel.binaryType = 'arraybuffer';
       channel.onopen = () => this.openWhenReady(link);
       channel.onclose = () => this.end(link, LinkState.Closed);
@@ -253,15 +252,15 @@ export class RtcLinks {
           return;
         }
         const kept = this.queue.push(link.index, type, new Uint8Array(data));
-        // A lost reflex is normal; a gap in the reliable channel is not, so the link goes.
+        // A lost motion state is normal, but a gap in the reliable channel ends the link.
         if (!kept && type === RtcEvent.Reliable) this.end(link, LinkState.Failed);
       };
-      channel.onmessage = ({ data }) => carry('in', type === RtcEvent.Reflex, () => receive(data));
+      channel.onmessage = ({ data }) => carry('in', type === RtcEvent.Motion, () => receive(data));
     }
     return pc;
   }
 
-  /** One server that the browser does not take would cost every link, also those that need none: it is left out. */
+  /** Leaves out ICE servers that the browser rejects, because one of them would make every link fail. */
   private makeConnection(): RTCPeerConnection {
     const iceTransportPolicy = this.hidesAddress ? 'relay' : 'all';
     try {
@@ -298,7 +297,7 @@ export class RtcLinks {
   }
 
   private openWhenReady(link: Link): void {
-    if (link.reliable?.readyState !== 'open' || link.reflex?.readyState !== 'open') return;
+    if (link.reliable?.readyState !== 'open' || link.motion?.readyState !== 'open') return;
     if (link.state === LinkState.Connecting && link.peer !== SERVER) this.counters.opened++;
     this.setState(link, LinkState.Open);
   }
@@ -322,7 +321,7 @@ export class RtcLinks {
     const { pc } = link;
     if (!pc) return;
     pc.onicecandidate = pc.onconnectionstatechange = null;
-    for (const channel of [link.reliable!, link.reflex!]) channel.onopen = channel.onclose = channel.onmessage = null;
+    for (const channel of [link.reliable!, link.motion!]) channel.onopen = channel.onclose = channel.onmessage = null;
     void nextTask().then(() => pc.close());
   }
 
@@ -353,7 +352,7 @@ async function readStats(link: Link): Promise<LinkStats> {
     rttMs: null,
     bytesSent: 0,
     bytesReceived: 0,
-    reflexDropped: link.reflexDropped,
+    motionDropped: link.motionDropped,
   };
   if (!link.pc) return stats;
   const report = await link.pc.getStats();

@@ -17,7 +17,7 @@ const CODE_OF_STATUS: Readonly<Record<number, number>> = {
   503: RefusalCode.Overloaded,
 };
 
-/** The server answered, and said no. */
+/** The server has refused a request. */
 export class Refused extends Error {
   readonly code: number;
   readonly text: string;
@@ -33,9 +33,9 @@ export class Refused extends Error {
 
 /** The server's address with its path prefix, without a final slash; empty: the folder of this page. */
 let home = '';
-/** Where requests go; empty: to {@link home}. */
+/** The node to which requests go; empty for {@link home}. */
 let node = '';
-/** All nodes that can be asked. */
+/** The known nodes. */
 let nodes: readonly string[] = [''];
 
 /** Sends all requests to a server from now on; its address may have a path prefix, and be relative to the page. */
@@ -69,7 +69,7 @@ export async function sessionFind(socket: string): Promise<void> {
   });
   node = place.node ?? place.at;
   const others = place.nodes.filter((other) => other !== homeAddress());
-  // One that was down is not among them, and may be the only one that is up the next time.
+  // Keep the earlier nodes: one that is down now may be the only one that is up next time.
   nodes = [...new Set(['', ...others, ...nodes])].slice(0, NODES_MAX);
 }
 
@@ -106,20 +106,20 @@ export interface WorldInfo {
   tickRateHz: number;
 }
 
-/** What the server says of its world. Rejects as {@link sessionTicket} does. */
+/** Fetches the server's description of its world. Rejects as {@link sessionTicket} does. */
 export async function sessionWorld(): Promise<WorldInfo> {
   return request<WorldInfo>('/api/world', {});
 }
 
-/** What a page wants of the server's rooms, each a world of its own. */
+/** A request for a room. */
 export interface RoomRequest {
-  /** A public room, made where it is missing, or the code of a private one. */
+  /** A public room, which is created if it is missing, or the code of a private one. */
   room?: string;
   /** A new room that only its code opens. */
   private?: boolean;
-  /** A new public room, whose name the server draws. */
+  /** A new public room with a random name. */
   create?: boolean;
-  /** A missing room is not made. */
+  /** Joins as a spectator, and does not create a missing room. */
   spectate?: boolean;
 }
 
@@ -140,7 +140,7 @@ export async function sessionSeat(room: string): Promise<RoomInfo> {
   return post<RoomInfo>('/api/rooms', { room, publicKey: toBase64Url(playerKey()) });
 }
 
-/** Where a player is, by id; null: not here. */
+/** Finds a player by id. Resolves to null if the player is not on the server. */
 export async function sessionFindPlayer(player: string): Promise<{ room: string | null } | null> {
   try {
     // The server omits a field that is null.
@@ -152,7 +152,9 @@ export async function sessionFindPlayer(player: string): Promise<{ room: string 
   }
 }
 
-/** Why the server gives no WebSocket at `path`, which the browser does not tell; null: it did not answer. */
+/**
+ * Asks why the WebSocket at `path` was refused, which the browser does not reveal. Null if the server does not answer.
+ */
 export async function sessionWhyNoSocket(path: string): Promise<Refused | null> {
   const answer = await request(path, {}).catch((error: unknown) => error);
   if (!(answer instanceof Refused)) return null;

@@ -1,9 +1,8 @@
 import type { ByteView } from './bytes';
 
 /**
- * A key-value store in IndexedDB: identities, and what a game's parts keep. What cannot be kept, since IndexedDB is
- * refused (private windows), damaged or full, lives in memory for as long as the page does, and the page says so.
- * Everything else is kept on.
+ * A key-value store in IndexedDB: identities, and the data of modules. If IndexedDB is refused (private windows),
+ * damaged or full, a value that cannot be stored stays in memory while the page lives, and the player is told.
  *
  * C# reads in two steps, as a promise cannot carry bytes: `storeLoad(key)` resolves to the length (-1: absent), then
  * `storeTake(key)` returns them.
@@ -12,7 +11,7 @@ const DATABASE = 'egregore';
 const TABLE = 'values';
 /** Bytes of one value. */
 const VALUE_BYTES_MAX = 32 * 1024 * 1024;
-/** A browser that has not opened the database by then never will. */
+/** If the browser has not opened the database by then, it counts as unavailable. */
 const SILENT_MS = 10_000;
 
 const memory = new Map<string, unknown>();
@@ -21,7 +20,7 @@ let database: Promise<IDBDatabase | null> | null = null;
 let degraded: string | null = null;
 let onDegraded: (reason: string) => void = () => {};
 
-/** Called with a sentence for the player when something cannot be kept beyond this page. */
+/** Sets the handler that gets a sentence for the player when a value cannot be stored permanently. */
 export function storeOnDegraded(handler: (reason: string) => void): void {
   onDegraded = handler;
   if (degraded !== null) handler(degraded);
@@ -73,7 +72,7 @@ export async function storeSave(key: string, bytes: ByteView): Promise<boolean> 
   return writeValue(key, bytes.slice());
 }
 
-/** Any value that can be cloned; for key pairs, which have no bytes. */
+/** Reads any structured-cloneable value, such as a key pair that cannot be exported. */
 export async function readValue(key: string): Promise<unknown> {
   if (memory.has(key)) return memory.get(key);
   return (await run('readonly', (table) => table.get(key)))?.value;

@@ -5,7 +5,7 @@ import type { Page } from './main';
 /** The tab's program for any game, and its namespace. */
 const PROGRAM = 'Egregore.Tab';
 
-/** For the progress, downloading and starting the runtime itself counts as so many assemblies. */
+/** In the progress, downloading and starting the runtime counts as this many assemblies. */
 const RUNTIME_STEPS = 10;
 
 /** `dotnet.js`, which the .NET SDK writes. It names the other files, and their names carry hashes. */
@@ -73,7 +73,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
 
 /** A runtime that was published with the game lists its assemblies already, and `files` is empty. */
 function addGame(resources: Resources, files: readonly string[], later: readonly string[]): void {
-  // Names are relative to the loader's. They carry no hash: the browser asks each time whether they have changed.
+  // Names are relative to the loader. They have no hash, so the browser revalidates them on each load.
   const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
   const all = [...resources.assembly, ...(files.length > 0 ? [...files, ...later].map(resource) : [])];
   resources.lazyAssembly = all.filter(({ virtualPath }) => later.includes(virtualPath.replace(/\.wasm$/, '.dll')));

@@ -15,12 +15,9 @@ import { canTakeOver, writeTakeover } from './takeover';
 
 /** The types of the records that C# drains: `Socket` in Egregore.Browser. */
 const SocketEvent = { Message: 0, Opened: 1, Closed: 2 } as const;
-/** Queues that hold something; C# does not ask the others. */
+/** Flags of the queues that are not empty. C# skips the others. */
 const QueueFlag = { Socket: 1, Links: 2 } as const;
-/**
- * What arrives is read at once, but not again within this time: each reading costs some hundredths of a millisecond,
- * however little it reads.
- */
+/** Incoming messages are read at once, but at most once in this time, because each read has a fixed cost. */
 const RECEIVE_MS = 8;
 /** Creating the core blocks the page. It gets this long to catch up before the takeover blocks it again. */
 const RECOVER_MS = 250;
@@ -78,8 +75,8 @@ export class RuntimeCore implements Core {
   }
 
   /**
-   * Continues the thin client's session, right after its step, and from the last frame that the page has shown.
-   * Returns false if that has to wait. If it throws, the server has heard nothing, and the thin client can go on.
+   * Continues the thin client's session, right after its step, from the last frame shown. Returns false if that has to
+   * wait. If it throws, nothing was sent to the server, and the thin client can go on.
    */
   takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
     if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;

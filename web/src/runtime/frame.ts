@@ -19,11 +19,11 @@ export interface TabExports {
   /** See takeover.ts. */
   takeOver(session: Uint8Array, known: Uint8Array, nowMs: number): void;
   step(nowMs: number, queues: number, input: Uint8Array): Uint8Array;
-  /** Between two steps: what has come is read, and answered where an answer is due. */
+  /** Reads and answers incoming messages between two steps. */
   receive(nowMs: number, queues: number): void;
-  /** Calls a reducer; gives the request's number, 0 when too many wait. */
+  /** Calls a reducer. Returns the request's number, or 0 if too many calls wait. */
   act(reducer: string, args: Uint8Array): number;
-  /** Answers a query; both are FlatBuffers. */
+  /** Runs a query. Its arguments and result are FlatBuffers. */
   ask(query: string, args: Uint8Array): Uint8Array;
   /** False: there is no session, or the game has no rollback. A record brings the answer. */
   requestReplay(seconds: number): boolean;
@@ -33,7 +33,7 @@ export interface TabExports {
   extendReplay(file: Uint8Array): Float64Array;
   /** Returns records, as `step` does. */
   moveReplay(timeMs: number, isSeek: boolean): Uint8Array;
-  /** How far rows are watched, in cells around the player's own. */
+  /** Sets the subscription radius, in cells. */
   view(cells: number): void;
   /** Moves a spectator's camera, in units. */
   lookAt(x: number, y: number, z: number): void;
@@ -43,15 +43,15 @@ export interface TabExports {
   figures(): string;
   /** JSON of {@link StateTrace}. */
   trace(): string;
-  /** Reports a player; false: no server, not near, or no fitting reason. */
+  /** Reports a player. Returns false if there is no connection, the player is not near, or the reason is invalid. */
   report(id: string, reason: string): boolean;
   meetingCode(): Uint8Array;
   meet(code: Uint8Array): boolean;
-  /** Says something to all players; false: empty, too long, or too much. */
+  /** Sends a chat message. Returns false if it is empty, too long or rate limited. */
   say(text: string): boolean;
-  /** Tells all other pages something; false: too long or too much. */
+  /** Broadcasts to all other pages. Returns false if the text is too long or rate limited. */
   broadcast(text: string): boolean;
-  /** Sets a value of the shared map, or removes it with null; false: too long or too much. */
+  /** Sets a value of the shared map, or deletes it with null. Returns false if it is too long or rate limited. */
   share(key: string, value: string | null): boolean;
   /** Starts the client parts of the game's modules. Call it once, when their assemblies are loaded. */
   startModules(): void;
@@ -59,11 +59,11 @@ export interface TabExports {
   sendToModule(module: string, message: Uint8Array): boolean;
   /** Throws if the module has no client part running. */
   requestModule(module: string, request: Uint8Array): Uint8Array;
-  /** Says goodbye to the server and to other players. */
+  /** Tells the server and the other players that this player leaves. */
   leave(nowMs: number, mayReturn: boolean): void;
 }
 
-/** When own states left and others' newest were read, in milliseconds since the Unix epoch. */
+/** When local motion states were sent and other players' latest were read, in milliseconds since the Unix epoch. */
 export interface StateTrace {
   sent: { tick: number; atMs: number }[];
   heard: { peer: string; tick: number; atMs: number; path: 'Direct' | 'Server' }[];

@@ -20,7 +20,7 @@ export class FrameReader {
   /** By handle; 0 is the local player. */
   #people: Map<number, { id: string; name: string }>;
   #rowTimeMs = 0;
-  /** Those of the predicted events that are not settled yet, by number, and that of the next event. */
+  /** The resolvers of unsettled predicted events, by number, and the outcome of the next event. */
   readonly #settles = new Map<number, (isConfirmed: boolean) => void>();
   #outcome: Promise<boolean> | undefined;
 

@@ -34,7 +34,7 @@ export class Replay {
   readonly #reader: FrameReader;
   readonly #smoothers: readonly (Smoother | undefined)[];
   readonly #players: Players;
-  /** Each applies a change, and returns what tells the listeners. */
+  /** Pending changes. Each applies itself, and returns a function that notifies listeners. */
   readonly #reported: (() => () => void)[] = [];
   #delayMs = 0;
   #timeMs = 0;
@@ -105,7 +105,7 @@ export class Replay {
     return (this.tables['keptNames']?.get(id)?.['name'] as string | undefined) || id.slice(0, 6);
   }
 
-  /** Makes it live: it goes on as the match does. */
+  /** Makes the replay live, so that it follows the match. */
   follow(fetchNewest: () => Promise<Uint8Array>): void {
     this.#fetchNewest = fetchNewest;
   }
@@ -144,7 +144,7 @@ export class Replay {
     [this.#timeMs, this.#delayMs] = [frame.timeMs, frame.delayMs!];
     const told = this.#reported.splice(0).map((apply) => apply());
     this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));
-    // After a seek, nothing is left of the way there.
+    // A seek discards the interpolation history.
     for (const smoother of this.#smoothers) smoother?.draw(isSeek ? Infinity : frame.timeMs);
     for (const tell of told) tell();
   }

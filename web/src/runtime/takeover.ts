@@ -1,7 +1,7 @@
 import type { Identity } from '../client/core';
 import { viewOf } from '../edge/bytes';
 import type { ThinCore } from '../thin/core';
-import { SNAPSHOT_HEADER_BYTES } from '../thin/crowd';
+import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 
@@ -34,7 +34,7 @@ export function canTakeOver({ welcome, clock, cache, calls, hasDropped }: ThinCo
 /** The arguments of `ClientCore.TakeOver`. Call it right after a step, when all inputs have been sent. */
 export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uint8Array, known: Uint8Array] {
   const { clock, inputs } = thin;
-  const [own, area, calls] = [thin.crowd.own!, thin.area!, [...thin.calls.pending.values()]];
+  const [own, area, calls] = [thin.visible.own!, thin.area!, [...thin.calls.pending.values()]];
   // The server sends no state while a player rests, so an old state still holds.
   const oldest = inputs.tick - inputs.recent.length;
   const stateTick = Math.max(own.tick, oldest);
@@ -83,8 +83,8 @@ function* repeatRows({ cache }: ThinCore, { game }: Identity): Iterable<Uint8Arr
 }
 
 /** The server's next snapshots are deltas against these states. */
-function* repeatPlayers({ crowd }: ThinCore): Iterable<Uint8Array> {
-  for (const [handle, other] of crowd.others) {
+function* repeatPlayers({ visible }: ThinCore): Iterable<Uint8Array> {
+  for (const [handle, other] of visible.others) {
     if (handle < 0) continue;
     yield wire.envelope(Kind.Neighbours, wire.Neighbours.write({ peers: [other] }));
     if (!other.bytes) continue;

@@ -75,7 +75,7 @@ export class RowCache {
 class CachedTable {
   /** Each row's FlatBuffer, by its key. */
   readonly rows = new Map<unknown, Uint8Array>();
-  /** What the rows that a batch has touched were before it. */
+  /** The previous values of the rows that the current batch has changed. */
   readonly #before = new Map<unknown, Uint8Array | undefined>();
   readonly #table: TableDescription;
   readonly #format: RowFormat;
@@ -101,7 +101,7 @@ class CachedTable {
       this.#set(comparable(this.#keyFormat.read(bytes)[keyName]), bytes);
   }
 
-  /** By rising key, as in C#. */
+  /** In ascending order of keys, as in C#. */
   *takeChanges() {
     for (const [key, before] of [...this.#before].sort(([a], [b]) => (a! < b! ? -1 : 1))) {
       const now = this.rows.get(key);

@@ -11,15 +11,15 @@ export interface Call {
   reducer: string;
   arguments: Uint8Array;
   tick: number;
-  /** Whether it has ever left, and so may have run. */
+  /** Whether it was ever sent, and so may have run. */
   wasSent?: boolean;
-  /** Whether it has left on this connection. */
+  /** Whether it was sent on this connection. */
   isInFlight?: boolean;
   /** The server's confirmation, until the rows have arrived. */
   result?: Read<typeof ActionResult>;
 }
 
-/** Reducer calls that are not settled. They leave at the server's rate, and again after a reconnect. */
+/** Unsettled reducer calls. They are sent at the server's rate limit, and again after a reconnect. */
 export class Calls {
   readonly pending = new Map<number, Call>();
   lastRequest = 0;
@@ -59,7 +59,7 @@ export class Calls {
     for (const call of this.pending.values()) call.isInFlight = false;
   }
 
-  /** The calls that may leave now, in a live session. They count as sent. */
+  /** Yields the calls that may be sent now, in a live session, and marks them as sent. */
   *due(): Iterable<Call> {
     const { callsPerSecond, argumentBytesMax } = this.#limits!;
     let inFlight = 0;

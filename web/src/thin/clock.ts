@@ -7,7 +7,7 @@ const BURST_MS = 400;
 const SILENCE_MS = 6_500;
 /** The estimate is never further ahead than this. A larger error is corrected at once. */
 const ERROR_MS_MAX = 250;
-/** An input leaves this much sooner than the way to the server takes, for a frame and for jitter. */
+/** An input is sent this much earlier than the one-way delay requires, to allow for a frame and for jitter. */
 const MARGIN_MS = 30;
 
 /** Estimates the server's time and the round trip from pings, as `ServerSession` and `ServerClock` do in C#. */
@@ -16,7 +16,7 @@ export class ServerClock {
   offsetMs = 0;
   /** Smoothed; null before the first answer. */
   rttMs: number | null = null;
-  /** The round trip on which the offset rests. */
+  /** The round trip from which the offset was computed. */
   leastRttMs = 0;
   #shown = { offsetMs: 0, oneWayMs: 0, atMs: 0 };
   #sentMs = 0;
@@ -28,7 +28,7 @@ export class ServerClock {
     return (this.#silenceMs ?? 0) >= SILENCE_MS;
   }
 
-  /** How far ahead of the server's clock inputs are sampled. One that is late all the same counts a tick later. */
+  /** How far ahead of the server's clock inputs are sampled. An input that still arrives late counts a tick later. */
   get leadMs(): number {
     return Math.min(this.leastRttMs / 2, ERROR_MS_MAX) + MARGIN_MS;
   }

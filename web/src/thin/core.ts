@@ -7,7 +7,7 @@ import { Bucket } from './bucket';
 import { RowCache } from './cache';
 import { Calls } from './calls';
 import { ServerClock } from './clock';
-import { Crowd, pointOf } from './crowd';
+import { VisiblePlayers, pointOf } from './visible';
 import { Inputs } from './inputs';
 
 // As `ProtocolLimits` in C#.
@@ -33,7 +33,7 @@ const FOR_MESH_MAX = 20;
 export class ThinCore implements Core {
   readonly cache: RowCache;
   readonly calls: Calls;
-  readonly crowd: Crowd;
+  readonly visible: VisiblePlayers;
   readonly inputs: Inputs;
   readonly clock = new ServerClock();
   /** The welcome of this connection; null unless the session is live. */
@@ -62,7 +62,7 @@ export class ThinCore implements Core {
     [this.#identity, this.#host] = [identity, host];
     this.cache = new RowCache(identity.game, host);
     this.calls = new Calls(identity.game, host);
-    this.crowd = new Crowd(identity);
+    this.visible = new VisiblePlayers(identity);
     this.inputs = new Inputs(identity.game);
   }
 
@@ -86,7 +86,7 @@ export class ThinCore implements Core {
   }
 
   receive({ header: { kind, sequence }, payload, sender }: wire.Read<typeof wire.Envelope>, bytes: Uint8Array): void {
-    const { cache, calls, clock, crowd } = this;
+    const { cache, calls, clock, visible } = this;
     const nowMs = this.#host.now();
     clock.stopWaiting();
     if (kind === Kind.Chat) this.#host.said(sender, plain(fromUtf8(payload)));
@@ -96,9 +96,9 @@ export class ThinCore implements Core {
     else if (kind === Kind.Delta) cache.onDelta(payload);
     else if (kind === Kind.ActionResult) calls.onResult(wire.ActionResult.read(payload));
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
-    else if (kind === Kind.OwnState) crowd.onOwnState(payload);
-    else if (kind === Kind.Neighbours) crowd.onNeighbours(payload);
-    else if (kind === Kind.Snapshot) crowd.onSnapshot(payload, sequence, this.inputs.tickAt(nowMs + clock.offsetMs));
+    else if (kind === Kind.OwnState) visible.onOwnState(payload);
+    else if (kind === Kind.Neighbours) visible.onNeighbours(payload);
+    else if (kind === Kind.Snapshot) visible.onSnapshot(payload, sequence, this.inputs.tickAt(nowMs + clock.offsetMs));
     else if (kind === Kind.Pong) clock.onPong(payload, nowMs);
     else if (kind === Kind.Refusal) this.#onRefusal(wire.Refusal.read(payload));
     else if (kind === Kind.IceServers) this.iceServers = bytes;
@@ -118,18 +118,18 @@ export class ThinCore implements Core {
   }
 
   step(nowMs: number, input: Uint8Array): Frame {
-    const { clock, crowd } = this;
+    const { clock, visible } = this;
     const [timeMs, oneWayMs] = clock.advance(nowMs);
-    if (crowd.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
+    if (visible.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
     this.calls.rejectTooLarge();
     this.#flush();
     return {
       timeMs,
       smoothTimeMs: timeMs - oneWayMs - this.#identity.game.smoothDelayMs,
       rttMs: clock.rttMs,
-      isReady: !!crowd.own && this.cache.isComplete,
+      isReady: !!visible.own && this.cache.isComplete,
       isSilent: clock.isSilent,
-      players: crowd.show(timeMs, oneWayMs, this.camera),
+      players: visible.show(timeMs, oneWayMs, this.camera),
     };
   }
 
@@ -163,7 +163,7 @@ export class ThinCore implements Core {
   }
 
   report(id: string, reason: string): boolean {
-    const isNear = [...this.crowd.others.values()].some(({ peer }) => peer === id);
+    const isNear = [...this.visible.others.values()].some(({ peer }) => peer === id);
     if (!this.welcome || !isNear || !reason.trim() || !fits(reason, REASON_BYTES_MAX)) return false;
     return this.#send(Kind.Vote, wire.Vote.write({ peer: id, offence: REPORTED, reason: plain(reason) }));
   }
@@ -192,7 +192,7 @@ export class ThinCore implements Core {
     this.clock.onWelcome(Number(welcome.time), this.#host.now());
     this.cache.onWelcome(welcome.resumed);
     this.calls.onWelcome(welcome, welcome.session === this.#session);
-    this.crowd.onWelcome(Number(welcome.time));
+    this.visible.onWelcome(Number(welcome.time));
     this.inputs.sentTick = Number(welcome.stateTick);
     this.#session = welcome.session;
     this.#subscribeRate = new Bucket(welcome.messagesPerSecond / 4, welcome.messagesPerSecond / 2);
@@ -223,7 +223,7 @@ export class ThinCore implements Core {
   /** Sends whatever is due. */
   #flush(): void {
     const { welcome, inputs, camera } = this;
-    const position = camera ?? this.crowd.own;
+    const position = camera ?? this.visible.own;
     if (!welcome || !position) return;
     const nowMs = this.#host.now();
     this.#ping(nowMs);

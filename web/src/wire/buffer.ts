@@ -1,12 +1,12 @@
 import { Builder, ByteBuffer, type Encoding, type Offset } from 'flatbuffers';
 
-/** Bytes are not what they should be; the message says where. */
+/** A message is malformed; the text says where. */
 export class WireError extends Error {}
 
 /**
- * A message from outside, for generated code to read. The library checks nothing; this buffer throws a
- * {@link WireError} for whatever does not lie in it. It also bounds the bytes that all vectors and strings give
- * together, since a small message whose vectors overlap could otherwise fill the memory.
+ * An untrusted message, for generated code to read. The flatbuffers library checks nothing, so this buffer throws a
+ * {@link WireError} for any access out of bounds. It also bounds the total size of vectors and strings, because a small
+ * message with overlapping vectors could otherwise fill the memory.
  */
 export class ReceivedBuffer extends ByteBuffer {
   private left = 2 * this.capacity();
@@ -44,7 +44,7 @@ export class ReceivedBuffer extends ByteBuffer {
   }
 }
 
-/** A buffer of its own for the table that `write` makes. */
+/** Serializes the table that `write` builds into a new buffer. */
 export function writeBuffer(write: (builder: Builder) => Offset, sizeBytes = 256): Uint8Array<ArrayBuffer> {
   const builder = new Builder(sizeBytes);
   builder.finish(write(builder));
@@ -55,5 +55,5 @@ export function writeBuffer(write: (builder: Builder) => Offset, sizeBytes = 256
 export const writeBytes = (builder: Builder, bytes?: Uint8Array): Offset =>
   bytes?.byteLength ? builder.createByteVector(bytes) : 0;
 
-/** A copy, so that what is kept does not hold the whole message. */
+/** Returns a copy, so that the result does not keep the whole message alive. */
 export const copyBytes = (bytes: Uint8Array | null): Uint8Array<ArrayBuffer> => new Uint8Array(bytes ?? []);

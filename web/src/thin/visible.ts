@@ -28,7 +28,7 @@ export interface Body extends Point {
 }
 
 /** The server's positions of all visible players, and their interpolation. */
-export class Crowd {
+export class VisiblePlayers {
   own: Body | undefined;
   /** By handle. Those of an earlier connection have negative keys. */
   others = new Map<number, Body & Read<typeof Neighbour>>();
