@@ -65,7 +65,7 @@ public sealed class RtcHost : IDisposable
     public int Port => Sockets[0].Local.Port;
 
     /// <summary>The number of open connections.</summary>
-    public int ConnectionCount => Volatile.Read(ref _connections);
+    internal int ConnectionCount => Volatile.Read(ref _connections);
 
     /// <summary>The number of routes and timers, which is 0 without connections.</summary>
     internal int EntryCount => _byUfrag.Count + _byTransactionTag.Count + _byAddress.Count + Timers.Count;
