@@ -178,6 +178,33 @@ public sealed class SctpAssociationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void No_more_is_in_flight_than_a_browsers_socket_buffer_holds()
+    {
+        var (network, inFlightMax) = (new SctpNetwork().Connect(), 0);
+        for (var i = 0; i < 10; i++)
+            network.A.Send(Reliable, new byte[200_000]);
+
+        network.Run(() =>
+        {
+            inFlightMax = Math.Max(inFlightMax, network.A.Sender.InFlightBytes);
+            return network.A.Sender.IsIdle;
+        });
+
+        Assert.InRange(inFlightMax, 60 * 1_160, 65 * 1_160);
+    }
+
+    [Fact]
+    public void A_lost_forward_tsn_is_repeated_before_the_next_timeout()
+    {
+        var (network, forwards) = (new SctpNetwork().Connect(), 0);
+        network.Filter = (_, packet) => packet.Length < 1_000 && (packet[12] != ChunkType.ForwardTsn || forwards++ > 0);
+        foreach (var size in new[] { 1_000, 1, 1, 1 })
+            network.A.Send(Unreliable, new byte[size]);
+
+        Assert.True(network.Run(() => network.A.Sender.IsIdle, 100_000));
+    }
+
+    [Fact]
     public void The_send_queue_is_bounded()
     {
         var network = new SctpNetwork().Connect();

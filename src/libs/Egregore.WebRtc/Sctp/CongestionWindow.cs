@@ -8,6 +8,10 @@ internal sealed class CongestionWindow
 {
     private const int Packet = PacketWriter.PayloadBytesMax;
 
+    // A full window must fit a browser's socket buffer, which holds about 90 packets. Otherwise the end of a burst is
+    // lost, including the unreliable messages in it.
+    private const int BytesMax = 64 * Packet;
+
     private int _slowStartThreshold = int.MaxValue;
 
     public int Bytes { get; private set; } = 10 * Packet;
@@ -17,7 +21,8 @@ internal sealed class CongestionWindow
         // A window that was not full says nothing about the path.
         if (inFlightBefore + Packet < Bytes)
             return;
-        Bytes += Bytes < _slowStartThreshold ? Math.Min(bytes, 2 * Packet) : (int)((long)Packet * bytes / Bytes);
+        var growth = Bytes < _slowStartThreshold ? Math.Min(bytes, 2 * Packet) : Packet * bytes / Bytes;
+        Bytes = Math.Min(Bytes + growth, BytesMax);
     }
 
     public void OnLoss() => Bytes = _slowStartThreshold = Math.Max(Bytes / 2, 4 * Packet);

@@ -63,7 +63,7 @@ internal sealed class SctpAssociation(uint tag, uint initialTsn, RtcDatagramHand
     public SctpSender? Sender { get; private set; }
 
     /// <summary>When <see cref="Flush"/> is due; <see cref="long.MaxValue"/> if no timer runs.</summary>
-    public long NextDeadlineUs => Sender is null ? _handshakeAtUs : Math.Min(Sender.TimeoutAtUs, _receiver!.AckAtUs);
+    public long NextDeadlineUs => Sender is null ? _handshakeAtUs : Math.Min(Sender.NextDeadlineUs, _receiver!.AckAtUs);
 
     private uint PeerTag => ReadUInt32BigEndian(_peerInit);
 
@@ -138,8 +138,7 @@ internal sealed class SctpAssociation(uint tag, uint initialTsn, RtcDatagramHand
     {
         if (nowUs >= _handshakeAtUs)
             SendHandshake(nowUs);
-        if (nowUs >= Sender?.TimeoutAtUs)
-            Sender.OnTimeout(nowUs);
+        Sender?.OnTimer(nowUs);
         if (Sender is { IsPeerUnreachable: true })
             Abort(SctpState.PeerUnreachable);
         if (Sender is null || _receiver is null)

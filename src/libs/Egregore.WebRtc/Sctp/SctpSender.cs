@@ -40,6 +40,7 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
     private ushort _latestStream;
     private ushort _nextSequence;
     private long _peerWindow = peerWindow;
+    private long _timeoutAtUs = long.MaxValue;
     private int _timeouts;
 
     // Transmissions are numbered. Losses up to _recoveryEnd have reduced the congestion window already.
@@ -63,8 +64,10 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
 
     public int InFlightBytes { get; private set; }
 
-    /// <summary>When the retransmission timer expires; <see cref="long.MaxValue"/> if it does not run.</summary>
-    public long TimeoutAtUs { get; private set; } = long.MaxValue;
+    /// <summary>
+    /// When <see cref="OnTimer"/> and <see cref="Write"/> are due; <see cref="long.MaxValue"/> if never.
+    /// </summary>
+    public long NextDeadlineUs => _timeouts == 0 ? Math.Min(_timeoutAtUs, ForwardAtUs) : _timeoutAtUs;
 
     public bool IsPeerUnreachable => _timeouts > TimeoutsMax;
 
@@ -95,7 +98,7 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
     /// <summary>Adds a FORWARD-TSN if one is due, and as much data as the packet and both windows allow.</summary>
     public void Write(ref PacketWriter writer, long nowUs)
     {
-        if (IsForwardDue(nowUs) && writer.Room >= sizeof(uint))
+        if (nowUs >= ForwardAtUs && writer.Room >= sizeof(uint))
         {
             _forward = (ForwardTsn, nowUs);
             WriteUInt32BigEndian(writer.Chunk(ChunkType.ForwardTsn, 0, sizeof(uint)), ForwardTsn);
@@ -110,8 +113,8 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
             _peerWindow -= chunk.Payload.Length;
         }
 
-        if (_chunks.Count > 0 && TimeoutAtUs == long.MaxValue)
-            TimeoutAtUs = nowUs + _rtt.TimeoutUs;
+        if (_chunks.Count > 0 && _timeoutAtUs == long.MaxValue)
+            _timeoutAtUs = nowUs + _rtt.TimeoutUs;
     }
 
     /// <summary>
@@ -153,12 +156,14 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
         if (count > 0 || window < PacketWriter.PayloadBytesMax)
             _timeouts = 0;
         if (count > 0)
-            TimeoutAtUs = _chunks.Count == 0 ? long.MaxValue : nowUs + _rtt.TimeoutUs;
+            _timeoutAtUs = _chunks.Count == 0 ? long.MaxValue : nowUs + _rtt.TimeoutUs;
     }
 
-    /// <summary>Declares everything in flight lost. Call it at <see cref="TimeoutAtUs"/>.</summary>
-    public void OnTimeout(long nowUs)
+    /// <summary>Declares everything in flight lost, if the retransmission timer has expired.</summary>
+    public void OnTimer(long nowUs)
     {
+        if (nowUs < _timeoutAtUs)
+            return;
         _timeouts++;
         _rtt.BackOff();
         _window.OnTimeout();
@@ -171,19 +176,17 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
         }
 
         UpdateSkipped();
-        TimeoutAtUs = nowUs + _rtt.TimeoutUs;
+        _timeoutAtUs = nowUs + _rtt.TimeoutUs;
     }
 
     private uint ForwardTsn => _firstTsn + (uint)_skipped - 1;
 
-    // At most once per round trip for the same TSN: the peer answers each at once, so they would multiply.
-    private bool IsForwardDue(long nowUs) =>
-        _skipped > 0
-        && (
-            _forward is not { } latest
-            || latest.Tsn != ForwardTsn
-            || nowUs - latest.SentAtUs >= Math.Max(ForwardIntervalUsMin, _rtt.SmoothedUs * 5 / 4)
-        );
+    // An unanswered FORWARD-TSN is repeated after a round trip: browsers delay their answer to the first, but not to
+    // a repetition. Sending one for each SACK instead would multiply both.
+    private long ForwardAtUs =>
+        _skipped == 0 ? long.MaxValue
+        : _forward is not { } latest || latest.Tsn != ForwardTsn ? 0
+        : latest.SentAtUs + Math.Max(ForwardIntervalUsMin, _rtt.SmoothedUs * 5 / 4);
 
     private static bool AreAscending(ReadOnlySpan<byte> gaps, int offsetMax)
     {
