@@ -74,7 +74,6 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
-            "Egregore.Judges",
         ],
         ["Egregore.Testing"] =
         [

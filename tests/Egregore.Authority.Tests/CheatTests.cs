@@ -25,7 +25,7 @@ public sealed class CheatTests
     }
 
     [Fact]
-    public void Whoever_is_too_fast_is_detected_isolated_and_removed_and_the_honest_play_on()
+    public void A_speed_hacker_is_detected_isolated_and_removed_and_the_honest_play_on()
     {
         RunUntil(() => _ada.ClientCore.FindNeighbour(_mallory.Id)!.Exchange == ExchangeState.Closed);
         Assert.Equal(NeighbourPath.Server, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
@@ -41,20 +41,21 @@ public sealed class CheatTests
     }
 
     [Fact]
-    public void Without_a_server_the_others_remove_whoever_is_too_fast_and_tell_the_server_later()
+    public void Without_a_server_the_others_remove_a_speed_hacker_and_tell_the_server_later()
     {
-        JudgePart[] judges = [new(new() { VotersMin = 2 }), new(new() { VotersMin = 2 })];
-        _ada.ClientCore.Modules.Add("judges", judges[0]);
-        _bob.ClientCore.Modules.Add("judges", judges[1]);
-        // They come to trust each other.
+        var kim = _world.Join("Kim");
+        JudgePart[] judges = [new(), new(), new()];
+        foreach (var (player, judge) in new[] { _ada, _bob, kim }.Zip(judges))
+            player.ClientCore.Modules.Add("judges", judge);
+        // They learn which players each of them monitors.
         _world.Advance(seconds: 30);
         _world.StopServer();
         RunUntil(() => Array.TrueForAll(judges, judge => judge.Removed.Contains(_mallory.Id)) && IsGone());
 
         Assert.False(_ada.IsConnected);
         Assert.All(judges, judge => Assert.Equal([_mallory.Id], judge.Removed));
-        Assert.Equal(_bob.Id, Assert.Single(_ada.ClientCore.Neighbours).Peer);
-        Assert.Equal((1, 1), (DirectLinks(_ada), DirectLinks(_bob)));
+        Assert.Equal(new[] { _bob.Id, kim.Id }.Order(), _ada.ClientCore.Neighbours.Select(other => other.Peer).Order());
+        Assert.Equal((2, 2), (DirectLinks(_ada), DirectLinks(_bob)));
 
         // She behaves from now on, so only her neighbours can tell.
         _mallory.Drop();

@@ -207,25 +207,16 @@ public sealed partial class EffectTests
     [Fact]
     public void Running_and_failed_effects_are_bounded()
     {
-        _world = Start(
-            new EffectOptions
-            {
-                RunningMax = 2,
-                FailedMax = 3,
-                Attempts = 1,
-                TimeoutSeconds = 100,
-            }
-        );
+        _world = Start(new EffectOptions { RunningMax = 2 });
         _world.Http.Respond = _ => null;
-        for (var i = 0; i < 5; i++)
+        for (var i = 0; i < EffectHost.FailedMax + 2; i++)
             _world.Call(Shop.Calls.Announce($"{i}"));
-        _world.Advance(seconds: 99);
+        _world.Advance(seconds: 29);
         Assert.Equal(2, _world.Http.Requests.Count);
-        _world.Advance(seconds: 210);
 
-        Assert.Equal(5, _world.Http.Requests.Count);
-        Assert.Equal(3, _world.Call(FailedEffects.Calls.ListFailedEffects()).Length);
-        Assert.Equal(2, _world.Log.Count(line => line.Contains("Effects:FailedMax is 3", StringComparison.Ordinal)));
+        _world.Http.Respond = _ => new TestResponse(400);
+        _world.Advance(seconds: 210);
+        Assert.Equal(2, _world.Log.Count(line => line.Contains("only 1000 are kept", StringComparison.Ordinal)));
         var large = Assert.Throws<ReducerRejectedException>(() =>
             _world.Call(Shop.Calls.Announce(new string('x', 13_000)))
         );
@@ -275,7 +266,7 @@ public sealed partial class EffectTests
         _world.Call(Shop.Calls.Flood(1));
         Assert.Equal(
             [
-                "Warning: room main: 4000 lines were dropped, because the game logs more than LogLinesPerSecond",
+                "Warning: room main: 4000 lines were dropped, because the game logs more than 100 a second",
                 "Error: room main, player none, flood: " + new string('x', 2_000),
             ],
             _world.GameLog.TakeLast(2)

@@ -141,21 +141,17 @@ public sealed class LeaderboardTests
     [Fact]
     public void Every_view_is_served_however_few_fit_into_a_tick_and_ends_with_its_session()
     {
-        var world = new TestWorld<League>(
-            options: new()
-            {
-                Server = new()
-                {
-                    Shared = new() { LeaderboardsPerTickMax = 1, LeaderboardRefreshMs = 0 },
-                },
-            }
-        );
-        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
-        var boards = new[] { ada, ada, bob, bob }.Select(player => player.Leaderboard("records.wins")).ToArray();
-        ada.Call(League.Calls.Win(ada.Id, 1));
+        var world = new TestWorld<League>();
+        var players = Enumerable
+            .Range(0, Shared.LeaderboardHost.ViewsPerTickMax)
+            .Select(i => world.Join($"P{i}"))
+            .ToArray();
+        var boards = players.Concat(players).Select(player => player.Leaderboard("records.wins")).ToArray();
+        players[0].Call(League.Calls.Win(players[0].Id, 1));
         world.AdvanceUntil(() => boards.All(board => board.Count == 1), secondsMax: 5);
-        bob.Leave();
-        world.AdvanceUntil(() => world.Rows<LeaderboardView>().Count == 2, secondsMax: 5);
+
+        players[1].Leave();
+        world.AdvanceUntil(() => world.Rows<LeaderboardView>().Count == boards.Length - 2, secondsMax: 5);
     }
 
     private static string Show(IEnumerable<LeaderboardEntry> entries) =>

@@ -199,18 +199,13 @@ public sealed class LinkTests
     {
         var world = Start(
             () => new Lounge { Hides = hides },
-            new()
-            {
-                IceServers = ["turn:turn.example"],
-                TurnSecret = "north",
-                TurnLoginSeconds = 60,
-            }
+            new() { IceServers = ["turn:turn.example"], TurnSecret = "north" }
         );
         var ada = world.Add("Ada", "", null, world.Random.NextKey());
         var relayOnly = new List<bool>();
         ada.ClientCore.IceServersTold += servers => relayOnly.Add(servers.RelayOnly);
         var bob = world.Join("Bob");
-        world.Advance(seconds: 40);
+        world.Advance(seconds: 10 + (Identity.TurnLogin.LifetimeSeconds / 2));
         // The welcome, and the renewed login.
         Assert.Equal([hides, hides], relayOnly);
         Assert.True(ada.ClientCore.IsDirect(bob.Id));

@@ -111,9 +111,10 @@ public sealed class MatchmakerTests : IMatchHost
     [Fact]
     public void One_address_cannot_fill_the_queue_and_ended_searches_make_room()
     {
-        _queue = new Matchmaker(new MatchmakingOptions { SearchesMax = 3, SearchesPerAddressMax = 2 }, _clock, this);
+        _queue = new Matchmaker(new MatchmakingOptions { SearchesPerAddressMax = 2 }, _clock, this);
         var rules = new MatchRules { Players = 8, TimeoutSeconds = 1 };
-        foreach (var address in (string[])["a", "a", "a", "b", "c"])
+        var others = Enumerable.Range(0, Matchmaker.SearchesMax - 1).Select(number => $"{number}");
+        foreach (var address in (string[])["a", "a", "a", .. others])
             Add(rules, size: 1, skill: 0, address);
         Assert.Equal(["rate-limited", "server-full"], _results.Select(result => result.Code));
 

@@ -1,7 +1,6 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World.Interest;
@@ -135,9 +134,9 @@ public sealed class VoteTests
 
     [Theory]
     [InlineData("hit", 400, null, false)]
-    [InlineData("hit", 40, "truth suspects aim beyond human ability", false)]
+    [InlineData("hit", 40, "the server suspects aim beyond human ability", false)]
     [InlineData("dig", 1, null, false)]
-    [InlineData("dig", 0, "truth sees it (acting on what it cannot see)", true)]
+    [InlineData("dig", 0, "the server sees it (acting on what it cannot see)", true)]
     public void Reducers_feed_the_detectors_and_aim_stays_a_suspicion(
         string reducer,
         uint noted,
@@ -160,7 +159,7 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public void Truth_signs_whom_it_trusts_and_sends_each_snapshot_once()
+    public void The_server_signs_the_reputations_and_sends_each_snapshot_once()
     {
         var world = LineWorld.Start();
         var ada = RawClient.Join(world);
@@ -180,19 +179,13 @@ public sealed class VoteTests
         Assert.InRange(snapshot.WeightOf(old), 2_800, 2_900);
         Assert.Equal(1, snapshot.WeightOf(ada.Id));
 
-        // A peer's own book begins with it.
-        var book = new TrustBook(new TrustOptions()) { Vouched = snapshot };
-        Assert.InRange(book.WeightOf(old, nowMs), 560_000, 580_000);
-        book.Lose(old, 1, nowMs);
-        Assert.Equal(0, book.WeightOf(old, nowMs));
-
         Convict(world, old, times: 1);
         var next = world.Server!.Services.Trust.Current(snapshot.Time + 600_000);
         Assert.Equal(1, next.WeightOf(old));
     }
 
     [Fact]
-    public void Whoever_was_removed_on_another_node_has_to_leave_this_one()
+    public void A_player_who_was_removed_on_another_node_has_to_leave_this_one()
     {
         var (here, there) = (LineWorld.Start(), LineWorld.Start());
         var bob = RawClient.Join(here);

@@ -69,12 +69,7 @@ public sealed partial class SplitTests
     [Trait("Suite", "Full")]
     public async Task A_zone_whose_thread_is_busy_and_that_cannot_split_slows_its_time()
     {
-        var load = new LoadOptions
-        {
-            BusyPercent = 10,
-            CalmPercent = 1,
-            BusySeconds = 1,
-        };
+        var load = new LoadOptions { BusyPercent = 10, BusySeconds = 1 };
         await using var server = await GameServer.StartAsync(
             () => new Quarry(),
             options => options with { ZoneLoad = load }

@@ -3,7 +3,6 @@ using Egregore.Bench.Nodes;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Wire;
@@ -59,7 +58,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         Convict(second.Conduct, _cheat, NowMs + 4_000);
         await ShareAsync(first, second, first);
         foreach (var node in (Node[])[first, second])
-            Assert.Equal(PenaltyStep.TruthCorrection, node.Conduct.PenaltyOf(_cheat, NowMs + 5_000));
+            Assert.Equal(PenaltyStep.SecondWarning, node.Conduct.PenaltyOf(_cheat, NowMs + 5_000));
     }
 
     [Fact]

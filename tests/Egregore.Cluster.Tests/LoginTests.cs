@@ -103,7 +103,7 @@ public sealed class LoginTests : IAsyncLifetime, IDisposable
         var keys = new LoginKeys(_clock, new SystemRandom());
         _logins.Add(new ClusterLogins(keys, _data, _clock, NullLogger<ClusterLogins>.Instance));
         await _logins[^1].RefreshAsync();
-        return new Tickets(new AuthorityOptions(), _clock, new SystemRandom(), keys, _logins[^1]);
+        return new Tickets(_clock, new SystemRandom(), keys, _logins[^1]);
     }
 
     private sealed class Clock : TimeProvider

@@ -56,6 +56,21 @@ public sealed class JudgePartTests
     public void What_peers_cannot_judge_without_a_server_removes_nobody(Offence offence) =>
         Assert.Empty(Convict(offence).Removed);
 
+    [Theory]
+    [InlineData(1, 1, false)]
+    [InlineData(2, 1, true)]
+    [InlineData(8, 4, false)]
+    [InlineData(8, 5, true)]
+    public void A_removal_needs_three_witnesses_and_two_thirds_of_them(int others, int votes, bool isRemoved)
+    {
+        var machine = new Machine(Accused);
+        Watch(machine, others);
+        machine.Part.OnViolation(Ballot);
+        machine.NowMs += 1_000;
+        Vote(machine, votes);
+        Assert.Equal(isRemoved, machine.Removed.Contains(Accused));
+    }
+
     [Fact]
     public void Thousands_of_new_keys_have_no_vote()
     {
@@ -67,7 +82,7 @@ public sealed class JudgePartTests
             machine.Part.Receive(new PeerId(9, i), [2, .. Ballot], isDirect: false);
         machine.NowMs += 31_000;
         machine.Part.Tick();
-        Assert.Null(machine.Part.PenaltyOf(Accused));
+        Assert.Empty(machine.Removed);
     }
 
     private static byte[] Ballot => BallotFor(Offence.Withholding);
@@ -91,9 +106,9 @@ public sealed class JudgePartTests
     /// <summary>So many say that they watch the player.</summary>
     private static void Watch(Machine machine, int count)
     {
-        var message = new byte[2 + PeerId.SizeBytes];
-        (message[0], message[1]) = (3, 1);
-        Accused.Write(message.AsSpan(2));
+        var message = new byte[1 + PeerId.SizeBytes];
+        message[0] = 3;
+        Accused.Write(message.AsSpan(1));
         for (var i = 0; i < count; i++)
             Assert.True(machine.Part.Receive(new PeerId(1, (ulong)i), message, isDirect: true));
     }

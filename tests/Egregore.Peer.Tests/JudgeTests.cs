@@ -71,7 +71,6 @@ public sealed class JudgeTests
             _arena.Run(1_000, Play);
         }
 
-        Assert.All(_judges, judge => Assert.Null(judge.PenaltyOf(ada)));
         Assert.All(_judges, judge => Assert.Empty(judge.Removed));
     }
 

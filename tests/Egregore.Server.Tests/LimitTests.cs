@@ -91,13 +91,9 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
 
     [Theory]
     [InlineData("TickRateHz", 1, 60)]
+    [InlineData("LingerSeconds", 0, 60)]
     [InlineData("LanPort", 0, 65_535)]
-    [InlineData("GameCacheBytesMax", 65_536, 1_073_741_824)]
-    [InlineData("TicketSeconds", 1, 300)]
-    [InlineData("TurnLoginSeconds", 60, 86_400)]
-    [InlineData("ReplayCacheMax", 64, 1_000_000)]
     [InlineData("HelloTimeoutMs", 100, 60_000)]
-    [InlineData("ResumeSeconds", 0, 3_600)]
     [InlineData("SilenceSeconds", 10, 3_600)]
     [InlineData("IdleSeconds", 10, 3_600)]
     [InlineData("SessionsMax", 1, 65_535)]
@@ -109,7 +105,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("RoomSleepSeconds", 1, 86_400)]
     [InlineData("RoomKeepDays", 1, 36_500)]
     [InlineData("BorderCells", 1, 16)]
-    [InlineData("RegionBytesMax", 1_024, 8_388_608)]
     [InlineData("RequestUnitsPerSecond", 1, 100_000_000)]
     [InlineData("MessagesPerSecond", 1, 100_000)]
     [InlineData("BytesPerSecond", 1_024, 100_000_000)]
@@ -117,8 +112,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("OffencesMax", 1, 1_000_000)]
     [InlineData("RemovalMinutes", 1, 10_000)]
     [InlineData("SendQueueBytesMax", 65_536, 1_073_741_824)]
-    [InlineData("CommandsMax", 64, 1_000_000)]
-    [InlineData("ClockSkewMaxMs", 100, 3_600_000)]
     public void Range_of_an_option(string option, int min, int max)
     {
         foreach (var value in new[] { min - 1, min, min + 1, max - 1, max, max + 1 })
@@ -127,20 +120,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
             typeof(ServerOptions).GetProperty(option)!.SetValue(options, value);
             var fits = value >= min && value <= max;
             Assert.Equal(fits ? null : $"{option} is {value}; it must be {min} to {max}", options.Problem());
-        }
-    }
-
-    [Theory]
-    [InlineData("LingerSeconds", 0, 60)]
-    [InlineData("OutageSeconds", 0, 120)]
-    public void Range_of_a_movement_option(string option, int min, int max)
-    {
-        foreach (var value in new[] { min - 1, min, max, max + 1 })
-        {
-            var options = new ServerOptions();
-            options.Movement.GetType().GetProperty(option)!.SetValue(options.Movement, value);
-            var problem = $"Movement:{option} is {value}; it must be {min} to {max}";
-            Assert.Equal(value >= min && value <= max ? null : problem, options.Problem());
         }
     }
 

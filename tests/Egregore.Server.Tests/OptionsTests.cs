@@ -60,8 +60,10 @@ public sealed class OptionsTests
 
     [Theory]
     [InlineData("SessionMax=5", "SessionMax is not an option; the nearest name is SessionsMax")]
+    [InlineData("ticketseconds=5", "TicketSeconds was removed, and the server now chooses its value; delete")]
+    [InlineData("Movement:LingerSeconds=5", "Movement:LingerSeconds was removed; set LingerSeconds instead")]
     [InlineData("sessions=5", "sessions is not an option; the nearest name is SessionsMax")]
-    [InlineData("Crowd:Capacity=5", "Crowd:Capacity is not an option; the nearest name is Crowd:")]
+    [InlineData("ZoneLoad:Busy=5", "ZoneLoad:Busy is not an option; the nearest name is ZoneLoad:Busy")]
     [InlineData(
         "Helper:Enabled=true",
         "Helper is not an option; the nearest name is Helpers. A module's section needs"
@@ -80,7 +82,7 @@ public sealed class OptionsTests
     [InlineData("Log=yes", "Log is 'yes'; it must be true or false")]
     [InlineData("World=", "World has 0 characters; it must have 1 to 64")]
     [InlineData("Photos=false", "Photos is a section; set one of its options, such as Photos:Enabled")]
-    [InlineData("ZoneLoad:CalmPercent=41", "ZoneLoad:CalmPercent is 41; it must be 1 to 40")]
+    [InlineData("ZoneLoad:BusyPercent=2", "ZoneLoad:BusyPercent is 2; it must be 3 to 100")]
     [InlineData("Helpers:Coordinator:BanUs=0", "Helpers:Coordinator:BanUs is 0; it must be at least 1")]
     [InlineData("Helpers:Coordinator:LocalRunsMax=65", "Helpers:Coordinator:LocalRunsMax is 65; it must be 0 to 64")]
     [InlineData("Helpers:Sandbox:RunTimeMax=60", "Helpers:Sandbox:RunTimeMax is 60.00:00:00; it must be 00:00:00.001")]
@@ -92,13 +94,6 @@ public sealed class OptionsTests
         Assert.StartsWith(start, error.Message, StringComparison.Ordinal);
         Assert.EndsWith("(set by the command line)", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(Secret, error.ToString(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_default_that_conflicts_with_another_option_is_named_as_a_default()
-    {
-        var error = Assert.Throws<EgregoreEnvironmentException>(() => Read("ZoneLoad:BusyPercent=2"));
-        Assert.EndsWith("That is its default: set ZoneLoad:CalmPercent", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class LimitTests
     [Theory]
     [InlineData(255, "")]
     [InlineData(256, "")]
-    [InlineData(257, "more than 256 players' places in one transaction")]
+    [InlineData(257, "more than 256 players' positions in one transaction")]
     public void Players_whose_place_a_reducer_reads(int players, string refusal) =>
         CheckWithPrediction(Notebook.Calls.Survey(players), 1, refusal);
 

@@ -69,13 +69,12 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void A_transaction_asks_for_so_many_players_and_no_more()
     {
-        var options = new TransactorOptions { StatesAskedMax = 3 };
-        var transactor = WorldRecovery.Open(_game, _store, new Output(), options).Transactor;
-        for (uint i = 1; i <= 3; i++)
+        var transactor = WorldRecovery.Open(_game, _store, new Output()).Transactor;
+        for (uint i = 1; i <= WorldLimits.PlayersReadMax; i++)
             transactor.Simulation.Avatars.Set(new PeerId(1, i), At(0));
         Assert.Equal("", Put(transactor, 1).Text);
-        transactor.Simulation.Avatars.Set(new PeerId(1, 4), At(0));
-        Assert.Equal("more than 3 players' places in one transaction", Put(transactor, 2).Text);
+        transactor.Simulation.Avatars.Set(new PeerId(2, 1), At(0));
+        Assert.Equal("more than 256 players' positions in one transaction", Put(transactor, 2).Text);
     }
 
     [Fact]

@@ -13,9 +13,9 @@ public sealed partial class SubscriptionTests
     [InlineData(22, 8)]
     [InlineData(23, 100000)]
     [InlineData(24, 200)]
-    public void Caches_are_truth_filtered_by_subscription_and_visibility(int seed, int recent)
+    public void Caches_are_the_servers_rows_filtered_by_subscription_and_visibility(int seed, int recent)
     {
-        var world = new World(new TransactorOptions { RecentChangesMax = recent, DeltaBytesMax = 20_000 });
+        var world = new World(new TransactorOptions { RecentChangesMax = recent });
         world.Output.Keep = false;
         var random = new DeterministicRandom((ulong)seed);
         var clients = new List<Client>();

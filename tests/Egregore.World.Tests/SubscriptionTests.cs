@@ -113,7 +113,7 @@ public sealed partial class SubscriptionTests
     [Fact]
     public void Bad_subscriptions_get_a_clear_answer()
     {
-        var world = new World(new TransactorOptions { SubscriptionsPerSessionMax = 2, RadiusMax = 3 });
+        var world = new World(new TransactorOptions { SubscriptionsPerSessionMax = 2 });
         var session = world.Open(1);
         Assert.Equal(
             RefusalCode.UnknownTarget,
@@ -136,7 +136,7 @@ public sealed partial class SubscriptionTests
                     Id = 1,
                     TableName = "block",
                     Area = true,
-                    Radius = 4,
+                    Radius = WorldLimits.RadiusMax + 1,
                 }
             )
         );

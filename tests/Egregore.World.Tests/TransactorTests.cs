@@ -48,20 +48,21 @@ public sealed class TransactorTests
     [Fact]
     public void Bad_actions_get_a_clear_answer()
     {
-        var world = new World(
-            new TransactorOptions
-            {
-                ArgumentBytesMax = 100,
-                RowChangesMax = 1,
-                RowSizeBytesMax = 200,
-            }
-        );
+        var world = new World();
         var session = world.Open(1);
         world.Persist();
         world.Act(session, 1, "no-such", World.Item(1, 1));
         world.Act(session, 2, "ring", new Later { Id = 1 });
         world.Act(session, 3, "$connect", new Later { Id = 1 });
-        world.Act(session, 4, "put-item", World.Item(1, 1) with { Name = new string('x', 200) });
+        world.Act(
+            session,
+            4,
+            "put-item",
+            World.Item(1, 1) with
+            {
+                Name = new string('x', WorldLimits.ArgumentBytesMax),
+            }
+        );
         world.Transactor.Calls.Submit(
             session,
             new ActionRequest
@@ -141,7 +142,7 @@ public sealed class TransactorTests
     [Fact]
     public void A_repeat_is_answered_as_before_and_not_run_again()
     {
-        var world = new World(new TransactorOptions { ResultsPerSessionMax = 4 });
+        var world = new World();
         var session = world.Open(1);
         world.Act(session, 1, "put-item", World.Item(1, 1));
         world.Act(session, 1, "put-item", World.Item(1, 2));
@@ -154,7 +155,7 @@ public sealed class TransactorTests
         Assert.Equal([1u, 1u, 2u, 2u], results.Select(result => result.Request));
         Assert.Equal(results[0], results[1]);
         Assert.Equal(results[2], results[3]);
-        for (uint i = 3; i < 10; i++)
+        for (uint i = 3; i < 3 + WorldLimits.AnswersMax; i++)
         {
             world.Act(session, i, "put-item", World.Item(i, 1));
         }

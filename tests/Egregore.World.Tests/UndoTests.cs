@@ -72,7 +72,7 @@ public sealed class UndoTests
         {
             var world = WorldDefinition.Of((Game)Activator.CreateInstance(sample)!);
             _seed = seed;
-            _simulation = new Simulation(new Database(world), new TransactorOptions().Limits)
+            _simulation = new Simulation(new Database(world), new TransactorOptions())
             {
                 Random = this,
                 WorldTimeMs = StartMs,

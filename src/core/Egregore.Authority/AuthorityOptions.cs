@@ -2,7 +2,6 @@ using System.ComponentModel.DataAnnotations;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Interest;
 using Egregore.Authority.Matchmaking;
-using Egregore.Authority.Movement;
 using Egregore.Authority.Shared;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
@@ -29,13 +28,6 @@ public record AuthorityOptions : IValidatableObject
     public ulong Seed { get; init; } = 1;
 
     /// <summary>
-    /// The memory for data that the game can regenerate, such as terrain, in bytes. Each room has a cache of 4 MiB
-    /// instead.
-    /// </summary>
-    [Range(65_536, 1_073_741_824)]
-    public int GameCacheBytesMax { get; init; } = 67_108_864;
-
-    /// <summary>
     /// The growth of the journal that triggers a snapshot, in bytes. Records older than the previous snapshot are then
     /// deleted.
     /// </summary>
@@ -55,18 +47,15 @@ public record AuthorityOptions : IValidatableObject
     [Range(1, 60)]
     public int TickRateHz { get; init; } = 20;
 
-    /// <summary>What happens to a player's movement when its connection or the server fails.</summary>
-    public MovementOptions Movement { get; init; } = new();
-
-    /// <summary>The retries and bounds of effects.</summary>
-    public EffectOptions Effects { get; init; } = new();
-
     /// <summary>
-    /// The rate limit of <c>ctx.Log</c> in one world, room or zone. It allows bursts of ten seconds' worth. The number
-    /// of dropped lines is logged.
+    /// How long a player who has lost its connection stays in the world, in seconds. Meanwhile it holds no key down,
+    /// and rules can see and hit it, so disconnecting is no escape. A player who leaves on purpose is gone at once.
     /// </summary>
-    [Range(1, 1_000_000)]
-    public int LogLinesPerSecond { get; init; } = 100;
+    [Range(0, 60)]
+    public int LingerSeconds { get; init; } = 5;
+
+    /// <summary>The bounds of effects.</summary>
+    public EffectOptions Effects { get; init; } = new();
 
     /// <summary>Account-scoped and game-scoped tables, and leaderboards.</summary>
     public SharedOptions Shared { get; init; } = new();
@@ -85,17 +74,10 @@ public record AuthorityOptions : IValidatableObject
     public IReadOnlyList<string> IceServers { get; init; } = [];
 
     /// <summary>
-    /// The secret shared with the TURN servers (coturn's <c>static-auth-secret</c>). Each player then gets temporary
-    /// credentials. If it is empty, all players use <see cref="TurnUsername"/>.
+    /// The secret shared with the TURN servers (coturn's <c>static-auth-secret</c>). Each player then gets credentials
+    /// that last an hour, and are renewed. If it is empty, all players use <see cref="TurnUsername"/>.
     /// </summary>
     public string TurnSecret { get; init; } = "";
-
-    /// <summary>
-    /// The lifetime of temporary TURN credentials, in seconds. Players get new ones after half of it. Open connections
-    /// are not affected.
-    /// </summary>
-    [Range(60, 86_400)]
-    public int TurnLoginSeconds { get; init; } = 3_600;
 
     /// <summary>A static user name for the TURN servers. Every client receives it.</summary>
     public string TurnUsername { get; init; } = "";
@@ -105,24 +87,9 @@ public record AuthorityOptions : IValidatableObject
     /// </summary>
     public string TurnPassword { get; init; } = "";
 
-    /// <summary>The lifetime of a login challenge and of a ticket, in seconds.</summary>
-    [Range(1, 300)]
-    public int TicketSeconds { get; init; } = 30;
-
-    /// <summary>
-    /// How many used challenges, and how many used tickets, are remembered until they expire. While the cache is full,
-    /// logins are refused.
-    /// </summary>
-    [Range(64, 1_000_000)]
-    public int ReplayCacheMax { get; init; } = 65_536;
-
     /// <summary>The time that a new connection has to send its hello, in milliseconds.</summary>
     [Range(100, 60_000)]
     public int HelloTimeoutMs { get; init; } = 5_000;
-
-    /// <summary>The grace period of a dropped player, in seconds, unless the game sets its own.</summary>
-    [Range(0, 3_600)]
-    public int ResumeSeconds { get; init; } = 30;
 
     /// <summary>A player whose connection is silent for this many seconds drops. Clients ping every five.</summary>
     [Range(10, 3_600)]
@@ -153,14 +120,7 @@ public record AuthorityOptions : IValidatableObject
     /// <summary>Load shedding in zones.</summary>
     public LoadOptions ZoneLoad { get; init; } = new();
 
-    /// <summary>
-    /// The size limit of the rows that move when a quadrant is split off or merged, in bytes. A larger quadrant stays
-    /// in its zone.
-    /// </summary>
-    [Range(1_024, ZoneRegions.BytesMax)]
-    public int RegionBytesMax { get; init; } = 4 * 1024 * 1024;
-
-    /// <summary>Largest message on a socket, bytes. Only helpers' sockets have another bound.</summary>
+    /// <summary>The largest message on a socket, in bytes. A module's own endpoint may have another bound.</summary>
     internal int MessageBytesMax { get; init; } = ProtocolLimits.MessageBytesMax;
 
     /// <summary>The rate limit for one player's messages. It allows bursts of two seconds' worth.</summary>
@@ -177,25 +137,11 @@ public record AuthorityOptions : IValidatableObject
 
     /// <summary>
     /// The rate limit for one player's subscription changes and catch-ups after a reconnect, in bytes sent. Each row or
-    /// cell that the server reads for them adds 16 bytes. It allows bursts of 16 seconds' worth. Above it, they wait.
-    /// Updates of subscribed rows do not count.
+    /// cell that the server reads for them adds 16 bytes. It allows bursts of 16 seconds' worth. Above it, they wait. A
+    /// first join, walking and updates of subscribed rows do not count.
     /// </summary>
     [Range(1_024, 100_000_000)]
     public int SubscriptionBytesPerSecond { get; init; } = 131_072;
-
-    /// <summary>
-    /// How often a player may load each table, and catch up after a reconnect, without counting against
-    /// <see cref="SubscriptionBytesPerSecond"/>, in seconds. A first join therefore never waits.
-    /// </summary>
-    [Range(0, 86_400)]
-    public int FreeLoadSeconds { get; init; } = 30;
-
-    /// <summary>
-    /// How often a player may move its area of each table by up to three cells without counting against
-    /// <see cref="SubscriptionBytesPerSecond"/>, in milliseconds. The default covers 20 units a second.
-    /// </summary>
-    [Range(0, 3_600_000)]
-    public int FreeAreaStepMs { get; init; } = 1_500;
 
     /// <summary>
     /// The rate limit for the chat of one world, room or zone, in bytes sent: a message counts once for each player. It
@@ -222,24 +168,6 @@ public record AuthorityOptions : IValidatableObject
     /// </summary>
     [Range(65_536, 1_073_741_824)]
     public int SendQueueBytesMax { get; init; } = 4_194_304;
-
-    /// <summary>
-    /// The bytes of rows that may wait behind the send queues of all sessions of a world. Above it, the session with
-    /// the largest backlog is closed.
-    /// </summary>
-    [Range(65_536, int.MaxValue)]
-    public int BacklogBytesMax { get; init; } = 536_870_912;
-
-    /// <summary>
-    /// The length of a world's queue of reducer calls, subscriptions and joins. When it is full, more are refused as
-    /// overload.
-    /// </summary>
-    [Range(64, 1_000_000)]
-    public int CommandsMax { get; init; } = 8_192;
-
-    /// <summary>How far a message's timestamp may be ahead of the server's clock, in milliseconds.</summary>
-    [Range(100, 3_600_000)]
-    public int ClockSkewMaxMs { get; init; } = 5_000;
 
     /// <summary>Describes the first invalid option, or returns null if all are valid.</summary>
     public string? Problem() => OptionBounds.Check(this)?.Message;

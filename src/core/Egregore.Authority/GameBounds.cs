@@ -9,6 +9,9 @@ namespace Egregore.Authority;
 /// <summary>Checks a game's settings at the start, before a player meets them.</summary>
 internal static class GameBounds
 {
+    // The memory for data that the main world can regenerate, such as terrain.
+    private const int CacheBytesMax = 64 << 20;
+
     /// <summary>Has a game register its tables, reducers and motion for the main world or a room.</summary>
     /// <exception cref="EgregoreEnvironmentException">A setting, a module or a name is invalid.</exception>
     public static WorldDefinition Define(Game game, AuthorityOptions options, string room = "")
@@ -22,7 +25,7 @@ internal static class GameBounds
                 {
                     Seed = options.Seed,
                     Room = room,
-                    CacheBytesMax = options.GameCacheBytesMax,
+                    CacheBytesMax = CacheBytesMax,
                 }
             );
         }
@@ -35,7 +38,7 @@ internal static class GameBounds
         return definition;
     }
 
-    // A closed match knows its members by their kept names.
+    // A closed match knows its members by their stored names.
     private static string? ProblemOf(Game game) =>
         Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
         ?? Range(game.SpectatorsMax, 0, 1_000, nameof(game.SpectatorsMax))
@@ -59,8 +62,8 @@ internal static class GameBounds
         if (definition.ZoneCells is not 0 and < ZonePartition.SideCellsMin)
             return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {ZonePartition.SideCellsMin}";
         var bytes = definition.Motion is { } rules ? UncompressedStates.Of(rules).LookBytes : 0;
-        return bytes > InterestOptions.LookBytesMax
-            ? $"its motion's state and input take {bytes} bytes; the limit is {InterestOptions.LookBytesMax}"
+        return bytes > InterestManager.LookBytesMax
+            ? $"its motion's state and input take {bytes} bytes; the limit is {InterestManager.LookBytesMax}"
             : null;
     }
 }

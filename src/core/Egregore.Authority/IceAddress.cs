@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 namespace Egregore.Authority;
 
 /// <summary>
-/// Addresses of ICE servers, as RFC 7064 and RFC 7065 write them. A browser that is given a wrong one opens no direct
-/// link at all, so the server looks at them first.
+/// Addresses of ICE servers, as RFC 7064 and RFC 7065 write them. One invalid address keeps a browser from opening any
+/// direct link, so the server validates them at the start.
 /// </summary>
 internal static partial class IceAddress
 {
-    /// <summary>What is wrong with an address, in words, or null.</summary>
+    /// <summary>Why an address is invalid, or null.</summary>
     public static string? Problem(string address, bool hasTurnLogin)
     {
         var parts = Form().Match(address);

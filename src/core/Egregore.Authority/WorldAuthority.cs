@@ -31,6 +31,14 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>How far back a player may find itself after a crash.</summary>
     public const int StorePositionsSeconds = 10;
 
+    /// <summary>The grace period of a dropped player, unless the game sets its own.</summary>
+    public const int GraceSecondsDefault = 30;
+
+    /// <summary>
+    /// The length of the queues of commands and of the host's requests. More are refused as overload.
+    /// </summary>
+    private const int CommandsMax = 8_192;
+
     private readonly AuthorityOptions _options;
     private readonly TimeProvider _time;
     private readonly CommandQueue _queue;
@@ -55,7 +63,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         var options = _options = setup.Options with
         {
             TickRateHz = motion?.TickRateHz ?? setup.Options.TickRateHz,
-            ResumeSeconds = Game.GraceSeconds ?? setup.Options.ResumeSeconds,
             SessionsMax = setup.Definition.IsRollback
                 ? Math.Min(setup.Options.SessionsMax, Game.PlayersMax > 0 ? Game.PlayersMax : InputDigest.SlotsMax)
                 : setup.Options.SessionsMax,
@@ -68,7 +75,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Sender = new SessionSender(options, options.SessionsMax + SpectatorsMax, Log, _time);
         Links = new LinkHost(LinkHost.PolicyOf(Game, setup.Definition, options), Sessions, Random);
         Modules = new ModuleSet(Log);
-        _queue = new CommandQueue(options.CommandsMax, services.Budgets);
+        _queue = new CommandQueue(CommandsMax, services.Budgets);
         Transactor = Recover(setup, out _shared);
         Transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
         Transactor.Journal.BeforeGroup = () =>
@@ -91,11 +98,11 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Admission = new Admission(this, options, services, isMatch: setup.Room?.IsMatch == true);
         Departures = new Departures(this, options);
         Commands = new CommandRunner(this, _queue, services.Budgets, _time);
-        Requests = new HostRequests(this, options.CommandsMax);
+        Requests = new HostRequests(this, CommandsMax);
         if (setup.ReachableSinceMs is { } sinceMs)
             Transactor.Sessions.AwaitResume(sinceMs);
 
-        var (gameLog, ctx) = (new GameLogWriter(options, services.Game.Log, _time), Transactor.Context);
+        var (gameLog, ctx) = (new GameLogWriter(Name, services.Game.Log, _time), Transactor.Context);
         ctx.Log = new GameLog(
             (level, text) =>
                 gameLog.Write(level, ctx.Running?.Name, ctx.Sender, Sessions.FindBody(ctx.Sender)?.Name, text)
@@ -163,6 +170,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public int SendRateHz { get; }
 
     public int SpectatorsMax { get; }
+
+    /// <summary>How long a dropped player can resume its session.</summary>
+    public long GraceMs => (Game.GraceSeconds ?? GraceSecondsDefault) * 1_000L;
 
     public RandomSource Random { get; }
 
@@ -370,7 +380,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
             // Clients subscribe to every table. A subscription that is being changed counts twice.
             SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
-            ResumeWithinMs = _options.ResumeSeconds * 1000L,
+            ResumeWithinMs = GraceMs,
             // Loops run in the server's ticks, so the time between two of these is not a delay.
             LoopCatchUpMsMax = Math.Max(new TransactorOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
             RandomSecret = Random.NextBytes(32),
@@ -446,7 +456,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         foreach (var session in Transactor.Sessions.All)
         {
             if (session is { HasEnded: false, DisconnectedMs: { } sinceMs })
-                atMs = Math.Min(atMs, sinceMs + (_options.ResumeSeconds * 1_000L));
+                atMs = Math.Min(atMs, sinceMs + GraceMs);
         }
 
         return atMs;

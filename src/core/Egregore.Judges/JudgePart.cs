@@ -4,134 +4,194 @@ using Egregore.Wire;
 
 namespace Egregore.Judges;
 
-/// <summary>
-/// Players judge each other while no server does. The peers that monitor a player vote, weighted by what this machine
-/// knows of them. A convicted player gets no link, and is hidden for an hour.
-/// </summary>
-/// <remarks>As soon as a server is there, it decides again, and removals end here.</remarks>
-public sealed partial class JudgePart : ClientModule
+/// <summary>Removes cheaters from this client's mesh while no server can.</summary>
+/// <remarks>
+/// <para>
+/// Each client tells its linked peers which players it monitors, and gossips a vote when it sees one of them cheat. A
+/// player is removed when two thirds of its witnesses have voted, weighted by the server's last reputation snapshot.
+/// This client's own vote is required, so colluders who surround an honest player convince only themselves. Only linked
+/// peers can be witnesses, so a flood of new keys has no vote.
+/// </para>
+/// <para>A removal lasts an hour, or until the server is back and decides again.</para>
+/// </remarks>
+public sealed class JudgePart : ClientModule
 {
-    private const int LookMs = 1_000;
-    private const int NoticesMax = 64;
+    private const int RemovalMs = 3_600_000;
+    private const int VoteLifetimeMs = 40_000;
+    private const int RepeatVoteMs = 4_000;
+    private const int AnnounceMs = 20_000;
+    private const int UpdateMs = 1_000;
 
-    private readonly JudgeOptions _options;
-    private readonly TrustBook _trust;
-    private readonly PenaltyBook _penalties;
-    private readonly Court _court;
-    private readonly Queue<byte[]> _notices = [];
+    /// <summary>The witnesses that a removal needs, including this client.</summary>
+    private const int WitnessesMin = 3;
 
-    // With the time at which this machine last voted against them.
-    private readonly Dictionary<PeerId, long> _removed = [];
-    private IJudgeHost? _machine;
-    private bool _hadServer;
-    private long _lookedMs;
+    private const int WitnessesMax = 64;
 
-    /// <param name="options">Bounds; null: the defaults.</param>
-    public JudgePart(JudgeOptions? options = null)
+    /// <summary>The players that one witness can monitor, and vote against.</summary>
+    private const int MonitoredMax = 32;
+
+    private readonly Queue<byte[]> _unsentVotes = [];
+    private readonly Dictionary<PeerId, Witness> _witnesses = [];
+    private readonly Witness _self = new();
+    private readonly Dictionary<PeerId, long> _removedAtMs = [];
+    private long _updatedMs;
+
+    private enum Message : byte
     {
-        _options = options ?? new JudgeOptions();
-        var penalties = new PenaltyOptions
-        {
-            CorrectionMinutes = _options.RemovalMinutes,
-            RemovalMinutes = _options.RemovalMinutes,
-            PeersMax = _options.PlayersMax,
-        };
-        _trust = new TrustBook(new TrustOptions { PeersMax = _options.PlayersMax });
-        _penalties = new PenaltyBook(penalties);
-        // Few watch a player, and many are new. That is enough, since this machine has to agree as well.
-        _court = new Court(_trust, _penalties, new CourtOptions { VotersMin = _options.VotersMin, WeightMin = 0 });
-    }
-
-    private enum Word : byte
-    {
+        /// <summary>Gossiped, with a <see cref="Vote"/>.</summary>
         Vote = 2,
-        Watched,
+
+        /// <summary>Sent to linked peers, with the ids of the players that the sender monitors.</summary>
+        Monitored,
     }
 
-    /// <summary>Players who are removed here, in no order.</summary>
-    public IReadOnlyCollection<PeerId> Removed => _removed.Keys;
+    /// <summary>The players that this client has removed, in no order.</summary>
+    public IReadOnlyCollection<PeerId> Removed => _removedAtMs.Keys;
 
-    /// <summary>What a player has to bear now, as this machine sees it; null: nothing.</summary>
-    public Penalty? PenaltyOf(PeerId player) => _penalties.Find(player, Host.NowMs);
-
-    private IJudgeHost Machine => _machine ?? throw new InvalidOperationException("The judges have not started.");
-
-    /// <inheritdoc/>
-    /// <exception cref="ArgumentException">The host cannot remove players.</exception>
-    public override void Start(IClientHost host)
-    {
-        _machine = host as IJudgeHost ?? throw new ArgumentException("it cannot remove players", nameof(host));
-        base.Start(host);
-    }
+    private IJudgeHost Mesh => (IJudgeHost)Host;
 
     /// <inheritdoc/>
     public override void OnViolation(ReadOnlySpan<byte> vote)
     {
-        // Told at the next tick: now the mesh may be in the middle of something.
-        if (_notices.Count < NoticesMax)
-            _notices.Enqueue(vote.ToArray());
+        // The mesh may be in the middle of an update, so the vote leaves with the next tick.
+        if (_unsentVotes.Count < WitnessesMax)
+            _unsentVotes.Enqueue(vote.ToArray());
     }
 
     /// <inheritdoc/>
     public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) =>
         !message.IsEmpty
-        && (Word)message[0] switch
+        && (Message)message[0] switch
         {
-            Word.Vote when !isDirect => ReceiveVote(from, message[1..]),
-            Word.Watched when isDirect => ReceiveWatched(from, message[1..]),
+            Message.Vote when !isDirect => ReceiveVote(from, message[1..]),
+            Message.Monitored when isDirect => ReceiveMonitored(from, message[1..]),
             _ => false,
         };
 
     /// <inheritdoc/>
     public override void Tick()
     {
-        while (_notices.TryDequeue(out var notice))
-        {
-            if (VoteView.TryRead(notice, out var vote) == VerifyError.None)
-                Vote(vote.Peer, (Offence)vote.Offence, notice);
-        }
-
         var nowMs = Host.NowMs;
-        // The world's time may be set back.
-        if (nowMs - _lookedMs is >= 0 and < LookMs)
-            return;
-        _lookedMs = nowMs;
-        _trust.Vouched = Host.Trust;
-        Attest(nowMs);
-        _court.Tick(nowMs);
-        if (Machine.HasServer && !_hadServer)
-            Yield();
-        _hadServer = Machine.HasServer;
-        if (!_hadServer)
-            Remove(nowMs);
-    }
-
-    private void Remove(long nowMs)
-    {
-        foreach (var record in _penalties.Records)
+        while (_unsentVotes.TryDequeue(out var vote))
         {
-            if (IsRemoved(record.Peer, nowMs) && _removed.TryAdd(record.Peer, nowMs))
-                Machine.Remove(record.Peer);
+            if (AccusedOf(vote) is { } accused && Host.Publish([(byte)Message.Vote, .. vote]))
+                _self.Vote(accused, nowMs);
         }
 
-        foreach (var player in _removed.Keys.Where(player => !IsRemoved(player, nowMs)).ToArray())
-            Forgive(player);
+        // The world's time may be set back.
+        if (nowMs - _updatedMs is >= 0 and < UpdateMs)
+            return;
+        _updatedMs = nowMs;
+        if (nowMs - _self.AnnouncedMs >= AnnounceMs)
+            Announce(nowMs);
+        foreach (var (player, atMs) in _removedAtMs)
+        {
+            if ((Mesh.HasServer || nowMs - atMs >= RemovalMs) && _removedAtMs.Remove(player))
+                Mesh.Admit(player);
+        }
+
+        foreach (var player in _self.VotedMs.Keys)
+        {
+            if (!Mesh.HasServer && IsConvicted(player, nowMs) && _removedAtMs.TryAdd(player, nowMs))
+                Mesh.Remove(player);
+        }
     }
 
-    private bool IsRemoved(PeerId player, long nowMs) =>
-        player != Host.Self && _penalties.Find(player, nowMs) is not null;
+    /// <summary>
+    /// Null unless peers can judge the offence. A bad link looks like a delay, and without the server there are no
+    /// inputs to compare a stream with.
+    /// </summary>
+    private static PeerId? AccusedOf(ReadOnlySpan<byte> bytes) =>
+        VoteView.TryRead(bytes, out var vote) == VerifyError.None
+        && (Offence)vote.Offence is Offence.Pace or Offence.Withholding
+            ? vote.Peer
+            : null;
 
-    private void Forgive(PeerId player)
+    private bool IsConvicted(PeerId accused, long nowMs)
     {
-        _penalties.Lift(player);
-        if (_removed.Remove(player))
-            Machine.Admit(player);
+        if (!_self.HasVoted(accused, nowMs))
+            return false;
+        var own = WeightOf(Host.Self);
+        var (count, weight, votedWeight) = (1, own, own);
+        foreach (var (peer, witness) in _witnesses)
+        {
+            if (peer == accused || _removedAtMs.ContainsKey(peer) || !witness.Monitors(accused, nowMs))
+                continue;
+            (count, weight) = (count + 1, weight + WeightOf(peer));
+            votedWeight += witness.HasVoted(accused, nowMs) ? WeightOf(peer) : 0;
+        }
+
+        return count >= WitnessesMin && 3 * votedWeight >= 2 * weight;
     }
 
-    /// <summary>A server has come, and judges by itself.</summary>
-    private void Yield()
+    private int WeightOf(PeerId player) => Host.Trust?.WeightOf(player) ?? 1;
+
+    private bool ReceiveVote(PeerId from, ReadOnlySpan<byte> vote)
     {
-        foreach (var record in _penalties.Records.ToArray())
-            Forgive(record.Peer);
+        if (AccusedOf(vote) is not { } accused)
+            return false;
+        var nowMs = Host.NowMs;
+        _witnesses.GetValueOrDefault(from)?.Vote(accused, nowMs);
+
+        // The voter still sees the player, and needs the votes of the peers that have removed it.
+        if (_removedAtMs.ContainsKey(accused) && nowMs - _self.VotedMs.GetValueOrDefault(accused) >= RepeatVoteMs)
+        {
+            _self.Vote(accused, nowMs);
+            OnViolation(vote);
+        }
+
+        return true;
+    }
+
+    private void Announce(long nowMs)
+    {
+        _self.AnnouncedMs = nowMs;
+        PeerId[] players = [.. Host.Linked.Union(_removedAtMs.Keys).Take(MonitoredMax)];
+        var message = new byte[1 + (players.Length * PeerId.SizeBytes)];
+        message[0] = (byte)Message.Monitored;
+        for (var i = 0; i < players.Length; i++)
+            players[i].Write(message.AsSpan(1 + (i * PeerId.SizeBytes)));
+        foreach (var peer in Host.Linked)
+            Host.Send(peer, message);
+    }
+
+    private bool ReceiveMonitored(PeerId from, ReadOnlySpan<byte> ids)
+    {
+        if (ids.Length % PeerId.SizeBytes != 0 || ids.Length > MonitoredMax * PeerId.SizeBytes)
+            return false;
+        if (!_witnesses.TryGetValue(from, out var witness))
+        {
+            if (_witnesses.Count == WitnessesMax)
+                _witnesses.Remove(_witnesses.MinBy(other => other.Value.AnnouncedMs).Key);
+            _witnesses[from] = witness = new Witness();
+        }
+
+        (witness.Monitored, witness.AnnouncedMs) = (new PeerId[ids.Length / PeerId.SizeBytes], Host.NowMs);
+        for (var i = 0; i < witness.Monitored.Length; i++)
+            witness.Monitored[i] = PeerId.Read(ids[(i * PeerId.SizeBytes)..]);
+        return true;
+    }
+
+    private sealed class Witness
+    {
+        public PeerId[] Monitored { get; set; } = [];
+
+        public long AnnouncedMs { get; set; }
+
+        /// <summary>The time of its last vote against each player.</summary>
+        public Dictionary<PeerId, long> VotedMs { get; } = [];
+
+        public bool Monitors(PeerId player, long nowMs) =>
+            nowMs - AnnouncedMs < 3 * AnnounceMs && Array.IndexOf(Monitored, player) >= 0;
+
+        public bool HasVoted(PeerId accused, long nowMs) =>
+            VotedMs.TryGetValue(accused, out var atMs) && nowMs - atMs < VoteLifetimeMs;
+
+        public void Vote(PeerId accused, long nowMs)
+        {
+            VotedMs[accused] = nowMs;
+            if (VotedMs.Count > MonitoredMax)
+                VotedMs.Remove(VotedMs.MinBy(vote => vote.Value).Key);
+        }
     }
 }

@@ -70,7 +70,7 @@ public sealed class RelevantRows
                     Area = true,
                     CellX = here.X,
                     CellZ = here.Z,
-                    Radius = (ushort)Math.Min(radius + SlackCells, TransactorOptions.RadiusDefault),
+                    Radius = (ushort)Math.Min(radius + SlackCells, WorldLimits.RadiusMax),
                 }
             );
         }

@@ -155,9 +155,8 @@ public static class EnvelopeCodec
         EnvelopeView.TryRead(bytes, limits, out view);
 
     /// <summary>
-    /// Lowers the hops left of a verified envelope, in place; nothing else changes, so views of it stay valid. False,
-    /// and nothing is written, when no hops are left, or when the sender laid the TTL over other parts of the envelope
-    /// to have a relay change those.
+    /// Decrements the TTL of a verified envelope in place, so views of it stay valid. Returns false, and writes
+    /// nothing, if the TTL is 0, or if the sender made it overlap other fields so that a relay would change those.
     /// </summary>
     /// <remarks>The TTL is outside of what is signed.</remarks>
     public static bool TryDecrementTtl(Span<byte> envelope)

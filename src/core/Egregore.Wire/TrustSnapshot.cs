@@ -9,10 +9,10 @@ public sealed partial record TrustSnapshot
 
     private const int PeriodMs = 600_000;
 
-    /// <summary>Whether truth would sign a new one. All nodes do so in the same ten minutes of the clock.</summary>
+    /// <summary>Whether the server would sign a new one. All nodes use the same ten-minute periods.</summary>
     public bool IsOld(long nowMs) => nowMs / PeriodMs != Time / PeriodMs;
 
-    /// <summary>As how many newcomers a player counts, at least 1.</summary>
+    /// <summary>A player's weight, in multiples of a new player's. At least 1.</summary>
     public int WeightOf(PeerId player)
     {
         var at = Players.AsSpan().BinarySearch(player.High);

@@ -47,7 +47,7 @@ internal sealed class ChaCha20
             var slant = round & 1;
             for (var i = 0; i < 4; i++)
             {
-                QuadrantRound(
+                QuarterRound(
                     ref _block[i],
                     ref _block[4 + ((i + slant) & 3)],
                     ref _block[8 + ((i + (2 * slant)) & 3)],
@@ -63,7 +63,7 @@ internal sealed class ChaCha20
         _next = 0;
     }
 
-    private static void QuadrantRound(ref uint a, ref uint b, ref uint c, ref uint d)
+    private static void QuarterRound(ref uint a, ref uint b, ref uint c, ref uint d)
     {
         d = BitOperations.RotateLeft(d ^ (a += b), 16);
         b = BitOperations.RotateLeft(b ^ (c += d), 12);

@@ -10,11 +10,13 @@ namespace Egregore;
 /// <summary>One write of one row: null before is an insert, null after a delete.</summary>
 internal readonly record struct RowChange(Table Table, object? Before, object? After)
 {
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    /// <summary>
+    /// Returns the type's name. The compiler's version would add unused code to the browser's download.
+    /// </summary>
     public override string ToString() => nameof(RowChange);
 }
 
-/// <summary>Bounds of one transaction; see <see cref="TransactorOptions"/> for the defaults.</summary>
+/// <summary>The bounds of one transaction.</summary>
 internal readonly record struct TransactionLimits(int RowChangesMax, int RowSizeBytesMax);
 
 /// <summary>
@@ -31,10 +33,10 @@ public sealed partial class Database
     private ReducerContext? _reading;
     private bool _isInTransaction;
 
-    /// <summary>Told of each row that a reducer writes or replaces; throws where it may not.</summary>
+    /// <summary>Called for each row that a reducer writes or replaces. It throws to forbid that.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
-    /// <summary>Told of each player that a reducer moves; throws where it may not.</summary>
+    /// <summary>Called for each player that a reducer moves. It throws to forbid that.</summary>
     internal Action<PeerId>? GuardPlayer { get; set; }
 
     /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>
@@ -194,7 +196,10 @@ public sealed partial class Database
 
     internal Table? FindDurable(uint id) => Find(id) is { Definition.IsDurable: true } table ? table : null;
 
-    /// <summary>Opens a transaction; writes are logged until it ends.</summary>
+    /// <summary>Opens a transaction within the <see cref="WorldLimits"/>.</summary>
+    internal void Begin() => Begin(new TransactionLimits(WorldLimits.RowChangesMax, WorldLimits.RowBytesMax));
+
+    /// <summary>Opens a transaction. Its writes are logged until it ends.</summary>
     internal void Begin(in TransactionLimits limits)
     {
         _limits = limits;

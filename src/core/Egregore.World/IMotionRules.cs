@@ -24,8 +24,8 @@ public interface IMotionRules
     int TickRateHz { get; }
 
     /// <summary>
-    /// Whether the game is flat: its places have x and y, and z is 0. Otherwise x and z lie on the ground, and y is the
-    /// height.
+    /// Whether the game is flat: its positions have x and y, and z is 0. Otherwise x and z lie on the ground, and y is
+    /// the height.
     /// </summary>
     bool IsFlat => false;
 

@@ -8,8 +8,10 @@ namespace Egregore.World;
 /// <param name="Transactions">Transactions run again.</param>
 /// <param name="Mismatches">Transactions whose changes differ from the journal's; the first hundred.</param>
 /// <param name="MismatchCount">How many differ.</param>
-/// <param name="WithoutStates">Transactions from before the journal kept where players were, whose reducers ask for it:
-/// they cannot be judged, and their changes were taken from the journal.</param>
+/// <param name="WithoutStates">
+/// Transactions of an older format that lack the motion states which their reducers read. They cannot be verified, so
+/// their changes come from the journal.
+/// </param>
 /// <param name="StateHash">Hash of the state that running the reducers again gives.</param>
 /// <param name="JournalHash">Hash of the state that the journal's changes give.</param>
 /// <param name="Damage">Where the journal is damaged, or null; the replay ends there.</param>
@@ -46,15 +48,14 @@ public static class JournalReplay
     /// <summary>Replays a store under a game's rules.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
     /// <exception cref="SchemaRefusedException">The rows are not of this version of the game.</exception>
-    public static ReplayReport Run(WorldDefinition definition, IJournalStore store, TransactorOptions? options = null)
+    public static ReplayReport Run(WorldDefinition definition, IJournalStore store)
     {
-        options ??= new TransactorOptions();
         definition = definition.ForServer();
         Rerun? rerun = null;
-        var loading = new WorldRecovery.Loading(definition, store, options, new RecoveryOptions())
+        var loading = new WorldRecovery.Loading(definition, store, new RecoveryOptions())
         {
             FromOldest = true,
-            Loaded = target => rerun = new Rerun(target.Db, options),
+            Loaded = target => rerun = new Rerun(target.Db),
             Visitor = (in RecordView record) => rerun!.Run(record),
         };
         loading.Run();
@@ -109,9 +110,9 @@ public static class JournalReplay
         private readonly PartWriter _scratch = new();
         private readonly bool _hasSharedTables;
 
-        public Rerun(Database start, TransactorOptions options)
+        public Rerun(Database start)
         {
-            _simulation = new Simulation(new Database(start.Definition), options.Limits);
+            _simulation = new Simulation(new Database(start.Definition), new TransactorOptions());
             Db.CopyFrom(start);
             // These calls have succeeded once. Allocations vary with the JIT, and steps with the state of caches.
             var budget = Db.Meter.Budget;

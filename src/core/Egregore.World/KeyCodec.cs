@@ -16,11 +16,11 @@ public abstract class KeyCodec<TKey>
     /// <summary>Most bytes <see cref="Write"/> writes for this key.</summary>
     public abstract int SizeBytes(TKey key);
 
-    /// <summary>Writes the key; gives the bytes written.</summary>
+    /// <summary>Writes the key, and returns its length.</summary>
     public abstract int Write(TKey key, Span<byte> destination);
 
     /// <summary>
-    /// Reads a key that takes all of <paramref name="bytes"/>; false for anything else. The bytes may be a stranger's.
+    /// Reads a key that takes all of <paramref name="bytes"/>; false for anything else. The bytes are untrusted.
     /// </summary>
     public abstract bool TryRead(ReadOnlySpan<byte> bytes, out TKey key);
 }
@@ -36,122 +36,57 @@ public static class KeyCodec
     /// <exception cref="NotSupportedException">Another type: give the table a codec of its own.</exception>
     public static KeyCodec<TKey> For<TKey>()
     {
+        // Flipping the sign bit gives signed numbers the order of their bytes.
         object? codec = typeof(TKey) switch
         {
-            Type t when t == typeof(ulong) => new UInt64Codec(),
-            Type t when t == typeof(long) => new Int64Codec(),
-            Type t when t == typeof(uint) => new UInt32Codec(),
-            Type t when t == typeof(int) => new Int32Codec(),
-            Type t when t == typeof(byte) => new ByteCodec(),
-            Type t when t == typeof(bool) => new BoolCodec(),
+            Type t when t == typeof(ulong) => new NumberCodec<ulong>(8, key => key, bits => bits),
+            Type t when t == typeof(long) => new NumberCodec<long>(
+                8,
+                key => (ulong)(key ^ long.MinValue),
+                bits => (long)bits ^ long.MinValue
+            ),
+            Type t when t == typeof(uint) => new NumberCodec<uint>(4, key => key, bits => (uint)bits),
+            Type t when t == typeof(int) => new NumberCodec<int>(4, BitsOf, IntOf),
+            Type t when t == typeof(byte) => new NumberCodec<byte>(1, key => key, bits => (byte)bits),
+            Type t when t == typeof(bool) => new NumberCodec<bool>(1, key => key ? 1u : 0, bits => bits == 1),
+            Type t when t == typeof(Cell) => new NumberCodec<Cell>(
+                8,
+                key => (BitsOf(key.X) << 32) | BitsOf(key.Z),
+                bits => new Cell(IntOf(bits >> 32), IntOf(bits))
+            ),
             Type t when t == typeof(string) => new StringCodec(),
             Type t when t == typeof(PeerId) => new PeerIdCodec(),
-            Type t when t == typeof(Cell) => new CellCodec(),
             _ => null,
         };
         return codec as KeyCodec<TKey>
             ?? throw new NotSupportedException($"No key codec for {typeof(TKey)}: pass one to Table or Index.");
     }
 
-    private sealed class UInt64Codec : KeyCodec<ulong>
+    private static ulong BitsOf(int key) => (uint)(key ^ int.MinValue);
+
+    private static int IntOf(ulong bits) => (int)bits ^ int.MinValue;
+
+    /// <summary>A key that maps to an unsigned number of up to eight bytes, which are written big-endian.</summary>
+    private sealed class NumberCodec<TKey>(int sizeBytes, Func<TKey, ulong> bitsOf, Func<ulong, TKey> keyOf)
+        : KeyCodec<TKey>
     {
-        public override int SizeBytes(ulong key) => 8;
+        public override int SizeBytes(TKey key) => sizeBytes;
 
-        public override int Write(ulong key, Span<byte> destination)
+        public override int Write(TKey key, Span<byte> destination)
         {
-            BinaryPrimitives.WriteUInt64BigEndian(destination, key);
-            return 8;
+            var bits = bitsOf(key);
+            for (var i = sizeBytes - 1; i >= 0; i--, bits >>= 8)
+                destination[i] = (byte)bits;
+            return sizeBytes;
         }
 
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out ulong key)
+        public override bool TryRead(ReadOnlySpan<byte> bytes, out TKey key)
         {
-            key = bytes.Length == 8 ? BinaryPrimitives.ReadUInt64BigEndian(bytes) : 0;
-            return bytes.Length == 8;
-        }
-    }
-
-    private sealed class Int64Codec : KeyCodec<long>
-    {
-        public override int SizeBytes(long key) => 8;
-
-        public override int Write(long key, Span<byte> destination)
-        {
-            BinaryPrimitives.WriteInt64BigEndian(destination, key ^ long.MinValue);
-            return 8;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out long key)
-        {
-            key = bytes.Length == 8 ? BinaryPrimitives.ReadInt64BigEndian(bytes) ^ long.MinValue : 0;
-            return bytes.Length == 8;
-        }
-    }
-
-    private sealed class UInt32Codec : KeyCodec<uint>
-    {
-        public override int SizeBytes(uint key) => 4;
-
-        public override int Write(uint key, Span<byte> destination)
-        {
-            BinaryPrimitives.WriteUInt32BigEndian(destination, key);
-            return 4;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out uint key)
-        {
-            key = bytes.Length == 4 ? BinaryPrimitives.ReadUInt32BigEndian(bytes) : 0;
-            return bytes.Length == 4;
-        }
-    }
-
-    private sealed class Int32Codec : KeyCodec<int>
-    {
-        public override int SizeBytes(int key) => 4;
-
-        public override int Write(int key, Span<byte> destination)
-        {
-            BinaryPrimitives.WriteInt32BigEndian(destination, key ^ int.MinValue);
-            return 4;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out int key)
-        {
-            key = bytes.Length == 4 ? BinaryPrimitives.ReadInt32BigEndian(bytes) ^ int.MinValue : 0;
-            return bytes.Length == 4;
-        }
-    }
-
-    private sealed class ByteCodec : KeyCodec<byte>
-    {
-        public override int SizeBytes(byte key) => 1;
-
-        public override int Write(byte key, Span<byte> destination)
-        {
-            destination[0] = key;
-            return 1;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out byte key)
-        {
-            key = bytes.Length == 1 ? bytes[0] : (byte)0;
-            return bytes.Length == 1;
-        }
-    }
-
-    private sealed class BoolCodec : KeyCodec<bool>
-    {
-        public override int SizeBytes(bool key) => 1;
-
-        public override int Write(bool key, Span<byte> destination)
-        {
-            destination[0] = key ? (byte)1 : (byte)0;
-            return 1;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out bool key)
-        {
-            key = bytes.Length == 1 && bytes[0] == 1;
-            return bytes.Length == 1 && bytes[0] <= 1;
+            var bits = 0UL;
+            foreach (var next in bytes)
+                bits = (bits << 8) | next;
+            key = keyOf(bits);
+            return bytes.Length == sizeBytes && bitsOf(key) == bits;
         }
     }
 
@@ -196,30 +131,6 @@ public static class KeyCodec
                     )
                     : default;
             return bytes.Length == 16;
-        }
-    }
-
-    private sealed class CellCodec : KeyCodec<Cell>
-    {
-        public override int SizeBytes(Cell key) => 8;
-
-        public override int Write(Cell key, Span<byte> destination)
-        {
-            BinaryPrimitives.WriteInt32BigEndian(destination, key.X ^ int.MinValue);
-            BinaryPrimitives.WriteInt32BigEndian(destination[4..], key.Z ^ int.MinValue);
-            return 8;
-        }
-
-        public override bool TryRead(ReadOnlySpan<byte> bytes, out Cell key)
-        {
-            var good = bytes.Length == 8;
-            key = good
-                ? new Cell(
-                    BinaryPrimitives.ReadInt32BigEndian(bytes) ^ int.MinValue,
-                    BinaryPrimitives.ReadInt32BigEndian(bytes[4..]) ^ int.MinValue
-                )
-                : default;
-            return good;
         }
     }
 }

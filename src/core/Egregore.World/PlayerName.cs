@@ -67,7 +67,7 @@ public static class PlayerName
         return readable ? clean.ToString().TrimEnd() : "";
     }
 
-    /// <summary>Draws something, or is a space, wherever it stands.</summary>
+    /// <summary>Whether a character is visible, or a space, in any position.</summary>
     private static bool IsShown(Rune rune) =>
         !IsBlank(rune)
             && Rune.GetUnicodeCategory(rune)

@@ -16,7 +16,6 @@ public sealed partial class ReducerContext
     private readonly List<Move> _moves = [];
     private readonly List<(PeerId Player, string Reason)> _removals = [];
     private Avatars _states;
-    private int _statesMax;
 
     /// <summary>The sender's position when it made the call, as the server has computed it from its inputs.</summary>
     /// <exception cref="ReducerRejectedException">The sender is not a connected player.</exception>
@@ -25,7 +24,7 @@ public sealed partial class ReducerContext
     /// <summary>Told of each player that a committed transaction has kicked. It must not run a reducer.</summary>
     internal Action<PeerId, string>? Kicked { get; set; }
 
-    /// <summary>Whether the reducer asked where anybody is.</summary>
+    /// <summary>Whether the reducer has read a motion state.</summary>
     internal bool AskedForStates { get; private set; }
 
     /// <summary>The number of entries in <see cref="AskedStates"/>.</summary>
@@ -36,7 +35,7 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// A player's newest position on the server. Null if the player is not in the world: it has left, or has been
-    /// disconnected for longer than the server's <c>Movement:LingerSeconds</c> (default 5).
+    /// disconnected for longer than the server's <c>LingerSeconds</c> (default 5).
     /// </summary>
     public Position? PositionOf(PeerId player) =>
         State(player) is { IsEmpty: false } state ? _states.PositionOf(state) : null;
@@ -97,9 +96,11 @@ public sealed partial class ReducerContext
         {
             return _states.Find(peer);
         }
-        if (_askedPeers.Count >= _statesMax)
+        if (_askedPeers.Count >= WorldLimits.PlayersReadMax)
         {
-            throw new ReducerRejectedException($"more than {_statesMax} players' places in one transaction");
+            throw new ReducerRejectedException(
+                $"more than {WorldLimits.PlayersReadMax} players' positions in one transaction"
+            );
         }
         _askedPeers.Add(peer);
         var state = _states.Find(peer);
@@ -281,9 +282,9 @@ public sealed partial class ReducerContext
         return null;
     }
 
-    private void BeginPlayers(Avatars states, int statesMax)
+    private void BeginPlayers(Avatars states)
     {
-        (_states, _statesMax, AskedForStates) = (states, statesMax, false);
+        (_states, AskedForStates) = (states, false);
         _asked.ResetWrittenCount();
         _askedPeers.Clear();
         _seenPeers.Clear();

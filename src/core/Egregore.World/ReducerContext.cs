@@ -242,11 +242,10 @@ public sealed partial class ReducerContext
         ulong seed,
         int scheduledMax,
         Avatars states,
-        int statesMax,
         bool prediction
     )
     {
-        BeginPlayers(states, statesMax);
+        BeginPlayers(states);
         (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
         Sender = sender;
         WorldTimeMs = worldTimeMs;

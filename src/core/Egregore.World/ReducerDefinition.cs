@@ -14,7 +14,7 @@ public abstract class ReducerDefinition
         NameUtf8 = Encoding.UTF8.GetBytes(name);
     }
 
-    /// <summary>The reducer's name, as an action request uses it.</summary>
+    /// <summary>The reducer's name on the wire.</summary>
     public string Name { get; }
 
     /// <summary>Whether clients run it on their cache at once.</summary>

@@ -1,9 +1,9 @@
 namespace Egregore.World;
 
 /// <summary>
-/// What differs between the bytes of a row before and after, both of the same length: runs, then a zero byte. A run is
-/// one byte, how many bytes stay in its high half and how many are other ones in its low half, and then these; longer
-/// ones are several runs. To apply a patch twice changes nothing.
+/// A binary diff between two versions of a row with the same length: a sequence of runs, and then a zero byte. A run
+/// starts with a byte whose high half counts unchanged bytes, and whose low half counts the new bytes that follow.
+/// Longer spans take several runs. A patch is idempotent.
 /// </summary>
 internal static class RowPatch
 {

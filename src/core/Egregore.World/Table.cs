@@ -88,7 +88,7 @@ public abstract class Table
 
     internal abstract int WriteRow(object row, Span<byte> destination);
 
-    /// <summary>Reads a row and puts it, logged when a transaction is open; false: the bytes are no row.</summary>
+    /// <summary>Decodes a row and puts it, logged if a transaction is open. False if the bytes are malformed.</summary>
     internal abstract bool TryPutBytes(ReadOnlySpan<byte> row);
 
     /// <summary>Puts a row of the journal; false: the bytes are no row, or the row now has another key.</summary>
@@ -101,7 +101,7 @@ public abstract class Table
     /// <param name="key">The row's key.</param>
     /// <param name="patches">From the patch's first byte on.</param>
     /// <param name="check">Of the rows before; goes on over the bytes of this one.</param>
-    /// <returns>The row as it becomes; null: there is no row of the key, or what comes out is none.</returns>
+    /// <returns>The patched row; null if the key has no row, or the result is malformed.</returns>
     internal abstract object? TryPatchBytes(
         scoped ReadOnlySpan<byte> key,
         ref ReadOnlySpan<byte> patches,

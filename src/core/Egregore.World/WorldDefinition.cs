@@ -74,7 +74,7 @@ public sealed class WorldDefinition
     /// <summary>Whether clients simulate the whole public world.</summary>
     public bool IsRollback { get; internal init; }
 
-    /// <summary>What the game was told of the world.</summary>
+    /// <summary>The world's seed and room.</summary>
     public WorldOptions Options { get; }
 
     /// <summary>The interpolation delay of smoothed fields.</summary>

@@ -33,7 +33,7 @@ public sealed record RecoveredWorld(
     long Transactions
 );
 
-/// <summary>The rows kept cannot be those of this version of the game; nothing was changed.</summary>
+/// <summary>This version of the game cannot take over the stored rows. Nothing was changed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaRefusedException : Exception
 {
@@ -47,8 +47,8 @@ public sealed class SchemaRefusedException : Exception
 }
 
 /// <summary>
-/// Opens a world from its journal: the newest good snapshot, then every change behind it (no game code runs). A damaged
-/// journal gives its last good transaction; its file is kept aside.
+/// Opens a world from its journal: it loads the newest intact snapshot and applies all later changes, without running
+/// the game's code. A damaged journal is recovered up to its last intact transaction, and its file is set aside.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldRecovery
@@ -66,9 +66,8 @@ public static class WorldRecovery
     {
         options ??= new TransactorOptions();
         recovery ??= new RecoveryOptions();
-        options.Validate();
         definition = definition.ForServer();
-        var loading = new Loading(definition, store, options, recovery);
+        var loading = new Loading(definition, store, recovery);
         loading.Run();
         if (loading.Plan.IsRefused)
         {
@@ -126,12 +125,7 @@ public static class WorldRecovery
     }
 
     /// <summary>Reads a store: the snapshot, then groups until the end or to damage.</summary>
-    internal sealed class Loading(
-        WorldDefinition definition,
-        IJournalStore store,
-        TransactorOptions options,
-        RecoveryOptions recovery
-    )
+    internal sealed class Loading(WorldDefinition definition, IJournalStore store, RecoveryOptions recovery)
     {
         private bool _stopped;
 
@@ -139,7 +133,7 @@ public static class WorldRecovery
         private SnapshotHeader? _schemas;
         private WorldMigration? _migration;
 
-        public SnapshotTarget Target { get; private set; } = new(definition, [], false, options.ResultsPerSessionMax);
+        public SnapshotTarget Target { get; private set; } = new(definition, [], false);
 
         public SchemaPlan Plan { get; private set; } = new([]);
 
@@ -185,7 +179,7 @@ public static class WorldRecovery
             AppendPending();
             if (!FromOldest)
             {
-                _migration?.Apply(Target, options);
+                _migration?.Apply(Target);
             }
             Compare(FromOldest ? null : Target);
         }
@@ -273,13 +267,7 @@ public static class WorldRecovery
                             header = found;
                             _schemas ??= found;
                             _migration ??= new WorldMigration(found, definition);
-                            return new SnapshotTarget(
-                                definition,
-                                found.Tables,
-                                recovery.DropRemovedTables,
-                                options.ResultsPerSessionMax,
-                                _migration
-                            );
+                            return new SnapshotTarget(definition, found.Tables, recovery.DropRemovedTables, _migration);
                         },
                         out target
                     );

@@ -8,7 +8,7 @@ namespace Egregore.Cli;
 /// <summary>A game in a class library of its own, and the pages beside it.</summary>
 internal static class GameLibrary
 {
-    /// <summary>The environment variable that names a library for commands that are told none.</summary>
+    /// <summary>The environment variable that names the default game library.</summary>
     public const string Variable = CommandSettings.GameVariable;
 
     /// <summary>The end of the help for an argument that names a library.</summary>
@@ -19,7 +19,7 @@ internal static class GameLibrary
 
     private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 
-    /// <summary>The library that a command was told, or else the environment's.</summary>
+    /// <summary>The library from the command line, or else from the environment.</summary>
     /// <exception cref="EgregoreEnvironmentException">Neither names one.</exception>
     public static string Find(string? told) =>
         told

@@ -2,9 +2,7 @@ using QRCoder;
 
 namespace Egregore.Cli;
 
-/// <summary>
-/// Tells other devices in the network how to get in: addresses, and a picture of the first for a phone.
-/// </summary>
+/// <summary>Prints the addresses for other devices in the network, and a QR code of the first one.</summary>
 internal static class LanInvitation
 {
     /// <param name="to">Where it goes.</param>

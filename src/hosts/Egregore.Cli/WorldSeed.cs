@@ -4,14 +4,15 @@ using Egregore.Storage.Sqlite;
 namespace Egregore.Cli;
 
 /// <summary>
-/// The seed of a world's land, kept beside its journal: the same blocks over another land would be another world.
+/// The seed of a world's procedural terrain. It is stored beside the journal, because the stored blocks make sense only
+/// on that terrain.
 /// </summary>
 internal static class WorldSeed
 {
     private const string FileName = "world.seed";
     private const ulong Default = 1;
 
-    /// <summary>The kept seed; else the asked one, which is kept from now on.</summary>
+    /// <summary>The stored seed. If there is none, stores and returns the requested one.</summary>
     /// <param name="folder">The data folder; made when it is not there.</param>
     /// <param name="asked">The seed that the person gave, if any.</param>
     /// <exception cref="EgregoreEnvironmentException">The world was made with another seed, or the folder cannot be

@@ -193,7 +193,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(10);
         // A message must fit with its frame's header.
         kestrel.Limits.MaxRequestBufferSize = Math.Max(128 * 1024, 2 * options.MessageBytesMax);
-        // Players, helpers and plain requests have places of their own: none can take another's.
+        // Players, helpers and HTTP requests have separate connection slots, so none can crowd out the others.
         var connections = new HttpConnections(options, kestrel.ApplicationServices.GetRequiredService<RateLimits>());
         kestrel.ConfigureEndpointDefaults(endpoint =>
         {
@@ -204,7 +204,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         if (options.LanPort is { } lanPort)
         {
             var certificate = kestrel.ApplicationServices.GetRequiredService<LanCertificate>();
-            // What cannot be kept ends the start, not each connection.
+            // A storage failure must end the start, instead of failing each connection.
             certificate.Current();
             kestrel.ListenAnyIP(lanPort, endpoint =>
                 endpoint.UseHttps(
@@ -285,7 +285,7 @@ public sealed class EgregoreServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// The one place where what the environment refuses becomes a line for the person; null: it is a bug of ours.
+    /// Translates an error of the environment into one line for the operator. Null if the exception is a bug.
     /// </summary>
     private static string? Translate(Exception exception, ServerOptions options) =>
         exception switch

@@ -193,10 +193,6 @@ public sealed record ServerOptions : AuthorityOptions
     /// <summary>A file with more API keys, one on each line. It is reloaded when it changes.</summary>
     public string ApiKeysFile { get; init; } = "";
 
-    /// <summary>The interval at which changed reputations and sanctions are stored, in seconds.</summary>
-    [Range(1, 3_600)]
-    public int ReputationSaveSeconds { get; init; } = 2;
-
     /// <summary>
     /// The configuration section in which each module finds its own section, such as <c>Helpers</c>. <see cref="Read"/>
     /// sets it. If it is null, modules use their defaults.

@@ -47,7 +47,7 @@ public static class WorldBackup
             Clear(part);
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
-            // Players and land move between zones: copies of different moments would lose or double them.
+            // Players and regions move between zones, so copies from different moments could lose or duplicate them.
             var shared = SharedHost.JournalIn(from);
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
             CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);

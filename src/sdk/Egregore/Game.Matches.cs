@@ -32,7 +32,7 @@ public abstract partial class Game
 
     /// <summary>
     /// Runs as a reducer in a match when a player has not taken its reserved seat within the server's
-    /// <c>Matchmaking:JoinSeconds</c>. The seat is free again.
+    /// 20 seconds. The seat is free again.
     /// </summary>
     protected virtual void OnNoShow(ReducerContext ctx, PeerId player) { }
 

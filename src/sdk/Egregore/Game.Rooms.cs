@@ -19,7 +19,7 @@ public abstract partial class Game
 
     /// <summary>
     /// The grace period: how long a player keeps its seat after <see cref="OnDrop"/>, 0 to 3,600 seconds. Default null:
-    /// the server's <c>ResumeSeconds</c>, which is 30 by default.
+    /// 30 seconds.
     /// </summary>
     public virtual int? GraceSeconds => null;
 

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore;
 
-/// <summary>A public room in which somebody plays.</summary>
+/// <summary>A public room that has players.</summary>
 /// <param name="Room">The name by which players join it.</param>
 /// <param name="Players">Its taken seats, including those of dropped players.</param>
 /// <param name="PlayersMax">Its seats.</param>

@@ -26,11 +26,11 @@ public sealed class EffectAttribute : Attribute
     /// </summary>
     public string? OnFailure { get; init; }
 
-    /// <summary>The number of attempts, 1 to 1,000. Default: the option <c>Effects:Attempts</c>, which is 12.</summary>
+    /// <summary>The number of attempts, 1 to 1,000. Default 12.</summary>
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The time limit of one attempt, 1 to 3,600 seconds. Default: the option <c>Effects:TimeoutSeconds</c>, which is
+    /// The time limit of one attempt, 1 to 3,600 seconds. Default
     /// 30.
     /// </summary>
     public int TimeoutSeconds { get; init; }

@@ -16,7 +16,9 @@ public static class StoredPositions
     private const string ReducerName = "keep_place";
 
     /// <param name="world">The game's world.</param>
-    /// <param name="placesMax">Players whose place is kept; those seen longest ago make room.</param>
+    /// <param name="placesMax">
+    /// The number of stored positions. Above it, the player who was seen longest ago is forgotten.
+    /// </param>
     internal static void Register(WorldBuilder world, int placesMax)
     {
         var places = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();

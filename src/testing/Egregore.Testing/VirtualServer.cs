@@ -12,7 +12,7 @@ using Egregore.World.Zones;
 
 namespace Egregore.Testing;
 
-/// <summary>One life of a server's process: the main world, and the rooms and zones that have been opened.</summary>
+/// <summary>One run of a server process: the main world, and the rooms and zones that have been opened.</summary>
 internal sealed partial class VirtualServer : IZoneTransport
 {
     /// <summary>Names the journal of the shared tables; no room has this name.</summary>
@@ -56,7 +56,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             options,
             test.Clock,
             test.Random,
-            new Tickets(options, test.Clock, test.Random, new LoginKeys(test.Clock, test.Random)),
+            new Tickets(test.Clock, test.Random, new LoginKeys(test.Clock, test.Random)),
             conduct,
             new TrustSigner(test.ServerKey, conduct),
             new SchemaDigest(definition),
@@ -145,7 +145,7 @@ internal sealed partial class VirtualServer : IZoneTransport
                 done(null, "the server stops");
         });
 
-    /// <summary>Stops in order: players are told, and the journals take what is left.</summary>
+    /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>
     public void Stop()
     {
         foreach (var world in _worlds.Values)

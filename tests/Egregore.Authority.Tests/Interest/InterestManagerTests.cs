@@ -29,7 +29,7 @@ public sealed class InterestManagerTests
     public void The_five_nearest_are_sent_at_every_tick_and_the_others_by_distance()
     {
         var options = new InterestOptions();
-        var broadcaster = new InterestManager(options);
+        var broadcaster = Create(options);
         Assert.True(broadcaster.TryJoin(out var viewer));
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         var others = new ushort[20];
@@ -37,7 +37,7 @@ public sealed class InterestManagerTests
             Assert.True(broadcaster.TryJoin(out others[i]));
         var counts = new int[64];
         var buffer = new byte[2048];
-        var reader = new SnapshotReader(options.LookBytes);
+        var reader = new SnapshotReader(lookBytes: 6);
         for (var tick = 0; tick < 400; tick++)
         {
             for (var i = 0; i < others.Length; i++)
@@ -95,14 +95,7 @@ public sealed class InterestManagerTests
     )
     {
         var random = new Random(11);
-        var broadcaster = new InterestManager(
-            new InterestOptions
-            {
-                Capacity = 700,
-                LookBytes = 11,
-                AttendedMax = 30,
-            }
-        );
+        var broadcaster = new InterestManager(new() { AttendedMax = 30 }, capacity: 700, rateHz: 20, lookBytes: 11);
         var reader = new SnapshotReader(lookBytes: 11);
         var states = new Dictionary<ushort, string>();
         var (seen, looks) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
@@ -163,7 +156,7 @@ public sealed class InterestManagerTests
     [Fact]
     public void A_step_costs_the_bytes_that_have_changed_since_the_acknowledged_snapshot()
     {
-        var broadcaster = new InterestManager(new InterestOptions());
+        var broadcaster = Create(new InterestOptions());
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
@@ -205,7 +198,7 @@ public sealed class InterestManagerTests
     [Fact]
     public void Who_goes_out_of_sight_or_leaves_is_told_once()
     {
-        var broadcaster = new InterestManager(new InterestOptions { SightBlocks = 64 });
+        var broadcaster = Create(new InterestOptions { SightBlocks = 64 });
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.TryJoin(out var leaver);
@@ -229,7 +222,7 @@ public sealed class InterestManagerTests
     [Fact]
     public void A_handle_used_again_is_another_body()
     {
-        var broadcaster = new InterestManager(new InterestOptions { Capacity = 2 });
+        var broadcaster = Create(new(), capacity: 2);
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var first);
         Assert.False(broadcaster.TryJoin(out _));
@@ -278,6 +271,9 @@ public sealed class InterestManagerTests
             new Crowd(new InterestOptions(), 50, 30).Run(200)
         );
 
+    private static InterestManager Create(InterestOptions options, int capacity = 1_024) =>
+        new(options, capacity, rateHz: 20, lookBytes: 6);
+
     private static List<(ushort Handle, string State)> Read(SnapshotReader reader, ReadOnlySpan<byte> records)
     {
         var bodies = new List<(ushort, string)>();
@@ -290,7 +286,7 @@ public sealed class InterestManagerTests
     [Fact]
     public void A_lost_state_is_repeated_as_soon_as_a_later_snapshot_is_acknowledged()
     {
-        var broadcaster = new InterestManager(new InterestOptions());
+        var broadcaster = Create(new InterestOptions());
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
@@ -318,7 +314,7 @@ public sealed class InterestManagerTests
 
         public Crowd(InterestOptions options, int bodies, int radiusBlocks)
         {
-            Broadcaster = new InterestManager(options with { Capacity = 256 });
+            Broadcaster = Create(options, capacity: 256);
             _radius = radiusBlocks * Block;
             Handles = new ushort[bodies];
             for (var i = 0; i < bodies; i++)

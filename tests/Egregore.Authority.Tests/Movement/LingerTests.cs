@@ -39,7 +39,7 @@ public sealed class LingerTests
         bob.IsOffline = true;
         world.AdvanceUntil(() => states.Find(bob.Id).IsEmpty, secondsMax: 70);
 
-        var expected = Math.Min(lingerSeconds, new AuthorityOptions().ResumeSeconds);
+        var expected = Math.Min(lingerSeconds, WorldAuthority.GraceSecondsDefault);
         Assert.InRange((world.NowMs - sinceMs) / 1_000.0, expected, expected + 1);
         Assert.Equal(1, world.World(null).Crowd!.Bodies);
     }
@@ -86,11 +86,7 @@ public sealed class LingerTests
                 },
             options: new()
             {
-                Server = new()
-                {
-                    DirectLinks = hasLinks,
-                    Movement = new() { LingerSeconds = lingerSeconds },
-                },
+                Server = new() { DirectLinks = hasLinks, LingerSeconds = lingerSeconds },
             }
         );
 }

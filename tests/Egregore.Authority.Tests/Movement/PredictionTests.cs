@@ -146,14 +146,12 @@ public sealed class PredictionTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(60, true)]
-    [InlineData(120, true)]
-    public void Movement_while_the_server_was_down_counts_and_fires_no_trigger(int outageSeconds, bool counts)
+    [InlineData(8, true)]
+    [InlineData(70, false)]
+    public void Movement_in_the_last_minute_of_an_outage_counts_and_fires_no_trigger(int outageSeconds, bool counts)
     {
-        var world = new TestWorld(
-            () => new Yard { Triggers = [new("line", Position.At(80, 0), Position.At(81, 100))] },
-            options: new() { Server = new() { Movement = new() { OutageSeconds = outageSeconds } } }
+        var world = new TestWorld(() =>
+            new Yard { Triggers = [new("line", Position.At(80, 0), Position.At(81, 100))] }
         );
         var ada = world.Join("Ada");
         ada.Move(new TopDownInput(0, 127));
@@ -162,7 +160,7 @@ public sealed class PredictionTests
         world.StopServer(kill: true);
         world.Advance(seconds: 8);
         ada.Stop();
-        world.Advance(seconds: 1);
+        world.Advance(seconds: outageSeconds - 7);
         var reached = ada.Position;
         world.StartServer();
         world.Advance(seconds: 8);

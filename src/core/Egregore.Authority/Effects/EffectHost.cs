@@ -13,6 +13,22 @@ namespace Egregore.Authority.Effects;
 /// <remarks>For the world's loop only, unless a member says otherwise. It polls its attempts at each tick.</remarks>
 internal sealed partial class EffectHost
 {
+    /// <summary>The failed effects that are kept for an operator to retry. Above it, the oldest is dropped.</summary>
+    public const int FailedMax = 1_000;
+
+    private const int FailedKeepDays = 7;
+
+    // For an effect that sets none of its own.
+    private const int AttemptsDefault = 12;
+    private const int TimeoutSecondsDefault = 30;
+
+    // The delay between attempts doubles, and is shortened by up to a quarter at random.
+    private const int RetryMs = 1_000;
+    private const int RetryMsMax = 600_000;
+
+    // The tasks of ctx.Compute that run at once.
+    private const int TasksRunningMax = 256;
+
     private const int ErrorLengthMax = 500;
     private const long DayMs = 86_400_000;
 
@@ -62,20 +78,20 @@ internal sealed partial class EffectHost
         foreach (var attempt in _attempts)
             tasks += attempt.IsTask ? 1 : 0;
         StartDue(_due, _options.RunningMax - (_attempts.Count - tasks), nowMs);
-        StartDue(_dueTasks, _options.TasksRunningMax - tasks, nowMs);
+        StartDue(_dueTasks, TasksRunningMax - tasks, nowMs);
 
-        foreach (var (id, entry) in _failed.Count > _options.FailedMax ? Excess() : [])
+        foreach (var (id, entry) in _failed.Count > FailedMax ? Excess() : [])
         {
             if (
                 Report(entry, id, new EffectUpdate { Step = (byte)EffectStep.Drop }, nowMs) is
                 { Code: RefusalCode.None }
             )
             {
-                LogDropped(_log, entry.Effect.Effect, entry.Effect.Key, _options.FailedMax);
+                LogDropped(_log, entry.Effect.Effect, entry.Effect.Key, FailedMax);
             }
         }
 
-        KeyValuePair<ScheduledId, Entry>[] Excess() => [.. _failed.Take(_failed.Count - _options.FailedMax)];
+        KeyValuePair<ScheduledId, Entry>[] Excess() => [.. _failed.Take(_failed.Count - FailedMax)];
     }
 
     /// <summary>Reports the attempts that have ended, and forgets those whose report is durable.</summary>
@@ -187,11 +203,11 @@ internal sealed partial class EffectHost
                     effect.Arguments
                 )
             );
-        var seconds = definition is { TimeoutSeconds: > 0 } ? definition.TimeoutSeconds : _options.TimeoutSeconds;
+        var seconds = definition is { TimeoutSeconds: > 0 } ? definition.TimeoutSeconds : TimeoutSecondsDefault;
         return new Attempt(entry, definition, context, task, cancel, nowMs, seconds);
     }
 
-    /// <summary>What to report of an attempt; null while it runs.</summary>
+    /// <summary>An attempt's outcome; null while it runs.</summary>
     private EffectUpdate? Judge(Attempt attempt, long nowMs)
     {
         if (!attempt.Task.IsCompleted && nowMs < attempt.StartedMs + (attempt.TimeoutSeconds * 1_000L))
@@ -210,12 +226,12 @@ internal sealed partial class EffectHost
             ?? (attempt.Task.IsCanceled ? "it was cancelled" : $"it took longer than {attempt.TimeoutSeconds} s");
         attempt.Cancel();
         var (effect, number) = (attempt.Entry.Effect, attempt.Context.Attempt);
-        var attempts = attempt.Definition is { Attempts: > 0 and var own } ? own : _options.Attempts;
+        var attempts = attempt.Definition is { Attempts: > 0 and var own } ? own : AttemptsDefault;
         if (number >= attempts || (exception is not null && EffectHttpHandler.IsFinal(exception)))
             return Fail(attempt, error, exception is EffectFailedException ? null : exception);
-        var delayMs = (int)Math.Min(_options.RetryMsMax, (long)_options.RetryMs << Math.Min(number - 1, 30));
+        var delayMs = (int)Math.Min(RetryMsMax, (long)RetryMs << Math.Min(number - 1, 30));
         delayMs -= _services.Random.Next(delayMs / 4);
-        delayMs = (int)Math.Clamp(attempt.Context.RetryAfterMs, delayMs, _options.RetryMsMax);
+        delayMs = (int)Math.Clamp(attempt.Context.RetryAfterMs, delayMs, RetryMsMax);
         error = GameLogWriter.Clean(error, ErrorLengthMax);
         Count("retried");
         if (_gameLog.TryTakeLine())
@@ -238,13 +254,13 @@ internal sealed partial class EffectHost
         var next =
             step == EffectStep.Fail
                 ? "The game's OnFailure method runs"
-                : $"It is kept for {_options.FailedKeepDays} days. To try again: egregore call retry_effects{room}";
+                : $"It is kept for {FailedKeepDays} days. To try again: egregore call retry_effects{room}";
         Count("failed");
         LogFailed(_log, effect.Effect, effect.Key, attempt.Context.Attempt, error, next, exception);
         return new EffectUpdate
         {
             Step = (byte)step,
-            Delay = _options.FailedKeepDays * DayMs,
+            Delay = FailedKeepDays * DayMs,
             Error = error,
         };
     }
@@ -289,7 +305,7 @@ internal sealed partial class EffectHost
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "the failed effect {Effect} ({Key}) is dropped, because Effects:FailedMax is {FailedMax}"
+        Message = "the failed effect {Effect} ({Key}) is dropped, because only {FailedMax} are kept"
     )]
     private static partial void LogDropped(ILogger log, string effect, string key, int failedMax);
 

@@ -4,13 +4,14 @@ using Egregore.World;
 namespace Egregore.Authority.Effects;
 
 /// <summary>Writes the lines of <c>ctx.Log</c> for one world. Thread-safe.</summary>
-internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger log, TimeProvider time)
+internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvider time)
 {
     private const int LengthMax = 2_000;
+    private const int LinesPerSecond = 100;
     private const int BurstSeconds = 10;
 
     private readonly Lock _gate = new();
-    private TokenBucket _lines = new(options.LogLinesPerSecond, BurstSeconds * options.LogLinesPerSecond, 0);
+    private TokenBucket _lines = new(LinesPerSecond, BurstSeconds * LinesPerSecond, 0);
     private int _dropped;
 
     /// <summary>Cuts a text, and replaces control characters: a player's text must not forge a log line.</summary>
@@ -58,7 +59,7 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
             : $"{player} ({name})";
         source = HookOf(source) ?? source;
         text = Clean(text, LengthMax);
-        LogLine(log, logLevel, options.World, who, source, text);
+        LogLine(log, logLevel, world, who, source, text);
     }
 
     /// <summary>Whether the rate limit allows another line.</summary>
@@ -73,7 +74,7 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
             }
 
             if (_dropped > 0)
-                LogDropped(log, options.World, _dropped);
+                LogDropped(log, world, _dropped, LinesPerSecond);
             _dropped = 0;
             return true;
         }
@@ -91,7 +92,7 @@ internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger lo
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "room {Room}: {Count} lines were dropped, because the game logs more than LogLinesPerSecond"
+        Message = "room {Room}: {Count} lines were dropped, because the game logs more than {Max} a second"
     )]
-    private static partial void LogDropped(ILogger log, string room, int count);
+    private static partial void LogDropped(ILogger log, string room, int count, int max);
 }

@@ -3,11 +3,13 @@ using System.Runtime.InteropServices;
 namespace Egregore.Authority.Identity;
 
 /// <summary>
-/// Remembers single-use values until they expire by themselves. Bounded: when it is full of values that have not
-/// expired, new ones are refused, never old ones forgotten. Thread-safe.
+/// Remembers used nonces until they expire. When it is full, it refuses new ones, and never forgets a valid one.
+/// Thread-safe.
 /// </summary>
-internal sealed class ReplayCache(int capacity)
+internal sealed class ReplayCache
 {
+    public const int Capacity = 65_536;
+
     private readonly Lock _lock = new();
     private readonly HashSet<UInt128> _used = [];
     private readonly Queue<(UInt128 Value, long ExpiresMs)> _order = new();
@@ -20,8 +22,7 @@ internal sealed class ReplayCache(int capacity)
     }
 
     /// <summary>
-    /// Marks a 16-byte value as used. Values must come with the same time to live, so that they expire in the order
-    /// they come.
+    /// Marks a 16-byte value as used. All values must have the same lifetime, so that they expire in order.
     /// </summary>
     public Result TryUse(ReadOnlySpan<byte> value16, long expiresMs, long nowMs)
     {
@@ -32,7 +33,7 @@ internal sealed class ReplayCache(int capacity)
                 _used.Remove(_order.Dequeue().Value);
             if (_used.Contains(value))
                 return Result.Replayed;
-            if (_used.Count >= capacity)
+            if (_used.Count >= Capacity)
                 return Result.Full;
             _used.Add(value);
             _order.Enqueue((value, expiresMs));

@@ -6,7 +6,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Identity;
 
-/// <summary>Why an identity step was refused.</summary>
+/// <summary>Why a challenge or a ticket was refused.</summary>
 internal enum IdentityResult : byte
 {
     Ok,
@@ -37,23 +37,17 @@ internal interface IUsedNonces
 /// </code>
 /// A client signs <c>"egregore login 2\n" | host name | "\n" | challenge</c>. Older ones sign the bare challenge.
 /// </summary>
-internal sealed class Tickets(
-    AuthorityOptions options,
-    TimeProvider time,
-    RandomSource random,
-    LoginKeys keys,
-    IUsedNonces? cluster = null
-)
+internal sealed class Tickets(TimeProvider time, RandomSource random, LoginKeys keys, IUsedNonces? cluster = null)
 {
+    private const int LifetimeMs = 30_000;
     private const int NonceBytes = 16;
     private const int MacBytes = 32;
     private const byte TicketVersion = 1;
     public const int ChallengeBytes = 18 + NonceBytes + 8 + MacBytes;
     private const int TicketBytes = 1 + 16 + NonceBytes + 8 + MacBytes;
 
-    private readonly int _lifetimeMs = options.TicketSeconds * 1000;
-    private readonly ReplayCache _challenges = new(options.ReplayCacheMax);
-    private readonly ReplayCache _tickets = new(options.ReplayCacheMax);
+    private readonly ReplayCache _challenges = new();
+    private readonly ReplayCache _tickets = new();
 
     private static ReadOnlySpan<byte> Domain => "egregore ticket 1\n"u8;
 
@@ -65,7 +59,7 @@ internal sealed class Tickets(
         Span<byte> bytes = stackalloc byte[ChallengeBytes];
         Domain.CopyTo(bytes);
         random.Fill(bytes.Slice(18, NonceBytes));
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[34..], NowMs + _lifetimeMs);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[34..], NowMs + LifetimeMs);
         Mac(keys.Current, bytes[..42], publicKey, bytes[42..]);
         return Base64Url.EncodeToString(bytes);
     }
@@ -97,7 +91,7 @@ internal sealed class Tickets(
                 : IdentityResult.Forged;
         }
 
-        var expiresMs = NowMs + _lifetimeMs;
+        var expiresMs = NowMs + LifetimeMs;
         return (
             result,
             result == IdentityResult.Ok ? Issue(PeerId.FromPublicKey(publicKey), expiresMs) : "",
@@ -106,9 +100,9 @@ internal sealed class Tickets(
     }
 
     /// <summary>A ticket for a device whose session comes from another zone, where it has logged in.</summary>
-    public string IssueFor(PeerId peer) => Issue(peer, NowMs + _lifetimeMs);
+    public string IssueFor(PeerId peer) => Issue(peer, NowMs + LifetimeMs);
 
-    /// <summary>Takes a ticket, once. It names a device, which is the player unless the game has accounts.</summary>
+    /// <summary>Redeems a ticket, once. It names a device, which is the player unless the game has accounts.</summary>
     /// <remarks>On a single server, the task is complete when it is returned.</remarks>
     public async Task<(IdentityResult Result, PeerId Device)> RedeemAsync(string? ticket)
     {
@@ -164,7 +158,7 @@ internal sealed class Tickets(
     private IdentityResult Verify(byte[] token, ReadOnlySpan<byte> publicKey)
     {
         Span<byte> mac = stackalloc byte[MacBytes];
-        foreach (var key in keys.Accepted(_lifetimeMs))
+        foreach (var key in keys.Accepted(LifetimeMs))
         {
             Mac(key, token.AsSpan(..^MacBytes), publicKey, mac);
             if (CryptographicOperations.FixedTimeEquals(mac, token.AsSpan(^MacBytes)))

@@ -7,8 +7,11 @@ namespace Egregore.Authority.Identity;
 /// <summary>A player's login for the TURN servers.</summary>
 internal readonly record struct TurnLogin(string Username, string Password)
 {
+    /// <summary>Players get a new login after half of it. Open connections do not need one.</summary>
+    public const int LifetimeSeconds = 3_600;
+
     /// <summary>
-    /// One that expires: the server's name for it says when, and the secret that both share signs it
+    /// A temporary login: the user name holds the expiry, and the password signs it with the shared secret
     /// (draft-uberti-behave-turn-rest-00, coturn's <c>use-auth-secret</c>).
     /// </summary>
     /// <param name="peer">The player.</param>
@@ -18,9 +21,7 @@ internal readonly record struct TurnLogin(string Username, string Password)
     {
         var username = $"{expires}:{peer}";
         // The draft has SHA-1, which is sound in an HMAC.
-#pragma warning disable CA5350
         var mac = HMACSHA1.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(username));
-#pragma warning restore CA5350
         return new TurnLogin(username, Convert.ToBase64String(mac));
     }
 }

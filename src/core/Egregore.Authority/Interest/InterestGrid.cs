@@ -1,18 +1,16 @@
 namespace Egregore.Authority.Interest;
 
-/// <summary>
-/// Which bodies stand in which cell: an intrusive list a cell, so that moving a body allocates nothing.
-/// </summary>
+/// <summary>A spatial hash of bodies. Each cell is an intrusive list, so moving a body allocates nothing.</summary>
 internal sealed class InterestGrid(int capacity)
 {
     private readonly Dictionary<long, ushort> _heads = new(capacity);
     private readonly ushort[] _next = new ushort[capacity + 1];
     private readonly ushort[] _previous = new ushort[capacity + 1];
 
-    /// <summary>First body of a cell; 0: none.</summary>
+    /// <summary>The first body of a cell; 0 if there is none.</summary>
     public ushort First(int cellX, int cellZ) => _heads.GetValueOrDefault(Key(cellX, cellZ));
 
-    /// <summary>The body behind <paramref name="handle"/> in its cell; 0: none.</summary>
+    /// <summary>The next body in the same cell; 0 if there is none.</summary>
     public ushort Next(ushort handle) => _next[handle];
 
     public void Add(ushort handle, int cellX, int cellZ)

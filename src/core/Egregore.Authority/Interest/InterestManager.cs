@@ -8,21 +8,37 @@ namespace Egregore.Authority.Interest;
 /// <para>
 /// A snapshot holds what has changed since the states that the viewer is known to have (see
 /// <see cref="SnapshotReader"/>). Priority decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
-/// every tick, the others from <see cref="InterestOptions.NearRateHz"/> down to <see cref="InterestOptions.FarRateHz"/>
-/// with distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the number
-/// of bodies nearby. Everything else the host sends is charged to it, and snapshots shrink to fit, down to a quarter of
-/// the budget. Delayed bodies gain credit, so none starves.
+/// every tick, the others from <see cref="NearRateHz"/> down to once a second with distance. A body that did not move
+/// is not sent again. Each viewer has a byte budget that grows with the number of bodies nearby. Everything else the
+/// host sends is charged to it, and snapshots shrink to fit, down to a quarter of the budget. Delayed bodies gain
+/// credit, so none starves.
 /// </para>
 /// </summary>
 /// <remarks>
-/// One thread. Allocates when a slot is used for the first time or a crowd grows, and nothing after that. A frame costs
-/// O(attended), a look around O(in sight).
+/// One thread. It allocates only when a slot is first used or a relevant set grows. A snapshot costs O(relevant
+/// bodies), and an update of a relevant set O(bodies in range).
 /// </remarks>
-public sealed class InterestManager
+internal sealed class InterestManager
 {
+    /// <summary>
+    /// The largest packed state of a game, without its position. The server adds one byte of its own.
+    /// </summary>
+    public const int LookBytesMax = 64;
+
+    public const int NearRateHzDefault = 4;
+
+    private const int FarRateHz = 1;
+
+    // Between these numbers of relevant bodies, a viewer's budget grows linearly.
+    private const int SmallCrowd = 20;
+    private const int LargeCrowd = 100;
+
     private const int CreditMax = 16 * InterestViewer.Due;
 
     private readonly InterestOptions _options;
+    private readonly int _capacity;
+    private readonly int _rateHz;
+    private readonly int _lookBytes;
     private readonly InterestGrid _grid;
     private readonly InterestViewer?[] _viewers;
     private readonly SnapshotBody?[] _bodies;
@@ -39,15 +55,15 @@ public sealed class InterestManager
     private int _enteredCount;
     private int _leftCount;
 
-    /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
-    public InterestManager(InterestOptions options)
+    /// <param name="options">The radius and the budgets.</param>
+    /// <param name="capacity">The limit of bodies.</param>
+    /// <param name="rateHz">Snapshots per second.</param>
+    /// <param name="lookBytes">The size of a packed state, without its position.</param>
+    public InterestManager(InterestOptions options, int capacity, int rateHz, int lookBytes)
     {
-        if (OptionBounds.Check(options) is { } problem)
-            throw new ArgumentException(problem.Message, nameof(options));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.NearRateHz, options.TickRateHz);
-        _options = options;
-        var slots = options.Capacity + 1;
-        _grid = new InterestGrid(options.Capacity);
+        (_options, _capacity, _rateHz, _lookBytes) = (options, capacity, rateHz, lookBytes);
+        var slots = capacity + 1;
+        _grid = new InterestGrid(capacity);
         _viewers = new InterestViewer?[slots];
         _bodies = new SnapshotBody?[slots];
         _x = new int[slots];
@@ -55,8 +71,8 @@ public sealed class InterestManager
         _life = new ushort[slots];
         _mark = new int[slots];
         _scratch = new long[slots];
-        _free = new ushort[options.Capacity];
-        for (var i = 0; i < options.Capacity; i++)
+        _free = new ushort[capacity];
+        for (var i = 0; i < capacity; i++)
             _free[i] = (ushort)(i + 1);
         _entered = new ushort[options.AttendedMax];
         _left = new ushort[options.AttendedMax];
@@ -69,10 +85,13 @@ public sealed class InterestManager
     /// <summary>Whether bodies are relevant at any distance, as in a room whose clients simulate all of it.</summary>
     internal bool IsSightUnlimited { get; init; }
 
+    /// <summary>The update rate of the nearest bodies outside the focus.</summary>
+    public int NearRateHz { get; init; } = NearRateHzDefault;
+
     /// <summary>The number of the snapshots that <see cref="Compose"/> writes next.</summary>
     public uint Number { get; private set; } = 1;
 
-    /// <summary>Bodies in the crowd.</summary>
+    /// <summary>The number of bodies.</summary>
     public int Count { get; private set; }
 
     /// <summary>
@@ -88,22 +107,22 @@ public sealed class InterestManager
     public ReadOnlySpan<ushort> Left => _left.AsSpan(0, _leftCount);
 
     /// <summary>
-    /// Takes a handle for a body that is also a viewer. False: the crowd is full. Handles are reused as late as
+    /// Allocates a handle for a body, which is also a viewer. False if none is free. Handles are reused as late as
     /// possible.
     /// </summary>
     public bool TryJoin(out ushort handle)
     {
         handle = 0;
-        if (Count == _options.Capacity)
+        if (Count == _capacity)
             return false;
         handle = _free[_freeHead];
-        _freeHead = (_freeHead + 1) % _options.Capacity;
+        _freeHead = (_freeHead + 1) % _capacity;
         Count++;
         var viewer = _viewers[handle] ??= new InterestViewer();
         viewer.Active = true;
         viewer.Count = 0;
         viewer.Tokens = viewer.Reserve = 0;
-        _bodies[handle] ??= new SnapshotBody(_options.LookBytes);
+        _bodies[handle] ??= new SnapshotBody(_lookBytes);
         return true;
     }
 
@@ -117,11 +136,13 @@ public sealed class InterestManager
     internal ReadOnlySpan<long> Within(ushort viewer, int blocks) =>
         _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.SightBlocks)));
 
-    /// <summary>The viewer has a new connection: its next look around names everybody again. Its body stays.</summary>
+    /// <summary>
+    /// The viewer has a new connection: the next update of its relevant set lists all bodies again. Its body stays.
+    /// </summary>
     public void ClearView(ushort handle) => ViewerOf(handle).Count = 0;
 
     /// <summary>
-    /// Gives the handle back; viewers notice at their next look around, and are sent nothing of it from now on.
+    /// Frees a handle. Viewers get no more states of it, and it leaves their relevant sets at the next update.
     /// </summary>
     public void Leave(ushort handle)
     {
@@ -132,32 +153,21 @@ public sealed class InterestManager
         _life[handle]++;
         viewer.Active = false;
         viewer.Count = 0;
-        _free[(_freeHead + _options.Capacity - Count) % _options.Capacity] = handle;
+        _free[(_freeHead + _capacity - Count) % _capacity] = handle;
         Count--;
     }
 
-    /// <summary>
-    /// Packs a body's accepted state. Position in 1/256 block; <paramref name="look"/> is
-    /// <see cref="InterestOptions.LookBytes"/> long.
-    /// </summary>
+    /// <summary>Sets a body's position, in 1/256 unit, and the rest of its packed state.</summary>
     public void Place(ushort handle, int x, int y, int z, ReadOnlySpan<byte> look)
     {
         _ = ViewerOf(handle);
-        if (look.Length != _options.LookBytes)
-        {
-            throw new ArgumentException(
-                $"a packed state's own part is {_options.LookBytes} bytes, not {look.Length}",
-                nameof(look)
-            );
-        }
-
         Move(handle, x, z);
         _x[handle] = x;
         _z[handle] = z;
         _bodies[handle]!.Set([x, y, z], look, Number);
     }
 
-    /// <summary>Where a body was placed last, in 1/256 block; false: it was not.</summary>
+    /// <summary>A body's last position, in 1/256 unit. False if it has none.</summary>
     public bool TryPosition(ushort handle, out int x, out int y, out int z)
     {
         x = y = z = 0;
@@ -183,28 +193,25 @@ public sealed class InterestManager
         IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Life == _life[handle];
 
     /// <summary>
-    /// Takes bytes that the host sent to the viewer besides frames from its budget; the debt is at most a second's
-    /// worth.
+    /// Charges a viewer's budget for messages other than snapshots. The debt is at most one second's worth.
     /// </summary>
     public void Charge(ushort viewer, int bytes)
     {
         var attention = ViewerOf(viewer);
         attention.Tokens = Math.Max(
-            attention.Tokens - ((long)bytes * _options.TickRateHz),
-            -AllowedBytesPerSecond(attention.Count) * (long)_options.TickRateHz
+            attention.Tokens - ((long)bytes * _rateHz),
+            -AllowedBytesPerSecond(attention.Count) * (long)_rateHz
         );
     }
 
     /// <summary>Bytes a second that a viewer with this many others in sight may be sent.</summary>
     public int AllowedBytesPerSecond(int crowd)
     {
-        var over = Math.Clamp(crowd, _options.SmallCrowd, _options.LargeCrowd) - _options.SmallCrowd;
-        var range = _options.LargeCrowdBytesPerSecond - _options.SmallCrowdBytesPerSecond;
-        return _options.SmallCrowdBytesPerSecond
-            + (int)((long)range * over / (_options.LargeCrowd - _options.SmallCrowd));
+        var over = Math.Clamp(crowd, SmallCrowd, LargeCrowd) - SmallCrowd;
+        return _options.BytesPerSecond + (int)(3L * _options.BytesPerSecond * over / (2 * (LargeCrowd - SmallCrowd)));
     }
 
-    /// <summary>How many others a viewer attends to.</summary>
+    /// <summary>The size of a viewer's relevant set.</summary>
     public int AttendedCount(ushort viewer) => ViewerOf(viewer).Count;
 
     /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="AttendedCount"/>.</summary>
@@ -212,7 +219,7 @@ public sealed class InterestManager
 
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
     /// <returns>
-    /// True when somebody came into sight or left it: <see cref="Entered"/> and <see cref="Left"/> say who.
+    /// Whether the set has changed. <see cref="Entered"/> and <see cref="Left"/> list the changes.
     /// </returns>
     public bool LookAround(ushort viewer)
     {
@@ -241,7 +248,7 @@ public sealed class InterestManager
             _mark[handle] = 0;
         }
 
-        // Frames are written in the order of handles.
+        // Snapshots are written in the order of handles.
         for (var i = 0; i < attention.Count; i++)
             _scratch[i] = attention.List[i].Handle;
         _scratch.AsSpan(0, attention.Count).Sort(attention.List.AsSpan(0, attention.Count));
@@ -253,8 +260,7 @@ public sealed class InterestManager
 
     /// <summary>Writes the states that are due for this viewer at this tick; called once a tick.</summary>
     /// <param name="viewer">The viewer's handle.</param>
-    /// <param name="overheadBytes">What a frame costs on the wire besides its states; charged when there are
-    /// any.</param>
+    /// <param name="overheadBytes">A snapshot's size without its records. It is charged if there are any.</param>
     /// <param name="destination">Receives whole records; what does not fit waits for the next tick.</param>
     /// <param name="isAudit">Whether it includes the bodies of <see cref="SetLinked"/>.</param>
     /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
@@ -271,11 +277,11 @@ public sealed class InterestManager
     {
         var attention = ViewerOf(viewer);
         var allowed = AllowedBytesPerSecond(attention.Count);
-        attention.Tokens = Math.Min(attention.Tokens + allowed, (long)allowed * _options.TickRateHz / 2);
+        attention.Tokens = Math.Min(attention.Tokens + allowed, (long)allowed * _rateHz / 2);
         // However much else is sent, players must not freeze.
-        attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _options.TickRateHz / 8);
+        attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _rateHz / 8);
         var tokens = Math.Max(attention.Tokens, attention.Reserve);
-        var room = (int)Math.Min((tokens / _options.TickRateHz) - overheadBytes, destination.Length);
+        var room = (int)Math.Min((tokens / _rateHz) - overheadBytes, destination.Length);
         var due = CountDue(attention, isAudit, acked.GetValueOrDefault(), ackTicks);
         var sizeMax = _bodies[viewer]!.RecordBytesMax;
         if (due == 0 || room < sizeMax)
@@ -295,27 +301,27 @@ public sealed class InterestManager
             last = other.Handle;
         }
 
-        var spent = (long)(written + overheadBytes) * _options.TickRateHz;
-        attention.Tokens = Math.Max(attention.Tokens - spent, -(long)allowed * _options.TickRateHz);
+        var spent = (long)(written + overheadBytes) * _rateHz;
+        attention.Tokens = Math.Max(attention.Tokens - spent, -(long)allowed * _rateHz);
         attention.Reserve = Math.Max(0, attention.Reserve - spent);
         return written;
     }
 
     /// <summary>
-    /// Not all fit: the highest credit first, who waited longest in proportion to the attention that is due.
+    /// Chooses among more due bodies than fit. The highest credit wins: the longest wait relative to its priority.
     /// </summary>
     /// <param name="attention">The viewer.</param>
     /// <param name="due">How many are due.</param>
     /// <param name="room">Bytes.</param>
     /// <param name="scratch">At least as long; written over.</param>
-    /// <returns>How many fit; they stand in front, in the order of handles.</returns>
+    /// <returns>How many fit. They are moved to the front, in the order of their handles.</returns>
     private int ChooseDue(InterestViewer attention, int due, int room, Span<byte> scratch)
     {
         _due.AsSpan(0, due).Sort();
         var chosen = 0;
         for (var i = due - 1; i >= 0 && chosen < due; i--)
         {
-            // As if nobody stood in front of it: its handle takes no fewer bytes than it will.
+            // An upper bound: without a preceding record, the handle's encoding is longest.
             ref var other = ref attention.List[(int)(_due[i] & 0xFFFF)];
             room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt);
             if (room < 0)
@@ -398,7 +404,8 @@ public sealed class InterestManager
                     long dx = _x[other] - x,
                         dz = _z[other] - z;
                     var distance = (dx * dx) + (dz * dz);
-                    // Who is in sight stays until an eighth beyond its rim, so that nobody flickers on it.
+                    // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not
+                    // flicker.
                     var rim = _mark[other] != 0 && attention.Old[_mark[other] - 1].Life == _life[other] ? outer : inner;
                     if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
                         _scratch[count++] = (distance << 16) | other;
@@ -432,9 +439,9 @@ public sealed class InterestManager
     private int WeightAt(long distance)
     {
         var sight = (long)_options.SightBlocks << 8;
-        var fall =
-            (_options.NearRateHz - _options.FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, sight) / sight;
-        return (int)(((_options.NearRateHz * (long)InterestViewer.Due) - fall) / _options.TickRateHz);
+        var nearRateHz = Math.Min(NearRateHz, _rateHz);
+        var fall = (nearRateHz - FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, sight) / sight;
+        return (int)(((nearRateHz * (long)InterestViewer.Due) - fall) / _rateHz);
     }
 
     private void Move(ushort handle, int x, int z)

@@ -3,19 +3,18 @@ using Egregore.World.Interest;
 namespace Egregore.Authority.Interest;
 
 /// <summary>
-/// What one viewer attends to. Arrays are as long as the crowd was, kept with the handle's slot and used again by the
-/// next viewer in it.
+/// One viewer's relevant set and byte budget. The next viewer with the same handle reuses the arrays.
 /// </summary>
 internal sealed class InterestViewer
 {
-    /// <summary>Credit at which an attended body is due; weights are parts of it a tick.</summary>
+    /// <summary>The credit at which a body is due. Each tick adds the body's weight.</summary>
     public const int Due = 1 << 12;
 
     public Attended[] List = [];
     public Attended[] Old = [];
     public int Count;
 
-    /// <summary>Bytes the viewer may still be sent, times ticks a second, so that a tick adds whole numbers.</summary>
+    /// <summary>The remaining bytes, multiplied by the snapshot rate so that each tick adds a whole number.</summary>
     public long Tokens;
 
     /// <summary>The same for the quarter of the budget that other messages cannot take from snapshots.</summary>
@@ -23,7 +22,7 @@ internal sealed class InterestViewer
 
     public bool Active;
 
-    /// <summary>One body that the viewer attends to, nearest first.</summary>
+    /// <summary>One body of the relevant set.</summary>
     public struct Attended
     {
         public ushort Handle;

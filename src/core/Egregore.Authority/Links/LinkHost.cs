@@ -5,7 +5,7 @@ using Egregore.World;
 namespace Egregore.Authority.Links;
 
 /// <summary>
-/// The server's say in the mesh of one world. Clients link only to players that the server has introduced. Interest
+/// The server's control of one world's mesh. Clients link only to players that the server has introduced. Interest
 /// management introduces the near ones; this class draws distant ones, for long links.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>

@@ -11,11 +11,11 @@ internal sealed class GroupWriter : IDisposable
     private readonly IJournalStore _store;
     private readonly TimeProvider _time;
     private readonly Action _done;
-    private readonly IScheduledLoop _seat;
+    private readonly IScheduledLoop _loop;
     private readonly Lock _statisticsLock = new();
     private JournalStatistics _statistics;
 
-    // Handed over by exchange, each way once: a flag and a field read apart would let the same group be written twice.
+    // Both are exchanged atomically. With a separate flag and field, the same group could be written twice.
     private JournalGroup? _handed;
     private Outcome? _outcome;
     private bool _inFlight;
@@ -24,26 +24,26 @@ internal sealed class GroupWriter : IDisposable
 
     /// <param name="scheduler">The journal's scheduler.</param>
     /// <param name="store">Used on that thread only from now on, until <see cref="Dispose"/>.</param>
-    /// <param name="time">For the figures.</param>
+    /// <param name="time">For the statistics.</param>
     /// <param name="done">Called on the journal's thread when a group is done, to wake the world's loop.</param>
     public GroupWriter(IScheduler scheduler, IJournalStore store, TimeProvider time, Action done)
     {
         _store = store;
         _time = time;
         _done = done;
-        _seat = scheduler.Add(Turn, () => _snapshot is null ? Timeout.Infinite : 0);
-        _seat.Join();
+        _loop = scheduler.Add(Iterate, () => _snapshot is null ? Timeout.Infinite : 0);
+        _loop.Join();
     }
 
-    /// <param name="Group">What was to be written.</param>
-    /// <param name="Commit">How that went.</param>
-    /// <param name="Taken">Set when the world is another host's now.</param>
+    /// <param name="Group">The group.</param>
+    /// <param name="Commit">The result of the write.</param>
+    /// <param name="Taken">Set if another host has taken the world over.</param>
     public sealed record Outcome(JournalGroup Group, GroupCommit Commit, JournalStoreException? Taken);
 
     /// <summary>Whether the next group can be handed over. For the world's thread.</summary>
     public bool IsIdle => !_inFlight;
 
-    /// <summary>Whether a snapshot is on its way.</summary>
+    /// <summary>Whether a snapshot is being written.</summary>
     public bool IsSnapshotting => _snapshot is not null;
 
     /// <summary>When the current write began, milliseconds since the Unix epoch; 0: none runs.</summary>
@@ -64,17 +64,17 @@ internal sealed class GroupWriter : IDisposable
     {
         _inFlight = true;
         Volatile.Write(ref _handed, group);
-        _seat.Wake();
+        _loop.Wake();
     }
 
     /// <summary>Writes a snapshot, a part at a time between groups.</summary>
     public void Write(SnapshotJob snapshot)
     {
         _snapshot = snapshot;
-        _seat.Wake();
+        _loop.Wake();
     }
 
-    /// <summary>The group that is done, once. For the world's thread.</summary>
+    /// <summary>Returns the finished group, once. For the world's thread.</summary>
     public bool TryTakeDone(out Outcome outcome)
     {
         outcome = Interlocked.Exchange(ref _outcome, null)!;
@@ -86,19 +86,17 @@ internal sealed class GroupWriter : IDisposable
         return true;
     }
 
-    /// <summary>
-    /// Ends after the write under way. A snapshot under way is left: the next life makes another.
-    /// </summary>
-    public void Dispose() => _seat.Leave();
+    /// <summary>Stops after the current write. An unfinished snapshot is abandoned.</summary>
+    public void Dispose() => _loop.Leave();
 
-    private void Turn()
+    private void Iterate()
     {
         Volatile.Write(ref _writingSinceMs, _time.NowMs());
         if (Interlocked.Exchange(ref _handed, null) is { } group)
         {
             Persist(group);
         }
-        // Also after a group: a busy world has the next one ready before each turn.
+        // Also after a group: a busy world has the next one ready before each iteration.
         if (_snapshot is { } snapshot)
         {
             Persist(snapshot);
@@ -121,7 +119,7 @@ internal sealed class GroupWriter : IDisposable
         }
         catch (JournalStoreException)
         {
-            // Nothing is lost by it: the groups are there, and the next snapshot tries anew.
+            // Nothing is lost: the groups are still stored, and the next snapshot tries again.
             lock (_statisticsLock)
             {
                 _statistics = _statistics with { Failures = _statistics.Failures + 1 };
@@ -148,13 +146,13 @@ internal sealed class GroupWriter : IDisposable
         var elapsed = _time.GetElapsedTime(started);
         lock (_statisticsLock)
         {
-            var kept = failure is null;
+            var isStored = failure is null;
             _statistics = _statistics with
             {
-                Groups = _statistics.Groups + (kept ? 1 : 0),
-                Transactions = _statistics.Transactions + (kept ? group.Transactions : 0),
-                Bytes = _statistics.Bytes + (kept ? group.Bytes.Length : 0),
-                Failures = _statistics.Failures + (kept ? 0 : 1),
+                Groups = _statistics.Groups + (isStored ? 1 : 0),
+                Transactions = _statistics.Transactions + (isStored ? group.Transactions : 0),
+                Bytes = _statistics.Bytes + (isStored ? group.Bytes.Length : 0),
+                Failures = _statistics.Failures + (isStored ? 0 : 1),
                 CommitMs = elapsed.TotalMilliseconds,
                 LastError = failure,
             };

@@ -18,7 +18,7 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     /// <summary>The last tick begun.</summary>
     public long Tick { get; private set; }
 
-    /// <summary>So many of the next ticks need not be run, unless something happens.</summary>
+    /// <summary>How many of the next ticks may be left out, unless the loop is woken.</summary>
     public int Rest { get; set; }
 
     /// <summary>Ticks skipped since start; not those in which the loop rested.</summary>

@@ -13,7 +13,7 @@ namespace Egregore.Authority.Loop;
 /// </remarks>
 internal sealed class WorldLoop : IDisposable
 {
-    /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
+    /// <summary>The message for players. The failure itself may name files, and is for the log.</summary>
     internal const string CannotStore = "the server cannot store changes at the moment";
 
     private readonly Transactor _transactor;
@@ -22,7 +22,7 @@ internal sealed class WorldLoop : IDisposable
     private readonly TimeProvider _time;
     private readonly GroupWriter _writer;
     private readonly IDisposable? _own;
-    private readonly IScheduledLoop _seat;
+    private readonly IScheduledLoop _loop;
     private long _snapshotDueBytes;
     private long _turnSinceMs;
     private bool _isStarted;
@@ -53,40 +53,39 @@ internal sealed class WorldLoop : IDisposable
         _snapshotDueBytes = _options.SnapshotEveryBytes;
         Clock = new TickClock(_options.TickRateHz, time, _options.FollowsMotion);
         _own = schedulers.Owned;
-        _seat = schedulers.World.Add(Turn, () => IsFinishing ? Timeout.Infinite : Clock.WaitMs);
+        _loop = schedulers.World.Add(Iterate, () => IsFinishing ? Timeout.Infinite : Clock.WaitMs);
         _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);
     }
 
-    /// <summary>What was measured so far. From any thread.</summary>
+    /// <summary>The journal's statistics. Any thread.</summary>
     public JournalStatistics Statistics => _writer.Statistics;
 
     public TickClock Clock { get; }
 
     /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. The world's thread only.</summary>
-    internal int TakeLoadPercent() => _seat.TakeLoadPercent();
+    internal int TakeLoadPercent() => _loop.TakeLoadPercent();
 
-    /// <summary>When the current turn began, milliseconds since the Unix epoch; 0: none runs. Any thread.</summary>
+    /// <summary>
+    /// When the current iteration began, milliseconds since the Unix epoch; 0: none runs. Any thread.
+    /// </summary>
     internal long TurnSinceMs => Volatile.Read(ref _turnSinceMs);
 
     /// <summary>The same for the write to the journal that is under way.</summary>
     internal long WritingSinceMs => _writer.WritingSinceMs;
 
-    /// <summary>Whether the last work is being taken, or has been. The world's thread only.</summary>
+    /// <summary>Whether the loop has begun its last iterations. The world's thread only.</summary>
     internal bool IsFinishing { get; private set; }
 
     public void Start()
     {
         _isStarted = true;
-        _seat.Join();
+        _loop.Join();
     }
 
     /// <summary>Asks for an iteration. Any thread; it does nothing once the loop has stopped.</summary>
-    public void Wake() => _seat.Wake();
+    public void Wake() => _loop.Wake();
 
-    /// <summary>
-    /// Lets the loop end after its turn, without waiting for it: work that waits is taken, and the journal takes what
-    /// is left.
-    /// </summary>
+    /// <summary>Asks the loop to run its queued work, store it and end. Does not wait.</summary>
     public void BeginStop()
     {
         _stop = true;
@@ -98,10 +97,10 @@ internal sealed class WorldLoop : IDisposable
     {
         BeginStop();
         if (_isStarted)
-            _seat.WaitUntilLeft();
+            _loop.WaitUntilLeft();
     }
 
-    /// <summary>Stops. What was taken is durable or refused then.</summary>
+    /// <summary>Stops the loop. All accepted work is then durable or refused.</summary>
     public void Dispose()
     {
         Stop();
@@ -109,7 +108,7 @@ internal sealed class WorldLoop : IDisposable
         _own?.Dispose();
     }
 
-    private void Turn()
+    private void Iterate()
     {
         Volatile.Write(ref _turnSinceMs, _time.NowMs());
         try
@@ -120,12 +119,12 @@ internal sealed class WorldLoop : IDisposable
                 return;
             }
             _work.Take(_time.NowMs());
-            TurnJournal();
+            AdvanceJournal();
             if (Clock.IsDue)
             {
                 _work.Tick(Clock.Next(), _time.NowMs());
                 // What the tick has written is stored now, so that the next tick can publish it.
-                TurnJournal();
+                AdvanceJournal();
                 Clock.Rest = _work.RestTicks;
             }
             else
@@ -135,14 +134,13 @@ internal sealed class WorldLoop : IDisposable
             }
             _work.EndTurn();
         }
-        // Whatever it is, it is a bug of the program's, or the world is another host's now. The program is told; what
-        // was acknowledged is in the journal.
+        // Either a bug, or another host has taken the world over. All acknowledged work is in the journal.
 #pragma warning disable CA1031
         catch (Exception exception)
 #pragma warning restore CA1031
         {
             _work.Faulted(exception);
-            _seat.Leave();
+            _loop.Leave();
         }
         finally
         {
@@ -151,8 +149,8 @@ internal sealed class WorldLoop : IDisposable
     }
 
     /// <summary>
-    /// Turns after the stop: at most two groups are left, the one under way and the one that filled meanwhile, and the
-    /// writer asks for a turn when it has one.
+    /// An iteration after the stop. At most two groups are left: the one being written, and the one that has filled
+    /// meanwhile. The writer wakes the loop after each.
     /// </summary>
     private void Finish()
     {
@@ -161,26 +159,26 @@ internal sealed class WorldLoop : IDisposable
             IsFinishing = true;
             _work.Take(_time.NowMs());
         }
-        TurnJournal();
+        AdvanceJournal();
         if (!_writer.IsIdle)
         {
             return;
         }
         _transactor.Replicator.Flush();
         _work.Stopped();
-        _seat.Leave();
+        _loop.Leave();
     }
 
     /// <summary>
-    /// Settles the group that was written and gives the writer the open one, and a snapshot, when it is free for them.
+    /// Settles the group that was written. If the writer is free, gives it the open group and a due snapshot.
     /// </summary>
-    private void TurnJournal()
+    private void AdvanceJournal()
     {
         if (_writer.TryTakeDone(out var outcome))
         {
             if (outcome.Taken is not null)
             {
-                // Nobody is answered: what was asked is for the new host to do.
+                // No call is answered: clients repeat them on the new host.
                 throw outcome.Taken;
             }
             Settle(outcome.Group, outcome.Commit);

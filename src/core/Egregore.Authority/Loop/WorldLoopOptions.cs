@@ -17,9 +17,9 @@ internal sealed record WorldLoopOptions
 /// <param name="Groups">Groups made durable.</param>
 /// <param name="Transactions">Transactions in them.</param>
 /// <param name="Bytes">Bytes of them.</param>
-/// <param name="Failures">Groups and snapshots that could not be kept.</param>
+/// <param name="Failures">Groups and snapshots that could not be stored.</param>
 /// <param name="CommitMs">How long the last commit took, in milliseconds.</param>
-/// <param name="LastError">Why the last group could not be kept; null once one was kept again.</param>
+/// <param name="LastError">Why the last group could not be stored; null after a success.</param>
 /// <param name="Snapshots">Snapshots made.</param>
 internal readonly record struct JournalStatistics(
     long Groups,
@@ -34,5 +34,5 @@ internal readonly record struct JournalStatistics(
 /// <summary>One group that was written, or could not be.</summary>
 /// <param name="StartedAt">When writing began.</param>
 /// <param name="Elapsed">How long it took.</param>
-/// <param name="Failure">Why it could not be kept; null: it is durable.</param>
+/// <param name="Failure">Why it could not be stored; null if it is durable.</param>
 internal readonly record struct GroupCommit(DateTimeOffset StartedAt, TimeSpan Elapsed, string? Failure);

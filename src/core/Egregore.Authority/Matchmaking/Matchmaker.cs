@@ -8,7 +8,7 @@ namespace Egregore.Authority.Matchmaking;
 
 /// <summary>
 /// The queue of players who wait for a match. There is one, beside the main world. It stores nothing: after a restart,
-/// clients ask again. Rooms have the last word on their seats. Thread-safe.
+/// clients ask again. Each room makes the final decision about its seats. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Keys cost nothing, so one address could put a player who never comes into every match. Its searches therefore enter
@@ -16,6 +16,15 @@ namespace Egregore.Authority.Matchmaking;
 /// </remarks>
 internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
 {
+    /// <summary>The most searches at once. Each holds a connection.</summary>
+    public const int SearchesMax = 20_000;
+
+    private const int PartySizeMax = 16;
+    private const int RoundMs = 250;
+
+    /// <summary>How long a matched player's seat is reserved. Then the game's <c>OnNoShow</c> runs.</summary>
+    private const int JoinMs = 20_000;
+
     /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
     private const int KeepMs = 10_000;
 
@@ -146,7 +155,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
 
         if (goesOn)
-            host.After(options.RoundMs, BeginRound);
+            host.After(RoundMs, BeginRound);
     }
 
     private static MatchResult ResultOf(RefusalCode code, string text, string rule) =>
@@ -168,14 +177,14 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             counts.Remove(key);
     }
 
-    private MatchResult? ProblemOf(MatchRequest request, Game game)
+    private static MatchResult? ProblemOf(MatchRequest request, Game game)
     {
         var problem =
             request.Id is not { Length: > 0 and <= TextMax } ? $"A search has an id of 1 to {TextMax} characters."
             : request.Party is not { } party ? null
             : party.Code is not { Length: >= PartyCodeMin and <= TextMax }
                 ? $"A party's code has {PartyCodeMin} to {TextMax} characters."
-            : party.Size < 1 || party.Size > options.PartySizeMax ? $"A party has 1 to {options.PartySizeMax} players."
+            : party.Size < 1 || party.Size > PartySizeMax ? $"A party has 1 to {PartySizeMax} players."
             : null;
         return game.PlayersMax == 0 ? MatchResult.Failed("room-not-found", "This game has no rooms.")
             : problem is null ? null
@@ -199,7 +208,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         var refusal =
             earlier?.Request.Address != request.Address && _byAddress.Look(request.Address) != SlotResult.Taken
                 ? MatchResult.Failed("rate-limited", "Too many players from this address search for a match.")
-            : earlier is null && _searches.Count >= options.SearchesMax
+            : earlier is null && _searches.Count >= SearchesMax
                 ? MatchResult.Failed("server-full", "Too many players search for a match. Try again in a moment.")
             : null;
         if (refusal is not null)
@@ -351,7 +360,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
                     })
                 ),
             ],
-            JoinMs = options.JoinSeconds * 1_000,
+            JoinMs = JoinMs,
         };
         return new RoomOrder { Placement = placement.ToArray() };
     }

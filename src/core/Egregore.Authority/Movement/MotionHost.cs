@@ -36,6 +36,9 @@ internal sealed partial class MotionHost
     // The most that a player keeps of its movement between two zones.
     private const int HandoffMsMax = 3_000;
 
+    // After a restart, returning players keep at most this much of their movement.
+    private const int OutageMsMax = 60_000;
+
     // An outage lasts until clients have had this long to notice its end.
     private const int ReconnectMs = 5_000;
 
@@ -73,20 +76,16 @@ internal sealed partial class MotionHost
         if (isRollback)
             _npcsMax = Math.Min(_npcsMax, RollbackHost.NpcsMax);
         _crowd = new InterestManager(
-            options.Crowd with
-            {
-                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _npcsMax),
-                TickRateHz = rate,
-                // A shot counts only if its target was drawn from a recent state.
-                NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
-                FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
-                LookBytes = _states.LookBytes + 1,
-                AttendedMax = isRollback ? byte.MaxValue : options.Crowd.AttendedMax,
-            }
+            isRollback ? options.Crowd with { AttendedMax = byte.MaxValue } : options.Crowd,
+            capacity: Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _npcsMax),
+            rate,
+            _states.LookBytes + 1
         )
         {
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
             IsSightUnlimited = isRollback,
+            // A shot counts only if its target was drawn from a recent state.
+            NearRateHz = rules.RewindMs > 0 ? rate : InterestManager.NearRateHzDefault,
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _npcsMax + 1];
         _state = new byte[rules.StateSizeBytes];
@@ -115,7 +114,9 @@ internal sealed partial class MotionHost
 
     /// <summary>Makes a connected session visible.</summary>
     /// <param name="session">The player's.</param>
-    /// <param name="before">As which the player was seen until it crossed a border; its body is taken over.</param>
+    /// <param name="before">
+    /// The ghost that stood for the player until it crossed a border. Its handle is reused.
+    /// </param>
     public void Join(Session session, Session? before = null)
     {
         // A player who has lingered keeps its handle.
@@ -160,7 +161,7 @@ internal sealed partial class MotionHost
     public void Detach(Session session, bool lingers)
     {
         Store(session);
-        if (!lingers || _options.Movement.LingerSeconds == 0)
+        if (!lingers || _options.LingerSeconds == 0)
             Leave(session);
     }
 
@@ -199,7 +200,7 @@ internal sealed partial class MotionHost
         return session.Handle != 0 && TryPosition(session.Handle, out x, out y, out z);
     }
 
-    /// <summary>The crowd looks at x and z only. A flat game's y lies there as z, and is turned back here.</summary>
+    /// <summary>Interest management uses x and z only, so a flat game's y and z are swapped.</summary>
     private bool TryPosition(ushort handle, out int x, out int y, out int z) =>
         _rules.IsFlat
             ? _crowd.TryPosition(handle, out x, out z, out y)
@@ -259,8 +260,7 @@ internal sealed partial class MotionHost
         long? owedSinceMs =
             session.Avatar is not null ? null
             : opening.CameMs is not null ? Math.Max(storedMs, nowMs - HandoffMsMax)
-            : opening.SameSession
-                ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - (_options.Movement.OutageSeconds * 1_000L))
+            : opening.SameSession ? Math.Max(Math.Max(storedMs, downSinceMs), nowMs - OutageMsMax)
             : null;
         SetState(session, _simulation.Avatars.Find(session.Peer));
         // OnJoin may have moved the player.
@@ -335,7 +335,7 @@ internal sealed partial class MotionHost
         {
             var hasLingered =
                 session is { Connection: null, Handle: not 0 }
-                && nowMs - session.DetachedMs >= _options.Movement.LingerSeconds * 1_000;
+                && nowMs - session.DetachedMs >= _options.LingerSeconds * 1_000;
             if (hasLingered || session.NeedsStoring)
                 Store(session);
             if (hasLingered)
@@ -516,7 +516,7 @@ internal sealed partial class MotionHost
     }
 
     /// <param name="session">Whose avatar it is.</param>
-    /// <param name="changes">None if only the viewers' picture of it may be wrong.</param>
+    /// <param name="changes">None if the avatar is unchanged, but viewers may have predicted it wrongly.</param>
     private void OnChanged(Session session, AvatarChanges changes)
     {
         var isEdited = changes.HasFlag(AvatarChanges.Edited);

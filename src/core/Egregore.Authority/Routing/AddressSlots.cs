@@ -1,11 +1,11 @@
 namespace Egregore.Authority.Routing;
 
-/// <summary>What became of asking for a place.</summary>
+/// <summary>The result of a request for a slot.</summary>
 internal enum SlotResult : byte
 {
     Taken,
 
-    /// <summary>Nobody gets one now.</summary>
+    /// <summary>No slot is free.</summary>
     Full,
 
     /// <summary>This address has its share.</summary>
@@ -18,8 +18,8 @@ internal enum SlotResult : byte
 /// gets into a small world. The rule applies to each <see cref="AddressPrefix"/>, by its weight. Thread-safe.
 /// </summary>
 /// <remarks>
-/// These are the dynamic thresholds of shared buffers (Choudhury and Hahne, 1998): a crowd behind one address gets in
-/// while there is room, which a fixed bound low enough to keep a flood out would not allow.
+/// These are the dynamic thresholds of shared buffers (Choudhury and Hahne, 1998): many players behind one address can
+/// join while there is room. A fixed bound that keeps a flood out would refuse them.
 /// </remarks>
 /// <param name="max">The total number of slots.</param>
 /// <param name="perAddressMax">A fixed bound for each address instead; 0: none.</param>
@@ -41,7 +41,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
             return _held.GetValueOrDefault(AddressPrefix.SiteOf(address));
     }
 
-    /// <summary>Whether <see cref="TryTake"/> would give a place.</summary>
+    /// <summary>Whether <see cref="TryTake"/> would succeed.</summary>
     /// <param name="address">The address that asks.</param>
     /// <param name="reclaimable">Taken slots that count as free, because the caller can free them.</param>
     public SlotResult Look(string address, int reclaimable = 0)
@@ -81,7 +81,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
         }
     }
 
-    /// <summary>Takes a place that was found free before, or that another one of the address makes room for.</summary>
+    /// <summary>Takes a slot without a check, because the caller has found or freed one.</summary>
     public void Take(string address)
     {
         lock (_lock)
@@ -92,7 +92,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
         }
     }
 
-    /// <summary>Gives a place back.</summary>
+    /// <summary>Frees a slot.</summary>
     public void Return(string address)
     {
         lock (_lock)

@@ -16,6 +16,12 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
     private const int ReportsPerSecond = 30;
     private const int JoinBurst = 20;
 
+    // How often a client may load each table, and catch up after a reconnect, without charge.
+    private const int FreeLoadMs = 30_000;
+
+    // How often it may move its area of each table by up to three cells without charge: 20 units a second.
+    private const int FreeAreaStepMs = 1_500;
+
     public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
     public TokenBucket Bytes = new(
         limits.BytesPerSecond,
@@ -37,5 +43,5 @@ internal sealed class Allowance(AuthorityOptions limits, long nowMs)
 
     /// <summary>For the world's loop only.</summary>
     public SubscriptionBudget Subscriptions { get; } =
-        new(limits.SubscriptionBytesPerSecond, limits.FreeLoadSeconds * 1_000L, limits.FreeAreaStepMs);
+        new(limits.SubscriptionBytesPerSecond, FreeLoadMs, FreeAreaStepMs);
 }

@@ -6,23 +6,23 @@ namespace Egregore.Authority.Routing;
 
 internal enum CommandType : byte
 {
-    /// <summary>A connection said hello: open or resume its session.</summary>
+    /// <summary>A connection has sent its hello, which opens or resumes its session.</summary>
     Hello,
 
     /// <summary>A connection ended.</summary>
     Closed,
 
-    /// <summary>A message of <see cref="Command.Kind"/> for truth.</summary>
+    /// <summary>A message of <see cref="Command.Kind"/> for the server.</summary>
     Message,
 
     /// <summary>A player's inputs.</summary>
     Inputs,
 
-    /// <summary>An action beyond the session's rate: its sender waits for an answer all the same.</summary>
+    /// <summary>A reducer call above the session's rate limit. Its sender still needs an answer.</summary>
     Excess,
 }
 
-/// <summary>A hello whose ticket was good.</summary>
+/// <summary>A hello with a valid ticket.</summary>
 internal sealed record Greeting(Identity.Login Login, Hello Hello)
 {
     public PeerId Peer => Login.Player;

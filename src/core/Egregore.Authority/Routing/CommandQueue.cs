@@ -49,7 +49,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     public bool HasPostponed => _postponed.Count > 0;
 
     /// <summary>
-    /// False: full; the caller refuses. Ends of connections always fit: there are no more of them than connections.
+    /// Returns false if the queue is full. A closed connection always fits, since the connections bound their number.
     /// </summary>
     /// <param name="command">What to do.</param>
     /// <param name="wakes">False: it can wait for the world's next tick.</param>

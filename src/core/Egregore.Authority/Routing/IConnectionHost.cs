@@ -6,30 +6,30 @@ internal interface IConnectionHost
     /// <summary>Bounds of its connections: message and queue sizes, rates, connections.</summary>
     AuthorityOptions Limits { get; }
 
-    /// <summary>Truth's clock, milliseconds since the Unix epoch.</summary>
+    /// <summary>The server's clock, in milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 
-    /// <summary>The places of its connections, which no other host's can take.</summary>
+    /// <summary>The slots for its connections. Each endpoint has its own.</summary>
     AddressSlots Places { get; }
 
     /// <summary>The limit of the messages of all connections from one address.</summary>
     AddressRate Messages { get; }
 
     /// <summary>
-    /// Whether its messages are decided at once, so that each is read when it comes. Otherwise they wait for the next
-    /// tick, and may wait a millisecond for others.
+    /// Whether each message must be read as it arrives. Otherwise messages wait for a tick anyway, and reads may be
+    /// batched for a millisecond.
     /// </summary>
     bool IsPrompt { get; }
 
-    /// <summary>A connection has begun.</summary>
+    /// <summary>A connection has opened.</summary>
     void Opened(Connection connection);
 
-    /// <summary>Takes one binary message, on the connection's reading thread.</summary>
+    /// <summary>Handles one binary message, on the connection's reading thread.</summary>
     void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes);
 
-    /// <summary>All messages that came together were taken: what they gave rise to may leave.</summary>
+    /// <summary>All messages of one read have been handled, so their replies can be flushed.</summary>
     void Taken(Connection connection);
 
-    /// <summary>A connection has ended; the last call about it.</summary>
+    /// <summary>A connection has closed. This is the last call for it.</summary>
     void Closed(Connection connection);
 }

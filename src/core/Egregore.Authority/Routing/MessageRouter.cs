@@ -8,8 +8,8 @@ using Egregore.World;
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// Where a client's message goes. Runs on the connection's reading thread: pings are answered and other peers' messages
-/// forwarded at once, what truth has to decide is queued for the world's loop.
+/// Routes a client's messages, on the connection's reading thread. It answers pings and relays messages between peers
+/// at once, and queues the rest for the world's loop.
 /// </summary>
 internal sealed partial class MessageRouter(
     AuthorityOptions options,
@@ -20,9 +20,12 @@ internal sealed partial class MessageRouter(
     ZoneGhosts? ghosts
 ) : IConnectionHost
 {
-    private const int ComingInMs = 10_000;
+    private const int JoiningMs = 10_000;
 
     private const int RefusalIntervalMs = 100;
+
+    // How far a message's timestamp may be ahead of the server's clock.
+    private const int ClockSkewMsMax = 5_000;
 
     private readonly WorldDefinition _game = game;
     private readonly SessionTable _sessions = sessions;
@@ -30,8 +33,8 @@ internal sealed partial class MessageRouter(
     private readonly AuthorityServices _services = services;
     private readonly string _gameId = GameId(game);
 
-    /// <summary>Truth's clock, milliseconds since the Unix epoch.</summary>
-    public long NowMs => _services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <summary>The server's clock, in milliseconds since the Unix epoch.</summary>
+    public long NowMs => _services.Time.NowMs();
 
     public AuthorityOptions Limits => options;
 
@@ -43,7 +46,7 @@ internal sealed partial class MessageRouter(
 
     public void Opened(Connection connection) => _sessions.Add(connection);
 
-    // Truth's thread flushes what it decides.
+    // The world's loop flushes its own replies.
     public void Taken(Connection connection) { }
 
     public void Closed(Connection connection)
@@ -58,7 +61,7 @@ internal sealed partial class MessageRouter(
     /// <summary>A game as Hello and Welcome name it: <c>NAME/VERSION</c>.</summary>
     public static string GameId(WorldDefinition game) => $"{game.Name}/{game.Version}";
 
-    /// <summary>Takes one binary message: an envelope, or a batch of them.</summary>
+    /// <summary>Handles one binary message: an envelope, or a batch of them.</summary>
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
     {
         lock (connection.Reading)
@@ -90,9 +93,9 @@ internal sealed partial class MessageRouter(
         var header = envelope.Header;
         // Relayed gossip has the time of its origin, which the sender did not choose. The receiver judges it.
         var isRelayed = envelope.HasTarget && !envelope.Target.IsNone;
-        if (!isRelayed && (long)(envelope.Time >> 16) > connection.LastReceivedMs + options.ClockSkewMaxMs)
+        if (!isRelayed && (long)(envelope.Time >> 16) > connection.LastReceivedMs + ClockSkewMsMax)
         {
-            Refuse(connection, RefusalCode.BadTime, header.Sequence, "its time is ahead of truth's clock");
+            Refuse(connection, RefusalCode.BadTime, header.Sequence, "its time is ahead of the server's clock");
             return;
         }
 
@@ -112,7 +115,7 @@ internal sealed partial class MessageRouter(
 
         if (connection.Session is not { } session)
         {
-            Greet(connection, header, envelope.Payload);
+            OnHello(connection, header, envelope.Payload);
             return;
         }
 
@@ -165,7 +168,7 @@ internal sealed partial class MessageRouter(
         }
         else if (kind.OnConnection is null)
         {
-            var isJoining = connection.LastReceivedMs - connection.OpenedMs < ComingInMs;
+            var isJoining = connection.LastReceivedMs - connection.OpenedMs < JoiningMs;
             var wakes = kind.Urgency == Urgency.Now || (kind.Urgency == Urgency.NowWhileJoining && isJoining);
             Queue(connection, session, header, payload, wakes, CommandType.Message);
         }
@@ -184,12 +187,11 @@ internal sealed partial class MessageRouter(
             _ => true,
         };
 
-    private void Greet(Connection connection, in Header header, ReadOnlySpan<byte> payload)
+    private void OnHello(Connection connection, in Header header, ReadOnlySpan<byte> payload)
     {
         if (header.Kind != Kind.Hello || connection.Greeted)
         {
-            Turn(
-                connection,
+            connection.Refuse(
                 RefusalCode.Unauthenticated,
                 connection.Greeted ? "wait for the welcome" : "the first message is a hello"
             );
@@ -199,7 +201,7 @@ internal sealed partial class MessageRouter(
         connection.Greeted = true;
         if (Hello.TryRead(payload, out var hello) is var error and not VerifyError.None)
         {
-            Turn(connection, RefusalCode.Malformed, Texts.Of(error));
+            connection.Refuse(RefusalCode.Malformed, Texts.Of(error));
             return;
         }
 
@@ -210,26 +212,26 @@ internal sealed partial class MessageRouter(
     {
         if (result != IdentityResult.Ok)
         {
-            Turn(connection, Texts.CodeOf(result), Texts.OfTicket(result));
+            connection.Refuse(Texts.CodeOf(result), Texts.OfTicket(result));
             return;
         }
 
         if (hello.Protocol is not (0 or ProtocolLimits.Version) || (hello.Game.Length > 0 && hello.Game != _gameId))
         {
-            Turn(connection, RefusalCode.VersionMismatch, $"this is {_gameId} with protocol {ProtocolLimits.Version}");
+            connection.Refuse(RefusalCode.VersionMismatch, $"this is {_gameId} with protocol {ProtocolLimits.Version}");
             return;
         }
 
         // It would mispredict every step.
         if (hello.Motion != 0 && hello.Motion != _game.Motion?.Fingerprint)
         {
-            Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
+            connection.Refuse(RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
             return;
         }
 
         if (_services.Schemas.FindMismatch(hello.Schemas) is { } changed)
         {
-            Turn(connection, RefusalCode.VersionMismatch, $"{changed} of {_gameId} has changed: update the program");
+            connection.Refuse(RefusalCode.VersionMismatch, $"{changed} of {_gameId} has changed: update the program");
             return;
         }
 
@@ -244,15 +246,9 @@ internal sealed partial class MessageRouter(
         if (login is null)
             connection.Close(RefusalCode.StorageUnavailable, Texts.NoAccounts, CloseStatus.TryAgainLater);
         else if (_services.Conduct.TextFor(login.Player, connection.LastReceivedMs) is { } text)
-            Turn(connection, RefusalCode.Removed, text);
+            connection.Refuse(RefusalCode.Removed, text);
         else if (!_commands.TryAdd(Command.Hello(connection, new Greeting(login, hello))))
             connection.Close(RefusalCode.Overloaded, "the world is overloaded", CloseStatus.TryAgainLater);
-    }
-
-    private static void Turn(Connection connection, RefusalCode code, string text)
-    {
-        ServerMeter.Refused(code);
-        connection.Close(code, text, CloseStatus.Policy);
     }
 
     /// <summary>
@@ -268,7 +264,7 @@ internal sealed partial class MessageRouter(
                 connection,
                 RefusalCode.Forbidden,
                 header.Sequence,
-                "peers do not send each other messages of this kind through truth"
+                "peers do not send each other messages of this kind through the server"
             );
             return;
         }
@@ -292,7 +288,7 @@ internal sealed partial class MessageRouter(
                 break;
             case RelayResult.Gone:
                 // An unreachable target is no offence: peers disconnect while messages are in flight.
-                Tell(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is not here", target);
+                SendRefusal(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is not here", target);
                 break;
             case RelayResult.Full:
                 Drop(connection, header.Sequence, envelope.Payload.Length, target);
@@ -301,8 +297,8 @@ internal sealed partial class MessageRouter(
     }
 
     /// <summary>
-    /// The receiver reads too slowly. That may be its own doing, so only a sender that goes on with more than a
-    /// neighbour needs answers for it: each such message takes a twentieth of its second, and is an offence.
+    /// The receiver reads too slowly. That may be the receiver's fault, so a sender is penalized only if it keeps
+    /// sending more than a neighbour needs. Each such message is an offence, and costs a twentieth of its rate limit.
     /// </summary>
     private void Drop(Connection connection, uint sequence, int bytes, PeerId target)
     {
@@ -310,7 +306,7 @@ internal sealed partial class MessageRouter(
         ServerMeter.RelaysDropped.Add(1);
         if (!connection.Losses.IsFlood(target, bytes, connection.LastReceivedMs))
         {
-            Tell(connection, RefusalCode.Overloaded, sequence, Text, target);
+            SendRefusal(connection, RefusalCode.Overloaded, sequence, Text, target);
             return;
         }
 
@@ -338,10 +334,10 @@ internal sealed partial class MessageRouter(
         if (_commands.TryAdd(command, wakes))
             return;
         command.Return();
-        Tell(connection, RefusalCode.Overloaded, header.Sequence, "the world is overloaded");
+        SendRefusal(connection, RefusalCode.Overloaded, header.Sequence, "the world is overloaded");
     }
 
-    /// <summary>Refuses a message and counts it against its sender, who is closed for too many.</summary>
+    /// <summary>Refuses a message and counts an offence. Too many offences close the connection.</summary>
     private static void Refuse(
         Connection connection,
         RefusalCode code,
@@ -350,21 +346,27 @@ internal sealed partial class MessageRouter(
         PeerId? target = null
     )
     {
-        Tell(connection, code, sequence, text, target);
+        SendRefusal(connection, code, sequence, text, target);
         if (!connection.Allowance.Offences.TryTake(1, connection.LastReceivedMs))
             connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
     }
 
-    /// <summary>Says no, at most ten times a second: an answer to each message of a flood would be a flood.</summary>
-    private static void Tell(Connection connection, RefusalCode code, uint sequence, string text, PeerId? target = null)
+    /// <summary>Sends a refusal, at most ten times a second, so that a flood is not answered by a flood.</summary>
+    private static void SendRefusal(
+        Connection connection,
+        RefusalCode code,
+        uint sequence,
+        string text,
+        PeerId? target = null
+    )
     {
         ServerMeter.Refused(code);
         // After these, the client repeats what is not answered, so no other refusal may take their place.
         var isDrop = target is null && code is RefusalCode.RateLimited or RefusalCode.Overloaded;
-        ref var toldMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
-        if (connection.LastReceivedMs - toldMs < RefusalIntervalMs)
+        ref var sentMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
+        if (connection.LastReceivedMs - sentMs < RefusalIntervalMs)
             return;
-        toldMs = connection.LastReceivedMs;
+        sentMs = connection.LastReceivedMs;
         connection.Send(
             Kind.Refusal,
             0,

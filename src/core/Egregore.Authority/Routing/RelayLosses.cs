@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Routing;
 
-/// <summary>What became of a message from one peer to another.</summary>
+/// <summary>The result of relaying a message between peers.</summary>
 internal enum RelayResult : byte
 {
     /// <summary>It waits to be sent.</summary>
@@ -17,8 +17,8 @@ internal enum RelayResult : byte
 }
 
 /// <summary>
-/// Tells a flood from bad luck: messages that one sender lost because their receivers read too slowly, by receiver. A
-/// neighbour at the full rate needs 25 small messages a second; 50 may be lost without blame.
+/// Detects a flood. It counts, for each receiver, one sender's messages that were dropped because the receiver read too
+/// slowly. A neighbour at the full rate needs 25 small messages a second; 50 may be lost without blame.
 /// </summary>
 /// <remarks>A field of the sender's connection; not thread-safe.</remarks>
 internal sealed class RelayLosses
@@ -29,10 +29,10 @@ internal sealed class RelayLosses
 
     private readonly Dictionary<PeerId, TokenBucket> _byReceiver = [];
 
-    /// <summary>Counts a lost message, a large one for each KiB. True: there were too many.</summary>
+    /// <summary>Counts a dropped message, once more for each KiB. Returns whether there were too many.</summary>
     public bool IsFlood(PeerId receiver, int bytes, long nowMs)
     {
-        // Lost at so many receivers, a sender's whole rate leaves no flood for any of them.
+        // Spread over this many receivers, a sender's rate limit cannot flood any of them.
         if (_byReceiver.Count >= ReceiversMax && !_byReceiver.ContainsKey(receiver))
             _byReceiver.Clear();
         ref var losses = ref CollectionsMarshal.GetValueRefOrAddDefault(_byReceiver, receiver, out var known);

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Routing;
 
-/// <summary>Texts of refusals, made once.</summary>
+/// <summary>The texts of refusals.</summary>
 internal static class Texts
 {
     public const string NoAccounts = "Accounts cannot be reached at the moment. Try again.";
@@ -15,7 +15,7 @@ internal static class Texts
         .. Enum.GetValues<VerifyError>().Select(error => "not a valid message: " + error),
     ];
 
-    /// <summary>The code on the wire for an identity step that failed.</summary>
+    /// <summary>The refusal code for an invalid challenge or ticket.</summary>
     public static RefusalCode CodeOf(IdentityResult result) =>
         result switch
         {

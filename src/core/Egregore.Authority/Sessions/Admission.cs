@@ -354,10 +354,10 @@ internal sealed class Admission(
             Time = (ulong)world.NowMs,
             Transaction = _transactor.DurableTransaction,
             Resumed = resumed,
-            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, _transactor.Options.ResultsPerSessionMax),
+            CallsPerSecond = (ushort)Math.Clamp(callsPerSecond, 1, WorldLimits.AnswersMax),
             MessagesPerSecond = (uint)options.MessagesPerSecond,
             BytesPerSecond = (uint)options.BytesPerSecond,
-            ArgumentBytesMax = (uint)_transactor.Options.ArgumentBytesMax,
+            ArgumentBytesMax = WorldLimits.ArgumentBytesMax,
             IceServers = [.. options.IceServers],
             Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
             FiltersChat = world.Chat.IsFiltered,
@@ -378,7 +378,7 @@ internal sealed class Admission(
         if (options.TurnSecret.Length == 0)
             return new TurnLogin(options.TurnUsername, options.TurnPassword);
         var now = world.NowMs;
-        session.TurnRenewedMs = now + (options.TurnLoginSeconds * 1000L / 2);
-        return TurnLogin.Of(session.Peer, options.TurnSecret, (now / 1000) + options.TurnLoginSeconds);
+        session.TurnRenewedMs = now + (TurnLogin.LifetimeSeconds * 1000L / 2);
+        return TurnLogin.Of(session.Peer, options.TurnSecret, (now / 1000) + TurnLogin.LifetimeSeconds);
     }
 }

@@ -3,14 +3,14 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-// A player objects to a penalty, and the operator decides. The server would only find again what it found before.
+// The operator decides appeals, since the server would only repeat its own verdict.
 internal sealed partial class Conduct
 {
     private const int AppealsMax = 200;
 
     private readonly Dictionary<PeerId, Appeal> _appeals = [];
 
-    /// <summary>What a player has to bear, and what became of its appeal against that.</summary>
+    /// <summary>A player's penalty, and the state of its appeal.</summary>
     public PenaltyInfo Describe(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -24,16 +24,16 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>A player objects; false: it has no penalty, or has objected to this one already.</summary>
+    /// <summary>Files an appeal. False if the player has no penalty, or has appealed against it already.</summary>
     public bool TryAppeal(PeerId player, string text, long nowMs)
     {
         lock (_lock)
         {
             if (Describe(player, nowMs) is not { Penalty: not null, Appeal: null })
                 return false;
-            _penalties.TryAppeal(player, nowMs);
+            _penalties.MarkAppealed(player);
             var name = _incidents.FindLast(incident => incident.Peer == player)?.Name ?? "";
-            Note(player, new Appeal(name, text, nowMs, AppealState.Open), "the player appeals", nowMs);
+            Record(player, new Appeal(name, text, nowMs, AppealState.Open), "the player appeals", nowMs);
             return true;
         }
     }
@@ -54,7 +54,7 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>The operator decides; false: no appeal of that player waits.</summary>
+    /// <summary>Records the operator's decision. False if the player has no open appeal.</summary>
     public bool TryDecide(PeerId player, bool isGranted, long nowMs)
     {
         lock (_lock)
@@ -64,18 +64,17 @@ internal sealed partial class Conduct
             if (isGranted)
                 _penalties.Pardon(player, nowMs);
             var appeal = _appeals[player] with { State = isGranted ? AppealState.Granted : AppealState.Refused };
-            Note(player, appeal, $"the operator {(isGranted ? "lifts" : "upholds")} the penalty", nowMs);
+            Record(player, appeal, $"the operator {(isGranted ? "lifts" : "upholds")} the penalty", nowMs);
             return true;
         }
     }
 
-    /// <summary>The player's own words are for the operator alone: incidents are public.</summary>
-    private void Note(PeerId player, Appeal appeal, string step, long nowMs)
+    /// <summary>Incidents are public, so they leave out the text of the appeal.</summary>
+    private void Record(PeerId player, Appeal appeal, string step, long nowMs)
     {
         Merge(player, appeal);
         IncidentOf(player, appeal.Name, IncidentBasis.Indication, nowMs).Add(IncidentType.Appealed, step, nowMs);
-        _version++;
-        Tell(player, isUrgent: true);
+        OnUrgentChange(player);
     }
 
     private void Merge(PeerId player, Appeal appeal)
@@ -88,7 +87,7 @@ internal sealed partial class Conduct
             return;
         }
         _appeals[player] = appeal;
-        // Keys that never played go first: anybody can make them, and prove what they did.
+        // Appeals of keys that never played go first, since anybody can create such a key and convict it.
         if (_appeals.Count > AppealsMax)
             _appeals.Remove(_appeals.MinBy(entry => (entry.Value.Name.Length > 0, entry.Value.AtMs)).Key);
     }

@@ -1,34 +1,35 @@
 using System.Globalization;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Judges;
+using Egregore.Immunity.Votes;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Who broke the rules, what they bear for it, and how much each player's word weighs. For all rooms of a server. Any
-/// thread.
+/// The immune system's records for all worlds of a server: reputations, votes, penalties, appeals, and the incidents
+/// that the dashboard shows. Thread-safe.
 /// </summary>
 internal sealed partial class Conduct
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;
 
+    /// <summary>The hours of fair play that one conviction outweighs.</summary>
+    private const int ConvictionHours = 20;
+
     private readonly Lock _lock = new();
-    private static readonly TrustOptions Trust = new();
-    private readonly TrustBook _trust = new(Trust);
-    private readonly PenaltyBook _penalties;
-    private readonly Court _court;
-    private readonly Dictionary<PeerId, (ulong Chain, uint End, long AtMs)> _proved = [];
+    private readonly ReputationTable _reputations = new();
+    private readonly PenaltyTable _penalties;
+    private readonly Accusations _accusations;
+    private readonly Dictionary<PeerId, LastProof> _proofs = [];
     private readonly List<Incident> _incidents = [];
     private int _lastIncident;
 
     public Conduct(AuthorityOptions options)
     {
-        _penalties = new PenaltyBook(new PenaltyOptions { RemovalMinutes = options.RemovalMinutes });
-        // Machines accuse by themselves, and a cheat can show its steps to one of them alone: that costs it nothing.
-        _court = new Court(_trust, _penalties, new CourtOptions { LapsedHours = 0 });
+        _penalties = new PenaltyTable(options.RemovalMinutes);
+        _accusations = new Accusations(_reputations, _penalties);
     }
 
     /// <summary>The newest incidents, the last one first.</summary>
@@ -61,11 +62,9 @@ internal sealed partial class Conduct
     {
         lock (_lock)
         {
-            // Stored records have a time in the upper 48 bits.
-            if (!TryNote(player.Peer, (ulong)signedMs << 16, 0, nowMs))
+            if (!TryAddProof(player.Peer, new LastProof((ulong)signedMs << 16, 0, nowMs)))
                 return;
-            _version++;
-            Tell(player.Peer, isUrgent: true);
+            OnUrgentChange(player.Peer);
             var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
             incident.Evidence = evidence;
             incident.Add(IncidentType.Proved, $"a proof, signed by the player: {TextOf(offence)}", nowMs);
@@ -76,7 +75,7 @@ internal sealed partial class Conduct
     /// <summary>Records a suspicion without proof, for the operator. The player gets no penalty.</summary>
     public void Suspect(Session player, Offence offence, long nowMs)
     {
-        var text = $"truth suspects {TextOf(offence)}";
+        var text = $"the server suspects {TextOf(offence)}";
         lock (_lock)
             IncidentOf(player.Peer, player.Name, IncidentBasis.Indication, nowMs).Add(IncidentType.Seen, text, nowMs);
     }
@@ -87,15 +86,14 @@ internal sealed partial class Conduct
     /// <param name="vote">The alleged offence, and a person's reason.</param>
     /// <param name="couldSee">All players who could see it.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns><see cref="CourtStep.Seconded"/> once a third of their weight agrees.</returns>
-    public CourtStep Accuse(Session voter, Session accused, Vote vote, IEnumerable<PeerId> couldSee, long nowMs)
+    /// <returns>The round in which the vote counts; null if it does not count.</returns>
+    public VoteRound? Accuse(Session voter, Session accused, Vote vote, IEnumerable<PeerId> couldSee, long nowMs)
     {
         lock (_lock)
         {
             var offence = (Offence)vote.Offence;
-            var step = _court.Accuse(voter.Peer, accused.Peer, offence, couldSee, nowMs);
-            if (step == CourtStep.Refused || _court.Find(accused.Peer, offence) is not { } round)
-                return CourtStep.Refused;
+            if (_accusations.Add(voter.Peer, accused.Peer, offence, couldSee, nowMs) is not { } round)
+                return null;
             var incident = IncidentOf(accused.Peer, accused.Name, IncidentBasis.Votes, nowMs);
             var tally =
                 $"{round.Voted(yes: true).Count()} of {round.Count} who are near say so, with "
@@ -105,7 +103,7 @@ internal sealed partial class Conduct
                 incident.Add(IncidentType.Reported, $"a player reports it: {vote.Reason}; {tally}", nowMs);
             else
                 incident.Add(IncidentType.Seen, $"{voter.Name} sees it ({TextOf(offence)}); {tally}", nowMs);
-            return step;
+            return round;
         }
     }
 
@@ -119,15 +117,14 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>The server has seen it itself, often enough to be sure.</summary>
+    /// <summary>Records an offence that the server has observed itself, often enough to be sure.</summary>
     public Penalty Convict(Session player, Offence offence, long nowMs)
     {
         lock (_lock)
         {
-            Tell(player.Peer, isUrgent: true);
             var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
             if (!incident.Has(IncidentType.Seen))
-                incident.Add(IncidentType.Seen, $"truth sees it ({TextOf(offence)})", nowMs);
+                incident.Add(IncidentType.Seen, $"the server sees it ({TextOf(offence)})", nowMs);
             return Convict(incident, offence, TextOf(offence), nowMs);
         }
     }
@@ -137,29 +134,29 @@ internal sealed partial class Conduct
     {
         lock (_lock)
         {
-            _trust.Saw(player, nowMs);
-            Credited(player, nowMs);
+            _reputations.Credit(player, nowMs);
+            OnCredited(player, nowMs);
         }
     }
 
-    /// <summary>Others, who have direct links to the player, say so.</summary>
+    /// <summary>A witness reports a direct link to the player, and has no complaint.</summary>
     public void Heard(PeerId witness, PeerId player, long nowMs)
     {
         lock (_lock)
         {
-            _trust.Heard(witness, player, nowMs);
-            Credited(player, nowMs);
+            _reputations.Attest(witness, player, nowMs);
+            OnCredited(player, nowMs);
         }
     }
 
-    /// <summary>See <see cref="TrustBook.Snapshot"/>.</summary>
+    /// <summary>See <see cref="ReputationTable.Snapshot"/>.</summary>
     public TrustSnapshot Snapshot(long nowMs)
     {
         lock (_lock)
-            return _trust.Snapshot(nowMs);
+            return _reputations.Snapshot(nowMs);
     }
 
-    /// <summary>What a player has to bear now; null: nothing.</summary>
+    /// <summary>A player's current penalty, or null.</summary>
     public Penalty? FindPenalty(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -169,7 +166,7 @@ internal sealed partial class Conduct
     /// <summary>The step of <see cref="FindPenalty"/>.</summary>
     public PenaltyStep? PenaltyOf(PeerId player, long nowMs) => FindPenalty(player, nowMs)?.Step;
 
-    /// <summary>What a player reads who is out; null: the player may come in.</summary>
+    /// <summary>The message for a removed player; null if the player may join.</summary>
     public string? TextFor(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -183,28 +180,33 @@ internal sealed partial class Conduct
         }
     }
 
-    private bool TryNote(PeerId player, ulong chain, uint end, long nowMs)
+    private bool TryAddProof(PeerId player, LastProof proof)
     {
-        if (_proved.TryGetValue(player, out var last) && (chain, end).CompareTo((last.Chain, last.End)) <= 0)
+        if (
+            _proofs.TryGetValue(player, out var last)
+            && (proof.Time, proof.Sequence).CompareTo((last.Time, last.Sequence)) <= 0
+        )
             return false;
-        if (_proved.Count >= PlayersMax)
-            _proved.Remove(_proved.MinBy(known => known.Value.AtMs).Key);
-        _proved[player] = (chain, end, nowMs);
+        if (_proofs.Count >= PlayersMax)
+            _proofs.Remove(_proofs.MinBy(known => known.Value.ReceivedMs).Key);
+        _proofs[player] = proof;
         return true;
     }
 
     private Penalty Convict(Incident incident, Offence offence, string reason, long nowMs)
     {
-        var before = _trust.WeightOf(incident.Peer, nowMs);
+        var before = _reputations.WeightOf(incident.Peer, nowMs);
         var last = _penalties.Find(incident.Peer, nowMs);
-        var penalty = _court.Convict(incident.Peer, offence, reason, nowMs);
+        _accusations.OnConvicted(incident.Peer);
+        _reputations.Charge(incident.Peer, ConvictionHours, nowMs);
+        var penalty = _penalties.Punish(incident.Peer, offence, reason, nowMs);
+        OnUrgentChange(incident.Peer);
         if (penalty == last)
             return penalty;
-        _version++;
-        var after = _trust.WeightOf(incident.Peer, nowMs);
+        var after = _reputations.WeightOf(incident.Peer, nowMs);
         incident.Add(
             TypeOf(penalty),
-            $"{TextOf(penalty.Step)}: {reason}. The weight of the player's word: {Percent(before / 1e6)}, now "
+            $"{TextOf(penalty.Step)}: {reason}. The weight of the player's vote: {Percent(before / 1e6)}, now "
                 + Percent(after / 1e6),
             nowMs
         );
@@ -255,8 +257,14 @@ internal sealed partial class Conduct
         step switch
         {
             PenaltyStep.SoftCorrection => "no direct inputs",
-            PenaltyStep.TruthCorrection => "no direct inputs, and a second warning",
+            PenaltyStep.SecondWarning => "no direct inputs, and a second warning",
             PenaltyStep.NoVote => "no vote",
             _ => "removed",
         };
+
+    /// <summary>The newest proof against a player. Older ones no longer count.</summary>
+    /// <param name="Time">The time of its last tick in milliseconds, shifted left by 16 bits.</param>
+    /// <param name="Sequence">0, except in records of earlier versions.</param>
+    /// <param name="ReceivedMs">When the server accepted it.</param>
+    private readonly record struct LastProof(ulong Time, uint Sequence, long ReceivedMs);
 }

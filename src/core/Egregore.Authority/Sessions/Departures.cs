@@ -137,7 +137,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
 
         foreach (var session in _sessions.All)
         {
-            if (session.DetachedMs != 0 && nowMs - session.DetachedMs > options.ResumeSeconds * 1000L)
+            if (session.DetachedMs != 0 && nowMs - session.DetachedMs > world.GraceMs)
                 Remove(session);
         }
 

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-/// <summary>What an incident rests on, from the cheapest to fake to the dearest.</summary>
+/// <summary>The evidence behind an incident, from the easiest to fake to the hardest.</summary>
 internal enum IncidentBasis : byte
 {
     /// <summary>Other players' votes and reports only.</summary>
@@ -16,7 +16,7 @@ internal enum IncidentBasis : byte
     Conviction,
 }
 
-/// <summary>What happened around one player who broke the rules, from the first word of it.</summary>
+/// <summary>The timeline of one player's suspected offence, for the dashboard.</summary>
 internal sealed class Incident(int id, PeerId peer, string name)
 {
     private const int StepsMax = 40;
@@ -36,14 +36,14 @@ internal sealed class Incident(int id, PeerId peer, string name)
 
     public IncidentBasis Basis { get; set; }
 
-    /// <summary>What follows later is an incident of its own.</summary>
+    /// <summary>After a pause of ten minutes, a new incident begins.</summary>
     public bool IsOpen(long nowMs) => _steps.Count == 0 || nowMs - _steps[^1].TimeMs < OpenMs;
 
     public bool Has(IncidentType type) => _steps.Exists(step => step.Type == type);
 
     /// <summary>
-    /// Adds what happened, once in a while if it is the same again; beyond the bound, the first words stay and the last
-    /// ones change, votes and reports before all else.
+    /// Adds a step, unless it repeats a recent one. At the bound, the first half stays, and the oldest vote or report
+    /// of the second half makes room.
     /// </summary>
     public void Add(IncidentType type, string text, long nowMs)
     {

@@ -1,7 +1,6 @@
 using Egregore.Authority.Movement;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -48,8 +47,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
         }
 
         var couldSee = sessions.All.Where(other => !other.IsSpectator && movement.Sees(other, accused));
-        var step = conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs);
-        if (step == CourtStep.Refused)
+        if (conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs) is not { } round)
         {
             if (vote.Offence == (byte)Offence.Reported)
             {
@@ -60,7 +58,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             return;
         }
 
-        if (step != CourtStep.Seconded)
+        if (!round.IsSeconded)
             return;
         accused.SuspectedUntilMs = nowMs + SuspectedMs;
         conduct.Corrected(accused.Peer, nowMs);

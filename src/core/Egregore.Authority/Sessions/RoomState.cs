@@ -56,7 +56,7 @@ internal sealed class RoomState
         var reducer = _transactor.Definition.FindReducer(Game.CreateName)!;
         if (options.IsEmpty && reducer.Arguments is not null)
             options = ReducerDefinition.NoArguments.ToArray();
-        var bytesMax = _transactor.Options.ArgumentBytesMax;
+        var bytesMax = WorldLimits.ArgumentBytesMax;
         var problem =
             options.Length > bytesMax ? $"A room's options take at most {bytesMax} bytes."
             : reducer.ReadArguments(options.Span) is { } read ? reducer.Validate(read)

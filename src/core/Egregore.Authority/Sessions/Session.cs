@@ -8,8 +8,8 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// One peer's session: outlives its connection for <see cref="AuthorityOptions.ResumeSeconds"/>, with its subscriptions
-/// and its place in the world.
+/// One peer's session. It outlives its connection by <see cref="WorldAuthority.GraceMs"/>, with its subscriptions and
+/// its position.
 /// </summary>
 /// <remarks>Fields below the line belong to the world's loop; the others are set by connections.</remarks>
 internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
@@ -17,7 +17,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     private volatile Connection? _connection;
     private uint _sequence;
 
-    /// <summary>Random, never 0; known to its peer and to the server only.</summary>
+    /// <summary>Random and never 0. Only its client and the server know it.</summary>
     public ulong Id { get; set; } = id;
 
     public PeerId Peer { get; } = peer;
@@ -29,7 +29,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 
     public long OpenedMs { get; } = openedMs;
 
-    /// <summary>The connection that speaks for the session now, or null while it waits to be resumed.</summary>
+    /// <summary>Null while the session waits to be resumed.</summary>
     public Connection? Connection
     {
         get => _connection;
@@ -79,10 +79,10 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its client was last told of a zone ahead, and where the player stood then.</summary>
     public (long AtMs, Position Position) Announced { get; set; }
 
-    /// <summary>Whether the player goes to another zone: what it asks for is done there.</summary>
+    /// <summary>Whether the player is being handed to another zone, which will run its calls.</summary>
     public bool IsMoving { get; set; }
 
-    /// <summary>Short id in the crowd; 0: none.</summary>
+    /// <summary>Its id in snapshots; 0 if it has none.</summary>
     public ushort Handle { get; set; }
 
     /// <summary>The newest motion state; empty in a game without motion.</summary>
@@ -148,23 +148,23 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>The end of the last sanction that the game has heard of.</summary>
     public long SanctionedUntilMs { get; set; }
 
-    /// <summary>When its good conduct was last held in its favour.</summary>
+    /// <summary>When its reputation was last credited for fair play.</summary>
     public long CreditedMs { get; set; } = openedMs;
 
-    /// <summary>Bytes of the outbox that the crowd's budget has been charged with.</summary>
+    /// <summary>The queued bytes that interest management has already charged to its budget.</summary>
     public long ChargedBytes { get; set; }
 
     /// <summary>How many corrections it was sent.</summary>
     public long Corrections { get; set; }
 
-    /// <summary>When it last heard who is near; 0: not yet.</summary>
+    /// <summary>When its relevant set was last updated; 0 if never.</summary>
     public long LookedAroundMs { get; set; }
 
     /// <summary>A player in its sight has joined or left since then.</summary>
     public bool IsUrgedToLook { get; set; }
 
     /// <summary>
-    /// Queues a message of the server's; false: no connection, or a consumer too slow, which is then closed.
+    /// Queues a message. False if there is no connection, or if the client reads too slowly and is disconnected.
     /// </summary>
     public bool Send(Kind kind, ReadOnlySpan<byte> payload) =>
         _connection is { } connection && connection.Send(kind, Interlocked.Increment(ref _sequence), payload);

@@ -12,6 +12,9 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 {
     private const int StalledMs = 10_000;
 
+    // For all sessions together. Above it, the session with the largest backlog is closed.
+    private const int BacklogBytesMax = 512 << 20;
+
     // A browser cannot slow its socket down, so a backlog goes out no faster than a hidden tab reads.
     private const int BacklogBytesPerSecond = 4 << 20;
 
@@ -49,8 +52,8 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         backlog.Messages.Enqueue((kind, payload.ToArray()));
         backlog.Bytes += payload.Length;
         _backlogBytes += payload.Length;
-        if (_backlogBytes > options.BacklogBytesMax)
-            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world is over BacklogBytesMax");
+        if (_backlogBytes > BacklogBytesMax)
+            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "too many rows wait for the world's clients");
     }
 
     public void FlushLater(Session session) => _unflushed.Add(session);

@@ -4,13 +4,13 @@ using Egregore.World.Shared;
 namespace Egregore.Authority.Shared;
 
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
-internal sealed class LeaderboardHost(
-    SharedData shared,
-    Transactor transactor,
-    SharedMirror mirror,
-    SharedOptions options
-)
+internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, SharedMirror mirror)
 {
+    /// <summary>The views that one tick updates. The others wait for the next.</summary>
+    public const int ViewsPerTickMax = 64;
+
+    private const int RefreshMs = 500;
+
     private readonly Table<LeaderboardView, string> _views = transactor.Db.Table<LeaderboardView, string>();
 
     // For each view: the row as it was last written here, and the version of the ranking that it shows.
@@ -34,7 +34,7 @@ internal sealed class LeaderboardHost(
         _due.Clear();
         foreach (var view in _views.Rows.From(_nextId))
         {
-            if (_due.Count == options.LeaderboardsPerTickMax)
+            if (_due.Count == ViewsPerTickMax)
                 break;
             if (
                 !_shown.TryGetValue(view.Id, out var shown)
@@ -48,7 +48,7 @@ internal sealed class LeaderboardHost(
 
         if (_due.Count > 0 && !TryRefresh(nowMs))
             return;
-        _nextId = _due.Count == options.LeaderboardsPerTickMax ? _due[^1].Id + '\0' : "";
+        _nextId = _due.Count == ViewsPerTickMax ? _due[^1].Id + '\0' : "";
     }
 
     /// <summary>Reads the part of a leaderboard that a view asks for. Hold the lock of the shared rows.</summary>
@@ -117,7 +117,7 @@ internal sealed class LeaderboardHost(
         var version = index.VersionOf(view.Per);
         if ((!isKnown || shown.Version != version) && Read(shared, view) is var fresh && !fresh.Equals(view))
             _views.ApplyRow(view.Id, view = fresh);
-        _shown[view.Id] = new Shown(view, index, version, nowMs + options.LeaderboardRefreshMs);
+        _shown[view.Id] = new Shown(view, index, version, nowMs + RefreshMs);
     }
 
     private readonly record struct Shown(LeaderboardView View, IRankIndex Index, long Version, long DueMs);

@@ -17,7 +17,7 @@ internal sealed partial class SharedData
 
     private KeptTables _kept = new();
     private long _bytesSinceSnapshot;
-    private long _turnEnded;
+    private long _iterationEnded;
     private volatile SnapshotJob? _snapshot;
 
     // Why nothing can be written now. While it is set, worlds do not wait for the database; only the poll does.
@@ -64,10 +64,10 @@ internal sealed partial class SharedData
         if (_snapshot is null && (_store is not IClusterJournal || _hasEnded))
             return Timeout.Infinite;
         var pauseMs = _snapshot is null ? _options.Shared.PollMs : SnapshotPauseMs;
-        return (int)Math.Max(0, Math.Ceiling(pauseMs - _time.GetElapsedTime(_turnEnded).TotalMilliseconds));
+        return (int)Math.Max(0, Math.Ceiling(pauseMs - _time.GetElapsedTime(_iterationEnded).TotalMilliseconds));
     }
 
-    private void Turn()
+    private void Iterate()
     {
         if (_mustCheckSchema)
             CheckSchema();
@@ -88,7 +88,7 @@ internal sealed partial class SharedData
             }
         }
 
-        _turnEnded = _time.GetTimestamp();
+        _iterationEnded = _time.GetTimestamp();
     }
 
     private void CountForSnapshot(int bytes)
@@ -145,7 +145,7 @@ internal sealed partial class SharedData
     {
         var reader = new GroupReader(stored.Bytes.Span, _nextGroup, NextTransaction, _head);
         var (transaction, timeMs, fits, isNewSchema) = (_transaction, _timeMs, true, false);
-        Db.Begin(Limits);
+        Db.Begin();
         while (reader.MoveNext())
         {
             var record = reader.Current;

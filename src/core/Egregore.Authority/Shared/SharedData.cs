@@ -20,6 +20,9 @@ internal sealed partial class SharedData : IDisposable
     /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
     public const string CannotStore = "the server cannot store shared rows at the moment";
 
+    /// <summary>How often a transaction runs if other nodes keep changing shared rows first.</summary>
+    public const int AttemptsMax = 64;
+
     // A row of more than 64 KiB cannot be read.
     private const int PieceBytesMax = 48 * 1024;
 
@@ -61,7 +64,7 @@ internal sealed partial class SharedData : IDisposable
     )
     {
         (_definition, _store, _options, _time, _log) = (Define(game, options.Seed), store, options, time, log);
-        _loop = scheduler.Add(Turn, WaitMs);
+        _loop = scheduler.Add(Iterate, WaitMs);
     }
 
     /// <summary>Guards the rows and the journal.</summary>
@@ -72,9 +75,6 @@ internal sealed partial class SharedData : IDisposable
 
     /// <summary>The last committed changes. Each world follows the links from here, without the lock.</summary>
     public SharedChanges Newest { get; private set; } = new([]);
-
-    /// <summary>The bounds of one transaction, which are those of a world's.</summary>
-    public static TransactionLimits Limits => TransactorOptions.DefaultLimits.Transaction;
 
     public Table<RankedName, PeerId> Names => Db.Table<RankedName, PeerId>();
 
@@ -216,9 +216,9 @@ internal sealed partial class SharedData : IDisposable
         Open();
         lock (Gate)
         {
-            for (var attempt = 0; attempt < _options.Shared.AttemptsMax && TryCatchUp(); attempt++)
+            for (var attempt = 0; attempt < AttemptsMax && TryCatchUp(); attempt++)
             {
-                Db.Begin(Limits);
+                Db.Begin();
                 try
                 {
                     change(Db);

@@ -40,7 +40,7 @@ internal sealed class SharedLink : ISharedTables
         Mirror = new SharedMirror(shared, transactor);
         Leaderboards = transactor.Db.Find(LeaderboardViews.TableName) is null
             ? null
-            : new LeaderboardHost(shared, transactor, Mirror, options);
+            : new LeaderboardHost(shared, transactor, Mirror);
         transactor.Db.Shared = this;
     }
 
@@ -64,7 +64,7 @@ internal sealed class SharedLink : ISharedTables
         if (!_mayLag)
             _shared.TryCatchUp();
         StepCounter.Frame.RestartClock();
-        _shared.Db.Begin(SharedData.Limits);
+        _shared.Db.Begin();
         _shared.Db.Reads = _transactor.Db.Reads;
         return _shared.Db;
     }
@@ -108,7 +108,7 @@ internal sealed class SharedLink : ISharedTables
         {
             if (!_shared.TryCommit(records, _store, _transactor.WorldTimeMs))
             {
-                _isRetry = _attempts < _options.AttemptsMax;
+                _isRetry = _attempts < SharedData.AttemptsMax;
                 throw new SharedTablesException("the shared rows are changing too fast; try again", _isRetry);
             }
         }

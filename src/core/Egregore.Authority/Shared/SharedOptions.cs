@@ -19,21 +19,7 @@ public sealed record SharedOptions
     [Range(1, 1_048_576)]
     public int SavesMiBMax { get; init; } = 512;
 
-    /// <summary>
-    /// How often a reducer runs in a cluster if other nodes keep changing shared rows first. Then the call is refused.
-    /// </summary>
-    [Range(1, 256)]
-    public int AttemptsMax { get; init; } = 64;
-
     /// <summary>How often a node of a cluster reads the changes of the other nodes, in milliseconds.</summary>
     [Range(10, 60_000)]
     public int PollMs { get; init; } = 100;
-
-    /// <summary>The shortest time between two updates of the leaderboards on pages, in milliseconds.</summary>
-    [Range(0, 3_600_000)]
-    public int LeaderboardRefreshMs { get; init; } = 500;
-
-    /// <summary>How many watched leaderboards a world updates in one tick. The others wait for the next.</summary>
-    [Range(1, 100_000)]
-    public int LeaderboardsPerTickMax { get; init; } = 64;
 }

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
-using Egregore.Judges;
 
 namespace Egregore.Authority.Telemetry;
 
-/// <summary>One player is said to have broken the rules: what happened, in order.</summary>
+/// <summary>The timeline of one player's suspected offence.</summary>
 /// <param name="Id">Rises with each incident since the server began.</param>
 /// <param name="Peer">The player's id.</param>
 /// <param name="Name">The player's name.</param>
@@ -20,14 +19,14 @@ public sealed record IncidentInfo(
 /// <summary>A step of an incident.</summary>
 /// <param name="TimeMs">When, the server's clock.</param>
 /// <param name="Type">What it was.</param>
-/// <param name="Text">The same for people.</param>
+/// <param name="Text">A description for people.</param>
 public sealed record IncidentStep(long TimeMs, IncidentType Type, string Text);
 
 /// <summary>What happens in an incident.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<IncidentType>))]
 public enum IncidentType : byte
 {
-    /// <summary>A neighbour says that it has seen it, or the server has.</summary>
+    /// <summary>A neighbour or the server has observed the offence.</summary>
     Seen = 0,
 
     /// <summary>The player's own signature proves it.</summary>
@@ -36,15 +35,15 @@ public enum IncidentType : byte
     /// <summary>The server shows everybody the player's true position.</summary>
     Corrected,
 
-    /// <summary>The player has to bear something, and its word weighs less.</summary>
+    /// <summary>The player has a penalty, and has lost reputation.</summary>
     Penalty,
 
     /// <summary>The player had to leave.</summary>
     Removed,
 
-    /// <summary>A person reports the player, and what came of it.</summary>
+    /// <summary>A person has reported the player.</summary>
     Reported,
 
-    /// <summary>The player objects to a penalty, and what came of it.</summary>
+    /// <summary>The player has appealed, or the operator has decided the appeal.</summary>
     Appealed,
 }

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
 
-/// <summary>Puts the reports of single peers together to one graph.</summary>
+/// <summary>Joins the clients' link reports into one graph.</summary>
 internal static class MeshGraph
 {
     private const int LinksShownMax = 4000;

@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Authority.Telemetry;
 
-/// <summary>What a player has to bear.</summary>
+/// <summary>A player's current penalty.</summary>
 /// <param name="Penalty">The penalty and its reason; null: there is none.</param>
 /// <param name="Minutes">How long it still lasts.</param>
-/// <param name="Appeal">What became of the appeal against it; null: there was none.</param>
+/// <param name="Appeal">The state of the appeal against it; null if there is none.</param>
 public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appeal);
 
 /// <summary>An appeal that waits for the operator.</summary>
@@ -15,7 +15,7 @@ public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appe
 /// <param name="Penalty">The penalty and its reason.</param>
 public sealed record AppealInfo(string Peer, string Name, string Text, string Penalty);
 
-/// <summary>How far an appeal is.</summary>
+/// <summary>The state of an appeal.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<AppealState>))]
 public enum AppealState : byte
 {

@@ -85,7 +85,7 @@ internal static class ServerMeter
     public static readonly Counter<long> ZoneSplits = Meter.CreateCounter<long>(
         "egregore.zones.splits",
         "{split}",
-        "Quarters that became zones"
+        "Quadrants that became zones"
     );
     public static readonly Counter<long> ZoneMerges = Meter.CreateCounter<long>(
         "egregore.zones.merges",
@@ -119,7 +119,7 @@ internal static class ServerMeter
         "egregore.bodies",
         () => Gauge(s => s.Bodies),
         "{body}",
-        "Sessions with a place in the crowd"
+        "Avatars in interest management"
     );
     public static readonly ObservableGauge<long> MessagesIn = Meter.CreateObservableGauge(
         "egregore.messages.in",

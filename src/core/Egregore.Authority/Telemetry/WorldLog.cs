@@ -11,7 +11,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     private TokenBucket _moduleLines = new(1, 10, 0);
     private TokenBucket _lostLines = new(1, 100, 0);
     private int _rejectionsUnlogged;
-    private long _mispredictionLineMs;
+    private readonly Dictionary<string, long> _warnedMs = [];
 
     public ILogger Logger => log;
 
@@ -54,10 +54,8 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     public void TickUsedSecret(string secret, long nowMs)
     {
-        if (nowMs < _mispredictionLineMs)
-            return;
-        _mispredictionLineMs = nowMs + 60_000;
-        LogTickUsedSecret(secret);
+        if (IsDue(nameof(TickUsedSecret), nowMs))
+            LogTickUsedSecret(secret);
     }
 
     [LoggerMessage(
@@ -69,10 +67,8 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     public void ChecksumDiffered(PeerId player, long tick, long nowMs)
     {
-        if (nowMs < _mispredictionLineMs)
-            return;
-        _mispredictionLineMs = nowMs + 60_000;
-        LogChecksumDiffered(player, tick);
+        if (IsDue(nameof(ChecksumDiffered), nowMs))
+            LogChecksumDiffered(player, tick);
     }
 
     [LoggerMessage(
@@ -84,10 +80,17 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     public void Mispredicts(PeerId player, int rttMs, long nowMs)
     {
-        if (nowMs < _mispredictionLineMs)
-            return;
-        _mispredictionLineMs = nowMs + 60_000;
-        LogMispredicts(player, rttMs);
+        if (IsDue(nameof(Mispredicts), nowMs))
+            LogMispredicts(player, rttMs);
+    }
+
+    /// <summary>Lets each of the warnings about prediction through once a minute.</summary>
+    private bool IsDue(string warning, long nowMs)
+    {
+        if (_warnedMs.TryGetValue(warning, out var lastMs) && nowMs - lastMs < 60_000)
+            return false;
+        _warnedMs[warning] = nowMs;
+        return true;
     }
 
     [LoggerMessage(

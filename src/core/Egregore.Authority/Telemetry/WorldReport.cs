@@ -6,12 +6,12 @@ namespace Egregore.Authority.Telemetry;
 /// What the dashboard and <c>/api</c> show, taken once a second. Holds no address, ticket or session number.
 /// </summary>
 /// <param name="World">About the world.</param>
-/// <param name="Stats">Figures since the last report, a second ago.</param>
+/// <param name="Stats">Metrics of the last second.</param>
 /// <param name="Sessions">At most 1,000.</param>
 /// <param name="Mesh">The graph that peers report.</param>
 /// <param name="Modules">The report of each module that has one, by its name.</param>
-/// <param name="Incidents">Players who are said to have broken the rules, the newest first, at most 50.</param>
-/// <param name="Zones">Zones that are awake, at most 200; none where the world is whole.</param>
+/// <param name="Incidents">Suspected offences, the newest first, at most 50.</param>
+/// <param name="Zones">Zones that are awake, at most 200; empty in a game without zones.</param>
 public sealed record WorldReport(
     WorldInfo World,
     WorldStats Stats,
@@ -40,7 +40,7 @@ public sealed record WorldInfo(
     IReadOnlyList<string> Reducers
 );
 
-/// <summary>Figures of a world; rates are over the last second.</summary>
+/// <summary>A world's metrics. Rates are over the last second.</summary>
 /// <param name="TimeMs">The server's clock.</param>
 /// <param name="UptimeSeconds">Since the world was opened.</param>
 /// <param name="Tick">The last tick.</param>
@@ -51,12 +51,12 @@ public sealed record WorldInfo(
 /// <param name="TickLateMsMax">Longest time by which a tick began late, milliseconds.</param>
 /// <param name="Sessions">Sessions, with those that wait to be resumed.</param>
 /// <param name="Connections">WebSockets.</param>
-/// <param name="Bodies">Sessions with a place in the crowd.</param>
+/// <param name="Bodies">Avatars in interest management.</param>
 /// <param name="MessagesInPerSecond">Messages from clients.</param>
 /// <param name="MessagesOutPerSecond">Messages to clients.</param>
 /// <param name="BytesInPerSecond">Bytes from clients, framing included.</param>
 /// <param name="BytesOutPerSecond">Bytes to clients, framing included.</param>
-/// <param name="CallsPerSecond">Actions for the server.</param>
+/// <param name="CallsPerSecond">Reducer calls.</param>
 /// <param name="MotionSteps">Players' steps that the server has computed since start.</param>
 /// <param name="MotionCorrections">Corrections sent to players since start, also for teleports and pushes.</param>
 /// <param name="CommandsWaiting">Commands that wait for the loop.</param>
@@ -114,9 +114,9 @@ public sealed record RefusalCount(string Code, long Count);
 /// <param name="Name">Its name.</param>
 /// <param name="Connected">False: it waits to be resumed.</param>
 /// <param name="SinceMs">When it was opened, the server's clock.</param>
-/// <param name="X">Position in blocks; null: not placed.</param>
-/// <param name="Y">Height in blocks.</param>
-/// <param name="Z">Position in blocks.</param>
+/// <param name="X">Position in units; null if it has none.</param>
+/// <param name="Y">Height in units.</param>
+/// <param name="Z">Position in units.</param>
 /// <param name="RttMs">Round trip to the server as the peer says, milliseconds; null: not yet.</param>
 /// <param name="MessagesIn">Messages of this connection from the client.</param>
 /// <param name="MessagesOut">Messages of this connection to the client.</param>
@@ -147,8 +147,8 @@ public sealed record MeshInfo(IReadOnlyList<MeshNodeInfo> Nodes, IReadOnlyList<M
 /// <summary>A node of the mesh.</summary>
 /// <param name="Peer">The peer's id.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="X">Position in blocks; null: not placed.</param>
-/// <param name="Z">Position in blocks.</param>
+/// <param name="X">Position in units; null if it has none.</param>
+/// <param name="Z">Position in units.</param>
 public sealed record MeshNodeInfo(string Peer, string Name, double? X, double? Z);
 
 /// <summary>A link of the mesh, as one end or the mean of both reports it.</summary>

@@ -13,7 +13,7 @@ internal sealed class WorldStatistics
 {
     private const int SessionsShownMax = 1000;
 
-    /// <summary>Reports that are whole after somebody asked for one.</summary>
+    /// <summary>How many complete reports follow a request for one.</summary>
     private const int LooksPerAsking = 10;
 
     private readonly WorldAuthority _authority;
@@ -57,7 +57,7 @@ internal sealed class WorldStatistics
         ServerMeter.Observe(this);
     }
 
-    /// <summary>Actions since start; counted by the loop.</summary>
+    /// <summary>Reducer calls since the start.</summary>
     public long Actions { get; set; }
 
     /// <summary>
@@ -68,8 +68,8 @@ internal sealed class WorldStatistics
     public bool HasBegun => _latest is not null;
 
     /// <summary>
-    /// The last report or, while nobody has looked for some time, the next one: sessions, links and modules are only
-    /// gathered for somebody.
+    /// The last report if it is complete, or else the next one. Sessions, links and modules are gathered only on
+    /// request.
     /// </summary>
     public Task<WorldReport> LookAsync(CancellationToken cancel = default)
     {
@@ -77,7 +77,7 @@ internal sealed class WorldStatistics
         return _isWhole ? Task.FromResult(Latest) : next;
     }
 
-    /// <summary>Ends with the next report.</summary>
+    /// <summary>Waits for the next report.</summary>
     public Task<WorldReport> NextAsync(CancellationToken cancel = default)
     {
         Volatile.Write(ref _looks, LooksPerAsking);
@@ -164,7 +164,7 @@ internal sealed class WorldStatistics
     }
 
     /// <summary>
-    /// Sums what connections counted; a connection that went takes its figures with it, so differences are summed.
+    /// Adds the growth of each connection's counters, since a closed connection takes its totals with it.
     /// </summary>
     private void Count(SessionTable sessions)
     {

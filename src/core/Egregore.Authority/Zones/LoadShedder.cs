@@ -2,19 +2,19 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Egregore.Authority.Zones;
 
-/// <summary>What a zone has given up to carry its load. Each step includes the ones before it.</summary>
+/// <summary>The levels of load shedding. Each includes the ones before it.</summary>
 public enum LoadStep : byte
 {
     /// <summary>Nothing.</summary>
     Normal = 0,
 
-    /// <summary>Helpers get no work that the game can do without: new pictures are refused.</summary>
+    /// <summary>Helpers get no work that the game can do without: new photos are refused.</summary>
     NoExtras = 1,
 
     /// <summary>Changed rows and motion snapshots are sent half as often.</summary>
     FewerUpdates = 2,
 
-    /// <summary>Quarters become zones of their own.</summary>
+    /// <summary>Quadrants become zones of their own.</summary>
     Split = 3,
 
     /// <summary>The time of reducers and scheduled calls runs at half speed.</summary>
@@ -22,18 +22,11 @@ public enum LoadStep : byte
 }
 
 /// <summary>Load shedding: when a zone counts as overloaded, and when it recovers.</summary>
-public sealed record LoadOptions : IValidatableObject
+public sealed record LoadOptions
 {
     /// <summary>The load from which a zone is busy, in percent of its thread's time.</summary>
-    [Range(2, 100)]
+    [Range(3, 100)]
     public int BusyPercent { get; init; } = 80;
-
-    /// <summary>
-    /// The load below which a zone is calm, in percent. At most half of <see cref="BusyPercent"/>, because undoing a
-    /// step can double the load.
-    /// </summary>
-    [Range(1, 50)]
-    public int CalmPercent { get; init; } = 35;
 
     /// <summary>
     /// The number of players that makes a zone busy, whatever its load. With 0, only the load counts.
@@ -49,22 +42,14 @@ public sealed record LoadOptions : IValidatableObject
     [Range(1, 3_600)]
     public int CalmSeconds { get; init; } = 10;
 
-    /// <summary>The limit of time dilation: how far a zone's time may fall behind the clock, in seconds.</summary>
-    [Range(0, 3_600)]
-    public int LagSecondsMax { get; init; } = 60;
-
-    /// <inheritdoc/>
-    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
-    {
-        if (CalmPercent > BusyPercent / 2)
-            yield return OptionBounds.Invalid(CalmPercent, $"1 to {BusyPercent / 2} (half of BusyPercent)");
-    }
+    /// <summary>The load below which a zone is calm. Undoing a step can double the load.</summary>
+    internal int CalmPercent => BusyPercent * 7 / 16;
 }
 
 /// <summary>The splits and merges that a <see cref="LoadShedder"/> asks for.</summary>
 public interface IZoneRegions
 {
-    /// <summary>Splits a quarter off; false: that is not possible, or would not help.</summary>
+    /// <summary>Splits a quadrant off. False if that is impossible, or would not help.</summary>
     bool TrySplit();
 
     /// <summary>Takes a quadrant back, if there is one with less than this load in percent.</summary>
@@ -82,13 +67,16 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
     // Time catches up by a tenth, so that timers do not bring the load back at once.
     private const int CatchUpParts = 10;
 
+    // The limit of time dilation: how far a zone's time may fall behind the clock.
+    private const long LagMsMax = 60_000;
+
     private int _busySeconds;
     private long _calmSeconds;
     private int _peakPercent;
     private int _peakBeforePercent;
     private long _lagParts;
 
-    /// <summary>What the zone has given up.</summary>
+    /// <summary>The current level.</summary>
     public LoadStep Step { get; private set; }
 
     /// <summary>The load of the last second, percent.</summary>
@@ -103,14 +91,14 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
         && _calmSeconds >= options.CalmSeconds
         && Math.Max(_peakPercent, _peakBeforePercent) < roomPercent;
 
-    /// <summary>So many milliseconds have passed on the clock.</summary>
+    /// <summary>Accounts for elapsed real time.</summary>
     public void Pass(long elapsedMs)
     {
         var parts = Math.Max(0, elapsedMs) * (Step == LoadStep.TimeDilation ? CatchUpParts / 2 : -1);
-        _lagParts = Math.Clamp(_lagParts + parts, 0, options.LagSecondsMax * 1_000L * CatchUpParts);
+        _lagParts = Math.Clamp(_lagParts + parts, 0, LagMsMax * CatchUpParts);
     }
 
-    /// <summary>Takes the figures of one second.</summary>
+    /// <summary>Takes the measurements of one second.</summary>
     /// <param name="threadPercent">The part of it in which the zone's thread worked.</param>
     /// <param name="players">Connected to the zone.</param>
     public void Measure(int threadPercent, int players)

@@ -24,7 +24,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
     public required Action Woken { get; init; }
 
     /// <summary>
-    /// Passes on what somebody here says to a ghost; false: nobody of that id is near, or too much waits.
+    /// Queues a player's message for a ghost's zone. False if there is no such ghost, or the queue is full.
     /// </summary>
     public bool TryRelay(PeerId sender, PeerId target, in EnvelopeView envelope)
     {
@@ -58,7 +58,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
         Woken();
     }
 
-    /// <summary>What waits, by the zone that it is for.</summary>
+    /// <summary>Takes the queued messages, by their zone.</summary>
     public ILookup<ZoneId, byte[]> TakeRelays()
     {
         var taken = new List<(ZoneId Zone, byte[] Envelope)>();
@@ -67,7 +67,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
         return taken.ToLookup(relay => relay.Zone, relay => relay.Envelope);
     }
 
-    /// <summary>Whether somebody waits for what was said.</summary>
+    /// <summary>Whether messages are queued.</summary>
     public bool HasRelays => !_relays.IsEmpty;
 
     public Session? Find(PeerId peer) => _ghosts.GetValueOrDefault(peer)?.Body;

@@ -5,7 +5,7 @@ using Egregore.World.Zones;
 
 namespace Egregore.Authority.Zones;
 
-// Neighbours tell each other what their players can see over the border.
+// Neighbouring zones replicate the rows and players near their border to each other.
 internal sealed partial class ZoneHost
 {
     private void TellNeighbours(long nowMs)
@@ -68,12 +68,12 @@ internal sealed partial class ZoneHost
         }
     }
 
-    /// <summary>Asks to be told of the neighbours that players here can see.</summary>
+    /// <summary>Subscribes to the neighbouring zones that players here can see.</summary>
     private void Look(long nowMs)
     {
         if (_transactor.Journal.Undone != _undone || _map.Version != _mapVersion)
         {
-            // What neighbours told may be gone with what the journal could not keep, or was left out by an old map.
+            // Neighbours' rows may have been undone with a failed write, or left out because of an old map.
             (_undone, _mapVersion) = (_transactor.Journal.Undone, _map.Version);
             foreach (var neighbour in _neighbours.Values)
                 neighbour.AskedMs = NeverMs;
@@ -100,7 +100,7 @@ internal sealed partial class ZoneHost
         );
     }
 
-    /// <summary>One message at a time to each neighbour, so that they come in their order.</summary>
+    /// <summary>One message at a time to each neighbour, so that they arrive in order.</summary>
     private void Tell(ZoneId next, Neighbour neighbour, long nowMs)
     {
         if (neighbour.IsTelling)
@@ -203,7 +203,7 @@ internal sealed partial class ZoneHost
 
     private sealed class Neighbour
     {
-        /// <summary>What it is told of this zone; null: nobody there can see it.</summary>
+        /// <summary>Its subscription to this zone; null if none of its players can see across.</summary>
         public BorderWatch? Watch { get; set; }
 
         public long WatchedMs { get; set; }

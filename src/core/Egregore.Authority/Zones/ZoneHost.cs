@@ -8,8 +8,8 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 /// <summary>
-/// One zone among others: players who cross a border go to the next one with all that is theirs, and both sides see
-/// each other.
+/// Runs one zone of a divided world. A player who crosses a border is handed to the next zone together with its rows,
+/// and players on both sides see each other.
 /// </summary>
 /// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Ghosts"/>.</remarks>
 internal sealed partial class ZoneHost
@@ -29,7 +29,7 @@ internal sealed partial class ZoneHost
     /// <summary>How long a player stays here after the next zone has refused it.</summary>
     private const int StayMs = 60_000;
 
-    /// <summary>A player who was brought here for an action has so long to send it, before it is sent back.</summary>
+    /// <summary>A player who was brought here for a call has this long to send it, or is sent back.</summary>
     private const int AwaitActionMs = 2_000;
 
     // A game that writes in two zones when a player joins would send the player to and fro for ever.
@@ -110,8 +110,8 @@ internal sealed partial class ZoneHost
         _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays || _partition.Regions.IsInTransit;
 
     /// <summary>
-    /// Where a player who wants to come in has to go, as a WebSocket's path; null: here. False: it is on its way,
-    /// and cannot come in anywhere for the moment.
+    /// Finds a joining player's zone, as the path of its WebSocket; null for this zone. False while the player is in a
+    /// handoff, and cannot join anywhere.
     /// </summary>
     public bool TryFind(PeerId peer, out string? path)
     {
@@ -129,13 +129,13 @@ internal sealed partial class ZoneHost
         return path is not null || _map.IsZone(_map.Here) || Stays(peer) || !Depart(peer, _map.Here.Parent, _nowMs);
     }
 
-    /// <summary>Sends a player who joins to the zone in which the game writes for it; false: it stays.</summary>
+    /// <summary>Hands a joining player to the zone whose rows its join writes. False if it stays.</summary>
     public bool TrySendOn(PeerId peer, ZoneId next) =>
         (_joinsSentOn[peer] = _joinsSentOn.GetValueOrDefault(peer) + 1) <= JoinsSentOnMax && Depart(peer, next, _nowMs);
 
     /// <summary>
-    /// Whether a player goes to another zone, which it begins to do if it stands there. Its actions wait meanwhile:
-    /// here they would miss the rows around it.
+    /// Whether a player is being handed off. Starts the handoff if it stands in another zone. Its calls wait meanwhile,
+    /// since this zone lacks the rows around it.
     /// </summary>
     public bool Leaves(Session session) =>
         session.IsMoving
@@ -168,7 +168,7 @@ internal sealed partial class ZoneHost
     /// <summary>The path of a zone's WebSocket.</summary>
     private static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "/ws" : $"/ws/{zone}";
 
-    /// <summary>What other zones say and answer.</summary>
+    /// <summary>Handles other zones' messages and replies.</summary>
     public void Take(long nowMs)
     {
         _nowMs = nowMs;
@@ -177,7 +177,7 @@ internal sealed partial class ZoneHost
             Take(told.Message, told.Done, nowMs);
     }
 
-    /// <summary>After a group was kept: what waited for it goes on.</summary>
+    /// <summary>Continues the handoffs whose transactions have become durable.</summary>
     public void Settle(long nowMs)
     {
         _land.Settle(nowMs);
@@ -189,7 +189,7 @@ internal sealed partial class ZoneHost
                 continue;
             _arrivals.RemoveAt(i);
             if (!isNoted)
-                arrival.Done.Fail("the journal could not keep it");
+                arrival.Done.Fail("the journal could not store it");
             else if (arrival.Refusal is { } refusal)
                 arrival.Done.Send(new ZoneReply { Refusal = refusal });
             else
@@ -203,21 +203,21 @@ internal sealed partial class ZoneHost
                 continue;
             if (_partition.Players.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
             {
-                // Players who came before their land would be sent back.
+                // Players who arrived before their region would be sent back.
                 var regions = _partition.Regions;
                 if (!regions.IsInTransit || !regions.Receivers.Any(zone => zone.ToString() == place.Zone))
                     Send(peer, departure, place);
                 continue;
             }
 
-            // The journal could not keep it: the player is still here.
+            // The write has failed, so the player is still here.
             _departures.Remove(peer);
             if (departure.Session is { } session)
                 GoOnHere(session);
         }
     }
 
-    /// <summary>Sends players on, and tells neighbours what they can see.</summary>
+    /// <summary>Starts handoffs, and updates the neighbouring zones.</summary>
     public void Tick(long nowMs)
     {
         Load.Shedder.Pass(nowMs - _tickedMs);
@@ -253,7 +253,7 @@ internal sealed partial class ZoneHost
         Load.Measure(threadPercent, players, nowMs);
     }
 
-    /// <summary>The world ends here: nobody waits for answers any more.</summary>
+    /// <summary>Fails all requests that still wait for a reply.</summary>
     public void Stop()
     {
         _isStopped = true;
@@ -282,7 +282,7 @@ internal sealed partial class ZoneHost
         && table.Name
             is not (StoredNames.TableName or StoredAccounts.TableName or Rooms.TableName or Rooms.LockTableName);
 
-    /// <summary>Where a player is seen; null: it has no connection, or no place yet.</summary>
+    /// <summary>A player's cell; null if it is not in the world.</summary>
     private Cell? CellOf(Session session) => session.Handle == 0 ? null : _partition.CellOf(session.LastState);
 
     private bool Stays(PeerId peer) => _stays.ContainsKey(peer);
@@ -328,7 +328,7 @@ internal sealed partial class ZoneHost
         }
     }
 
-    /// <summary>From now on the player's actions wait for the next zone.</summary>
+    /// <summary>Starts a handoff. From now on, the player's calls wait for the next zone.</summary>
     private bool Begin(Session session, ZoneId next)
     {
         session.IsMoving = true;
@@ -364,7 +364,7 @@ internal sealed partial class ZoneHost
         return true;
     }
 
-    /// <summary>The client connects again, and says again what was not answered.</summary>
+    /// <summary>Cancels a handoff: the client reconnects here, and repeats its unanswered calls.</summary>
     private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
 
     /// <summary>Resumes the handoffs that the next zone may not have received yet.</summary>

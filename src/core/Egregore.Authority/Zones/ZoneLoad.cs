@@ -62,7 +62,7 @@ internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMes
         }
     }
 
-    /// <summary>A zone says how it is.</summary>
+    /// <summary>Records a zone's status.</summary>
     public void Note(ZoneId zone, ZoneStatus status, long nowMs)
     {
         _zones[zone] = (status, nowMs);

@@ -9,7 +9,7 @@ namespace Egregore.Authority.Zones;
 
 /// <summary>
 /// One zone's messages to others. Each message and each reply carries its sender's ownership records, so zones that
-/// speak with each other learn of splits and merges.
+/// communicate learn of splits and merges.
 /// </summary>
 /// <remarks>Belongs to the world's loop, where replies are handled as well.</remarks>
 internal sealed class ZoneMessenger(
@@ -19,7 +19,7 @@ internal sealed class ZoneMessenger(
     Action wake
 )
 {
-    /// <summary>A handoff that was not confirmed is sent again after so long.</summary>
+    /// <summary>A handoff that was not confirmed is sent again after this time.</summary>
     public const int RetryMs = 500;
 
     private readonly ConcurrentQueue<Action<long>> _waiting = new();
@@ -40,7 +40,7 @@ internal sealed class ZoneMessenger(
         || message.Schemas.AsSpan().SequenceEqual(_tables.AsSpan())
         || _schemas.FindMismatch(message.Schemas) is null;
 
-    /// <summary>Runs something in the loop's next turn. Any thread.</summary>
+    /// <summary>Runs something in the loop's next iteration. Any thread.</summary>
     public void Later(Action<long> action)
     {
         _waiting.Enqueue(action);

@@ -6,7 +6,7 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 /// <summary>
-/// Carries out a zone's splits and merges: sends handoffs of land until they are confirmed, and takes those that come.
+/// Carries out a zone's splits and merges: it sends regions until they are confirmed, and accepts those that arrive.
 /// Players follow by themselves, since they then stand beyond a border.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
@@ -20,10 +20,12 @@ internal sealed partial class ZoneRegions(
     ILogger log
 ) : IZoneRegions
 {
-    /// <summary>The upper bound of <see cref="AuthorityOptions.RegionBytesMax"/>.</summary>
+    /// <summary>
+    /// The size of the rows that can move in a split or a merge. A larger quadrant stays in its zone.
+    /// </summary>
     public const int BytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Land that was too large, or that came back at once, is not packed again for so long.</summary>
+    /// <summary>A region that was too large, or that came back at once, is not sent again for this long.</summary>
     private const int StayMs = 60_000;
 
     private readonly ZoneMap _map = zone.Map;
@@ -44,10 +46,10 @@ internal sealed partial class ZoneRegions(
             Recall(new Queue<ZoneId>(_map.SplitOff), roomPercent);
     }
 
-    /// <summary>Gives this zone's land back to its parent, unless a quarter of it is still split off.</summary>
+    /// <summary>Returns this zone's region to its parent, unless one of its quadrants is still split off.</summary>
     public bool TryReturn() => _map.IsZone(_map.Here) && !_map.SplitOff.Any() && TryGive(_map.Here);
 
-    /// <summary>Takes land; the reply waits until the journal has it.</summary>
+    /// <summary>Accepts a region. The reply waits until it is durable.</summary>
     public void Take(ZoneRegionHandoff handoff, bool fits, PendingReply done, long nowMs)
     {
         var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), _map.Version);
@@ -65,12 +67,11 @@ internal sealed partial class ZoneRegions(
         }
     }
 
-    /// <summary>After each turn: sends what has become durable.</summary>
+    /// <summary>After each iteration: sends what has become durable.</summary>
     public void Settle(long nowMs)
     {
         _nowMs = nowMs;
-        // Where the journal could not keep the land, the reply lacks its ownership record, and the giver sends it
-        // again.
+        // If the region could not be stored, the reply lacks its ownership record, so the sender repeats it.
         while (
             _receipts.Count > 0
             && transactor.DurableTransaction >= Math.Min(_receipts[0].Transaction, transactor.Transaction)
@@ -87,7 +88,7 @@ internal sealed partial class ZoneRegions(
         }
     }
 
-    /// <summary>Deletes the copies of land that was given away, once its players have followed it.</summary>
+    /// <summary>Deletes the copies of a region that was handed off, once its players have followed it.</summary>
     public void Tidy(long nowMs)
     {
         if (!_hasFarRows || zone.Regions.IsInTransit || Players.Any(cell => _map.Outside(_map.Here, cell) > 2))
@@ -107,10 +108,10 @@ internal sealed partial class ZoneRegions(
     {
         if (Stays(quadrant))
             return false;
-        if (!zone.Regions.Give(quadrant, options.BorderCells, options.RegionBytesMax, _nowMs))
+        if (!zone.Regions.Give(quadrant, options.BorderCells, BytesMax, _nowMs))
         {
             _staysUntilMs[quadrant] = _nowMs + StayMs;
-            LogStays(log, quadrant, "its rows take more than RegionBytesMax");
+            LogStays(log, quadrant, $"its rows take more than {BytesMax} bytes");
             return false;
         }
 
@@ -163,9 +164,9 @@ internal sealed partial class ZoneRegions(
     [LoggerMessage(Level = LogLevel.Information, Message = "zone {Quadrant} {Move} {Parent}")]
     private static partial void LogMoves(ILogger log, ZoneId quadrant, string move, ZoneId parent);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the land of {Quadrant} stays where it is: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the region of {Quadrant} stays where it is: {Why}")]
     private static partial void LogStays(ILogger log, ZoneId quadrant, string why);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the land of {Quadrant} waits for zone {Zone}: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the region of {Quadrant} waits for zone {Zone}: {Why}")]
     private static partial void LogWaits(ILogger log, ZoneId quadrant, ZoneId zone, string why);
 }

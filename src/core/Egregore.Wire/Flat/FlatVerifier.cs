@@ -101,7 +101,7 @@ public ref struct FlatVerifier
     /// <summary>Comes back up from a table.</summary>
     public void LeaveTable() => _depth--;
 
-    /// <summary>Checks a field that stands inline: it is absent, or lies in its table and is aligned.</summary>
+    /// <summary>Checks an inline field: it must be absent, or aligned and within its table.</summary>
     /// <param name="table">The table it belongs to.</param>
     /// <param name="id">Its id in the schema.</param>
     /// <param name="size">Its length in bytes.</param>

@@ -7,8 +7,8 @@ using System.Text;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Writes a FlatBuffer front to back into the caller's span: a table first, what it refers to behind it, each offset
-/// patched when its target is placed. Generated code and codecs drive it; the same values always give the same bytes.
+/// Writes a FlatBuffer front to back into the caller's span. A table comes before its children, and each offset is
+/// patched once its target is written. The same values always give the same bytes.
 /// </summary>
 /// <remarks>
 /// Every byte written is defined (padding is zero). Nothing is allocated. A span that is too small ends in

@@ -3,10 +3,7 @@ using System.ComponentModel;
 
 namespace Egregore.Wire;
 
-/// <summary>
-/// The object form of a table that the generator wrote from a schema: rows, actions, messages that are not on a hot
-/// path.
-/// </summary>
+/// <summary>The object form of a generated table, for rows, arguments, and messages outside of hot paths.</summary>
 /// <typeparam name="TSelf">The record itself.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IFlatTable<TSelf>

@@ -27,7 +27,9 @@ public sealed record StepBudget
     /// </summary>
     public int TimeMsMax { get; init; } = 2_000;
 
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    /// <summary>
+    /// Returns the type's name. The compiler's version would add unused code to the browser's download.
+    /// </summary>
     public override string ToString() => nameof(StepBudget);
 
     /// <exception cref="ArgumentException">A limit is out of range.</exception>

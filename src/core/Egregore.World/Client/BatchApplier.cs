@@ -4,21 +4,18 @@ using Egregore.World.Journal;
 namespace Egregore.World.Client;
 
 /// <summary>
-/// Applies the Deltas of a batch as one: patches to the rows as they were before it, then all deletes, then all upserts
-/// and what the patches gave; a reset drops what the batch does not name. Several batches are applied one behind the
-/// other.
+/// Applies the deltas of a batch atomically. It first computes the patched rows from the old ones, and then applies
+/// resets, deletes, upserts and the patched rows, in that order. Several batches are applied in sequence.
 /// </summary>
 internal sealed class BatchApplier(Database db, int rowsMax, bool skipsSimulated)
 {
     private readonly List<(Table Table, object Row)> _patched = [];
 
-    /// <summary>
-    /// Tables with patches that do not fit the rows that are here; the rows of these patches are as before.
-    /// </summary>
+    /// <summary>The tables whose patches did not fit the cached rows. Those rows are unchanged.</summary>
     public HashSet<Table> Unread { get; } = [];
 
-    /// <summary>Applies Deltas, or leaves the tables as they were and says why.</summary>
-    /// <param name="deltas">Deltas that were verified; whole batches.</param>
+    /// <summary>Applies deltas. After a refusal, the tables are unchanged.</summary>
+    /// <param name="deltas">Verified deltas that form whole batches.</param>
     /// <param name="resetAll">Whether every table is reset.</param>
     public RefusalCode Apply(List<byte[]> deltas, bool resetAll)
     {
@@ -127,9 +124,7 @@ internal sealed class BatchApplier(Database db, int rowsMax, bool skipsSimulated
         }
     }
 
-    /// <summary>
-    /// Either all patches of a TableDelta fit, and give rows that its checksum knows, or none of them counts.
-    /// </summary>
+    /// <summary>A table's patches count only if all of them fit, and the resulting rows match the checksum.</summary>
     private void ReadPatches(Table table, TableDeltaView delta)
     {
         var first = _patched.Count;

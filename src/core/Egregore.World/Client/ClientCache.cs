@@ -6,13 +6,12 @@ using Egregore.World.Rollback;
 namespace Egregore.World.Client;
 
 /// <summary>
-/// A subscriber's rows: what the server sent, with pending predicted actions run on top. When something comes from the
-/// server, predictions are taken back, the rows are applied, and what is still pending is run again; only the net
-/// difference is told, so a prediction that was right makes no noise.
+/// A client's rows: the server's, with the predictions of pending calls on top. This is client-side prediction with
+/// server reconciliation. When a delta arrives, the cache undoes the predictions, applies the delta, and runs the
+/// pending calls again. Watchers get only the net change, so a correct prediction raises nothing.
 /// </summary>
 /// <remarks>
-/// Sans-I/O, also in a tab; one thread. Bytes from the server are verified all the same: what is not sound is refused
-/// with a reason.
+/// It does no I/O, and is not thread-safe. It verifies the server's bytes, and refuses malformed ones with a reason.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientCache
@@ -38,7 +37,7 @@ public sealed class ClientCache
     {
         _options = options ?? new ClientCacheOptions();
         _self = self;
-        Simulation = new Simulation(new Database(definition), TransactorOptions.DefaultLimits) { IsPrediction = true };
+        Simulation = new Simulation(new Database(definition)) { IsPrediction = true };
         Subscriptions = new ClientSubscriptions(Db);
         _statesThen = new Avatars(definition.Motion);
         foreach (var table in Db.Tables)
@@ -76,12 +75,12 @@ public sealed class ClientCache
     /// <summary>Longest arguments that the server takes, in bytes. A longer call is never sent.</summary>
     public int ArgumentBytesMax { get; set; } = int.MaxValue;
 
-    /// <summary>Actions without an answer, or whose rows have not come yet.</summary>
+    /// <summary>The calls whose answer or rows have not arrived yet.</summary>
     public int PendingCount => _pending.Count;
 
     /// <summary>
-    /// Tells how each action ended: its request number, its transaction (0: refused), code and reason. An action that
-    /// succeeded is told once its rows are in the tables, with its return value or else with
+    /// Reports the result of each call: its request number, its transaction (0 if refused), code and reason. A call
+    /// that succeeded is reported once its rows are in the tables, with its return value or else with
     /// <see cref="RefusalCode.ValueLost"/>.
     /// </summary>
     public Action<ActionResult>? Settled { get; set; }
@@ -118,8 +117,8 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Tells of each net change of a table's visible rows: null before is an insert, null after a delete. Called after
-    /// the cache is consistent.
+    /// Reports each net change of a table's rows, once the cache is consistent. The old row is null for an insert, and
+    /// the new row for a delete.
     /// </summary>
     public void Watch<TRow, TKey>(TableDefinition<TRow, TKey> table, Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
@@ -133,7 +132,9 @@ public sealed class ClientCache
 
     /// <summary>The same for a table whose types the caller does not know.</summary>
     /// <param name="table">One of the cache's definition.</param>
-    /// <param name="changed">Gets a row's bytes, and whether it is there: the last ones of a row that went.</param>
+    /// <param name="changed">
+    /// Gets a row's bytes, and whether it exists. For a deleted row, these are its last bytes.
+    /// </param>
     public void Watch(TableDefinition table, Action<byte[], bool> changed) => _watches[table.Ordinal].Add(changed);
 
     /// <summary>Whether a row is shown ahead of the server (or, deleted by a prediction, not shown any more).</summary>
@@ -159,13 +160,13 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Starts an action. A predicted one shows at once. <see cref="NextToSend"/> gives it when its turn has come.
+    /// Starts a reducer call. A predicted one shows at once. <see cref="NextToSend"/> returns it when it may be sent.
     /// </summary>
     /// <param name="reducer">Its name.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="worldTimeMs">The server's clock, as the client estimates it.</param>
     /// <param name="tick">The motion tick at whose start it should run; 0: the next one.</param>
-    /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> actions have no answer yet.</returns>
+    /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> calls have no answer yet.</returns>
     /// <exception cref="ArgumentException">No such reducer with these arguments.</exception>
     public ActionRequest? Act<TArgs>(string reducer, TArgs arguments, long worldTimeMs, uint tick = 0)
         where TArgs : class, IFlatTable<TArgs>
@@ -250,9 +251,9 @@ public sealed class ClientCache
         };
 
     /// <summary>
-    /// After a Welcome: what to send, in order. Subscriptions are asked for again; when they do not go on, the cache
-    /// waits for all first rows before it changes anything. Unanswered actions come from <see cref="NextToSend"/>
-    /// again. In another session the outcome of those that were sent is not known, and they are settled so.
+    /// Returns the messages to send after a welcome, in order. They repeat the subscriptions. If those were not
+    /// resumed, the cache waits for all their first rows before it changes. <see cref="NextToSend"/> returns the
+    /// unanswered calls again; in a new session, those that were sent end with an unknown outcome.
     /// </summary>
     /// <param name="sameSession">Welcome.session is the one the Hello named.</param>
     /// <param name="resumed">Welcome.resumed.</param>
@@ -272,7 +273,7 @@ public sealed class ClientCache
         }
         if (!resumed)
         {
-            // Another server may count its transactions otherwise: what was confirmed comes with all rows.
+            // Another server may number its transactions differently. Confirmed calls' rows come with the resync.
             _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
         }
         if (!sameSession)
@@ -301,10 +302,10 @@ public sealed class ClientCache
         }
     }
 
-    /// <summary>The oldest action that waits to be sent, which counts as sent from now on.</summary>
-    /// <param name="inFlightMax">Actions that may be sent and unanswered at once.</param>
-    /// <param name="rate">Each action takes one token.</param>
-    /// <param name="bytes">Each action takes a token for each byte of its arguments.</param>
+    /// <summary>Takes the oldest unsent call, and marks it as sent.</summary>
+    /// <param name="inFlightMax">Calls that may be sent and unanswered at once.</param>
+    /// <param name="rate">Each call takes one token.</param>
+    /// <param name="bytes">Each call takes a token for each byte of its arguments.</param>
     /// <param name="nowMs">The clock of both buckets.</param>
     /// <returns>Null: none waits, or it is too early.</returns>
     public ActionRequest? NextToSend(int inFlightMax, ref TokenBucket rate, ref TokenBucket bytes, long nowMs)
@@ -334,7 +335,7 @@ public sealed class ClientCache
         return null;
     }
 
-    /// <summary>Queues the actions without an answer once more. None runs twice.</summary>
+    /// <summary>Queues the unanswered calls again. None runs twice.</summary>
     public void SendAgain() => _pending.ForEach(static action => action.IsInFlight = false);
 
     /// <summary>Settles the calls whose arguments exceed <see cref="ArgumentBytesMax"/> as refused.</summary>
@@ -459,7 +460,7 @@ public sealed class ClientCache
         _batchBytes = 0;
         if (code == RefusalCode.None)
         {
-            // After a resync the server may stand earlier than the cache did (a damaged journal): what it says counts.
+            // After a resync, the server may be behind the cache, if its journal was damaged.
             Transaction = _resync ? transaction : Math.Max(Transaction, transaction);
             Subscriptions.OnApplied();
             _resync = false;

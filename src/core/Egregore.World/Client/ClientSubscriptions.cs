@@ -25,7 +25,7 @@ public sealed class ClientSubscriptions
     internal bool IsAwaited => _awaited.Count > 0;
 
     /// <summary>
-    /// Tables of which a patch did not fit the rows that are here; from then on the server sends their rows whole.
+    /// The number of tables for which a patch did not fit. The server sends their rows whole from then on.
     /// </summary>
     public int UnreadTables => _unread.Count;
 
@@ -60,8 +60,8 @@ public sealed class ClientSubscriptions
     }
 
     /// <summary>
-    /// Whether all rows of a subscription, as it was asked for last, are in the cache. Until then a missing row says
-    /// nothing.
+    /// Whether all rows of a subscription, as it was asked for last, are in the cache. Until then, a missing row may
+    /// still arrive.
     /// </summary>
     public bool IsComplete(uint subscription) =>
         !_unanswered.Contains(subscription) && _subscriptions.Exists(known => known.Id == subscription);

@@ -4,9 +4,9 @@ using Egregore.World.Journal;
 namespace Egregore.World.Feeds;
 
 /// <summary>
-/// Encodes TableDeltas once, so that the bytes can be copied into the messages of all who listen: FlatBuffer offsets
-/// are relative, so a TableDelta with all it refers to may stand at any multiple of 8. Emptied after each flush; grows
-/// to the largest flush.
+/// Encodes TableDeltas once, so that the bytes can be copied into every subscriber's message. FlatBuffers offsets are
+/// relative, so such a block may start at any multiple of 8. The buffer is emptied after each flush, and keeps its
+/// capacity.
 /// </summary>
 internal sealed class BlockArena(int blockBytesMax)
 {
@@ -66,8 +66,8 @@ internal sealed class BlockArena(int blockBytesMax)
     }
 
     /// <summary>
-    /// Encodes patches as one or more blocks. A patch is how many bytes of its key are those of the patch before (in
-    /// the block), how many others follow, these, and the RowPatch.
+    /// Encodes patches as one or more blocks. Each is <c>u8 length of the key's prefix shared with the previous patch |
+    /// u8 length of the rest | the rest | RowPatch</c>.
     /// </summary>
     public void EncodePatches(string name, ReadOnlySpan<Patch> patches, ReadOnlySpan<byte> arena, List<Block> blocks)
     {

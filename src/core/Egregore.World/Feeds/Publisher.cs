@@ -10,6 +10,9 @@ internal sealed class Publisher
     /// </summary>
     private const ulong SilentTransactionsMax = 4096;
 
+    /// <summary>A longer batch is sent as several messages, which the client applies as one.</summary>
+    private const int DeltaBytesMax = 48 * 1_024;
+
     private const int MessageHeaderBytes = 128;
 
     private readonly TransactorOptions _options;
@@ -25,7 +28,7 @@ internal sealed class Publisher
     {
         _options = options;
         _output = output;
-        _arena = new BlockArena(options.DeltaBytesMax - MessageHeaderBytes - 256);
+        _arena = new BlockArena(DeltaBytesMax - MessageHeaderBytes - 256);
         _recentFrom = transaction;
         _feeds = new TableFeed[database.Tables.Length];
         for (var i = 0; i < _feeds.Length; i++)
@@ -74,11 +77,6 @@ internal sealed class Publisher
         // Such rows change many times a second. A session that resumes gets all of them again.
         if (!feed.Definition.IsDurable)
         {
-            return;
-        }
-        if (_options.RecentChangesMax == 0)
-        {
-            _recentFrom = transaction;
             return;
         }
         _recent.Enqueue((transaction, change));
@@ -382,7 +380,7 @@ internal sealed class Publisher
             {
                 var block = session.Blocks[to];
                 var more = ((block.Length + 7) & ~7) + 4;
-                if (to > from && (size + more > _options.DeltaBytesMax || rows + block.Rows > 3000))
+                if (to > from && (size + more > DeltaBytesMax || rows + block.Rows > 3000))
                 {
                     break;
                 }

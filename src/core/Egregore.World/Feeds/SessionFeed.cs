@@ -9,7 +9,7 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
 
     public PeerId Viewer { get; } = viewer;
 
-    /// <summary>Whether its connection is there; nothing is sent to others.</summary>
+    /// <summary>Nothing is sent while it is false.</summary>
     public bool Connected { get; set; } = true;
 
     /// <summary>Whether its client runs a rollback room's simulation, and so emits the events of that itself.</summary>
@@ -19,13 +19,13 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     public Predicate<TableDefinition>? IsWithheld { get; set; }
 
     /// <summary>
-    /// An answer was sent since the last flush: the session is owed a Delta that says how far the rows are.
+    /// Whether a call was answered since the last flush. The session then needs a delta with the transaction number.
     /// </summary>
     public bool Answered { get; set; }
 
     /// <summary>
-    /// The transaction in which its player came. No rows are sent before it is durable, so that the first ones have
-    /// what the game did then.
+    /// The transaction of its player's join. No rows are sent before that is durable, so the first rows include its
+    /// changes.
     /// </summary>
     public ulong OpenedAt { get; set; }
 
@@ -33,17 +33,17 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     public ulong SentTransaction { get; set; }
 
     /// <summary>
-    /// The transaction at which what it is subscribed to last changed; resuming from there or before needs all rows.
+    /// The transaction at which its subscriptions last changed. A resume from then or earlier needs all rows.
     /// </summary>
     public ulong SubscribedTransaction { get; set; }
 
     /// <summary>
-    /// Resumed: what it missed is sent with the next flush, from this transaction on; null: it missed nothing.
+    /// After a resume, the last transaction that the client has. The next flush sends the rest. Otherwise null.
     /// </summary>
     public ulong? ResumeFrom { get; set; }
 
     /// <summary>
-    /// Resumed from before it was told that all rows of its subscriptions are there: it is told when it asks again.
+    /// Whether a repeated subscription needs an answer, because the client may have missed the first.
     /// </summary>
     public bool AnswersAgain { get; set; }
 
@@ -99,7 +99,7 @@ internal sealed record Subscription(uint Id, TableFeed Feed, object Filter, Cell
 /// <param name="Supersedes">Whether it replaced a different change, so that the client awaits an answer.</param>
 internal readonly record struct PendingSubscribe(uint Id, TableFeed Feed, object? Filter, bool Supersedes);
 
-/// <summary>A row's patch, and what it stands for, in the bytes of a feed.</summary>
+/// <summary>A row's patch, as slices of a feed's buffer.</summary>
 /// <param name="Key">The row's key.</param>
 /// <param name="Runs">A RowPatch; empty where there is none.</param>
 /// <param name="Row">The row as it becomes.</param>
@@ -112,6 +112,6 @@ internal readonly record struct Patch(
 /// <summary>An encoded TableDelta in the flush's arena.</summary>
 /// <param name="Offset">Where it begins; a multiple of 8.</param>
 /// <param name="Length">Bytes.</param>
-/// <param name="Table">Where in it the table stands.</param>
+/// <param name="Table">The table's offset within it.</param>
 /// <param name="Rows">Row tables in it.</param>
 internal readonly record struct Block(int Offset, int Length, int Table, int Rows);

@@ -3,7 +3,7 @@ using Egregore.Wire;
 namespace Egregore.World.Feeds;
 
 /// <summary>
-/// The feed of one table. Changes of a batch are coalesced by key (first before, last after). Shared tables are encoded
+/// The feed of one table. Changes of a batch are coalesced by key (first before, last after). Public tables are encoded
 /// once for each channel; tables with row-level visibility once for each viewer, and the rows a viewer was sent are
 /// kept.
 /// </summary>
@@ -125,14 +125,15 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
         _dirty.Clear();
     }
 
-    /// <summary>Encodes a channel at most twice: whole, and with patches; only what somebody listens for.</summary>
+    /// <summary>
+    /// Encodes a channel at most twice, as its subscribers need it: with whole rows, and with patches.
+    /// </summary>
     private void Publish(FlushContext context, Channel channel)
     {
         _blocks.Clear();
         _patchedBlocks.Clear();
-        for (var i = 0; i < channel.Count; i++)
+        foreach (var session in channel.Subscribers)
         {
-            var session = channel.Subscriber(i);
             if (!session.Connected || session.ResumeFrom is not null)
             {
                 continue;
@@ -454,7 +455,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
 
         public void Add(ChangeBatch batch, int entry, bool delete) => _slices.Add(Encode(batch, entry, delete));
 
-        /// <summary>Adds what differs in a row; false: it has to be sent whole.</summary>
+        /// <summary>Adds a row's patch. False if the row has to be sent whole.</summary>
         public bool TryAddPatch(ChangeBatch batch, int entry)
         {
             if (!_patchOf.TryGetValue(entry, out var patch))
@@ -520,7 +521,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
                 _bytes.AsSpan(row.Offset, row.Length),
                 runs
             );
-            // The row before is of no further use: the patch takes its place.
+            // The patch overwrites the old row, which is no longer needed.
             runs[..length].CopyTo(_bytes.AsSpan(before.Offset));
             _length = before.Offset + length;
             return new Patch(key, (before.Offset, length), row);

@@ -9,7 +9,7 @@ internal sealed class FlushContext(BlockArena arena, IReadOnlyList<RowChange> in
 {
     public BlockArena Arena { get; } = arena;
 
-    /// <summary>In order of execution. Undone in thought, they give the durable rows.</summary>
+    /// <summary>In the order of execution. The tables without these changes are the durable state.</summary>
     public IReadOnlyList<RowChange> InFlight { get; } = inFlight;
 
     /// <summary>The rows and cells that were read for single sessions, whether or not they were sent.</summary>
@@ -51,22 +51,22 @@ internal abstract class TableFeed
     /// <summary>Adds a durable change to the batch.</summary>
     public abstract void Record(in RowChange change);
 
-    /// <summary>The filter that a Subscribe asks for; null with a reason when it cannot be.</summary>
+    /// <summary>The filter of a request; null, with a reason, if it is invalid.</summary>
     public abstract object? ParseFilter(in SubscribeView request, out string reason);
 
     /// <summary>The filter for the rows in some cells. The table must have cells.</summary>
     public abstract object FilterOf(CellRange cells);
 
-    /// <summary>Begins to listen; first rows are asked for separately.</summary>
-    /// <param name="session">Who listens.</param>
-    /// <param name="filter">To what.</param>
-    /// <param name="other">What the same subscription listened to before; null: nothing.</param>
+    /// <summary>Adds a subscription. <see cref="Difference"/> sends its first rows.</summary>
+    /// <param name="session">The subscriber.</param>
+    /// <param name="filter">Its rows.</param>
+    /// <param name="other">The subscription's previous filter, or null.</param>
     public abstract void Listen(SessionFeed session, object filter, object? other);
 
-    /// <summary>Stops to listen.</summary>
-    /// <param name="session">Who listened.</param>
-    /// <param name="filter">To what.</param>
-    /// <param name="other">What the same subscription listens to from now on; null: nothing.</param>
+    /// <summary>Removes a subscription.</summary>
+    /// <param name="session">The subscriber.</param>
+    /// <param name="filter">Its rows.</param>
+    /// <param name="other">The subscription's next filter, or null.</param>
     public abstract void Unlisten(SessionFeed session, object filter, object? other);
 
     /// <summary>Encodes the batch and adds its blocks to the sessions.</summary>

@@ -3,9 +3,8 @@ using System.ComponentModel;
 namespace Egregore.World.Interest;
 
 /// <summary>
-/// How a game's motion state is packed for motion snapshots beyond its position: velocity, heading, flags, as small as
-/// the eye allows. The game's <see cref="IMotionRules"/> implements it too; where they do not, whole states travel
-/// (<see cref="UncompressedStates"/>).
+/// Quantizes the rest of a motion state for snapshots: velocity, heading and flags. A game's <see cref="IMotionRules"/>
+/// may implement it. Otherwise, snapshots carry whole states (<see cref="UncompressedStates"/>).
 /// </summary>
 /// <remarks>
 /// Pure, allocates nothing, the same on every host.
@@ -13,7 +12,7 @@ namespace Egregore.World.Interest;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateCompression
 {
-    /// <summary>Bytes of the packed part, behind handle and position; 0 to 64, constant.</summary>
+    /// <summary>The constant size of the packed part, 0 to 64 bytes.</summary>
     int LookBytes { get; }
 
     /// <summary>Packs what is not the position.</summary>
@@ -21,7 +20,7 @@ public interface IStateCompression
     /// <param name="look">Receives <see cref="LookBytes"/> bytes.</param>
     void Pack(ReadOnlySpan<byte> state, Span<byte> look);
 
-    /// <summary>Makes a state of a record. The bytes are a stranger's: any content gives some state.</summary>
+    /// <summary>Restores a state. The bytes are untrusted, and any content must give some state.</summary>
     /// <param name="position">Where the body is.</param>
     /// <param name="look">The packed part, <see cref="LookBytes"/> long.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>

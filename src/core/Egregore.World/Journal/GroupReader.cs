@@ -21,7 +21,7 @@ public sealed record JournalDamage(ulong Group, ulong Transaction, long Byte, st
 }
 
 /// <summary>
-/// Reads a group's records in order; stops with a <see cref="JournalDamage"/> at the first byte that is not as written.
+/// Reads a group's records in order; stops with a <see cref="JournalDamage"/> at the first corrupt byte.
 /// </summary>
 internal ref struct GroupReader
 {
@@ -35,7 +35,7 @@ internal ref struct GroupReader
     private ulong _next;
 
     /// <param name="bytes">As stored.</param>
-    /// <param name="number">The group that must stand here.</param>
+    /// <param name="number">The expected number.</param>
     /// <param name="firstTransaction">The earliest transaction that may come first. Some have no record.</param>
     /// <param name="previousHead">The head of the group before.</param>
     /// <exception cref="JournalStoreException">The group is intact, but in a newer format.</exception>
@@ -91,7 +91,7 @@ internal ref struct GroupReader
         }
     }
 
-    /// <summary>Null while everything read was as written.</summary>
+    /// <summary>Null while no damage has been found.</summary>
     public JournalDamage? Damage { get; private set; }
 
     /// <summary>The group's head, once everything was read without damage.</summary>
@@ -192,7 +192,7 @@ internal readonly ref struct RecordView
     public ReadOnlySpan<byte> Reads =>
         _body[(JournalFormat.BodyHeaderBytes + _body[1] + Arguments.Length)..(_statesAt - KeyBytesOf(_body))];
 
-    /// <summary>Whether the reducer asked where anybody is, and the journal kept what it was told.</summary>
+    /// <summary>Whether the record has the motion states that the reducer read.</summary>
     public bool HasStates => BinaryPrimitives.ReadUInt16LittleEndian(_body[2..]) != 0;
 
     /// <summary>Players' states as the reducer was given them.</summary>

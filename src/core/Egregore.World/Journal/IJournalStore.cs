@@ -7,7 +7,7 @@ namespace Egregore.World.Journal;
 /// and snapshots. Implementations know bytes only; the format is JournalFormat's.
 /// </summary>
 /// <remarks>
-/// Called by one thread at a time. After a failed call the store stays usable: the next call tries anew.
+/// Called by one thread at a time. After a failed call the store stays usable: the next call tries again.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJournalStore : IDisposable
@@ -16,7 +16,7 @@ public interface IJournalStore : IDisposable
     /// Appends a group; on return it survives a power cut. Numbers rise by one; a group left over from a failed append
     /// of the same number is replaced.
     /// </summary>
-    /// <exception cref="JournalStoreException">It is not kept (disk full, file gone); the store may be tried again,
+    /// <exception cref="JournalStoreException">It was not stored (disk full, file gone); the store may be tried again,
     /// unless <see cref="JournalStoreException.IsTaken"/>.</exception>
     void Append(ulong group, ReadOnlySpan<byte> bytes);
 
@@ -36,18 +36,13 @@ public interface IJournalStore : IDisposable
     /// </summary>
     void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom);
 
-    /// <summary>
-    /// Numbers of complete snapshots, newest first. A snapshot's number is the first group behind it.
-    /// </summary>
+    /// <summary>Numbers of complete snapshots, newest first. A snapshot's number is the first group after it.</summary>
     IReadOnlyList<ulong> Snapshots();
 
     /// <summary>Reads a snapshot's parts in order.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ReadSnapshot(ulong snapshot);
 
-    /// <summary>
-    /// Keeps the present content aside under another name and goes on empty; gives where it is kept. For a damaged
-    /// journal.
-    /// </summary>
+    /// <summary>Moves a damaged journal aside, and continues with an empty one. Returns where the old one is.</summary>
     string SetAside();
 }
 
@@ -55,7 +50,7 @@ public interface IJournalStore : IDisposable
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StoredGroup(ulong Group, ReadOnlyMemory<byte> Bytes);
 
-/// <summary>Storage said no: its message is one clear line for a person.</summary>
+/// <summary>A store has failed. The message is one line for the operator.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalStoreException : Exception
 {
@@ -74,12 +69,12 @@ public sealed class JournalStoreException : Exception
         Full = full;
     }
 
-    /// <summary>The file is not what was written.</summary>
+    /// <summary>Whether the stored bytes are corrupt.</summary>
     public bool Damaged { get; }
 
-    /// <summary>No space (disk or the journal's own bound).</summary>
+    /// <summary>Whether the disk is full, or the journal has reached its size limit.</summary>
     public bool Full { get; }
 
-    /// <summary>Another host has taken the world over, and nothing of this one's will be kept any more.</summary>
+    /// <summary>Another host has taken the world over, so nothing more will be stored for this one.</summary>
     public bool IsTaken { get; init; }
 }

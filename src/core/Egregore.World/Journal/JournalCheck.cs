@@ -13,7 +13,6 @@ public static class JournalCheck
         var loading = new WorldRecovery.Loading(
             WorldDefinition.Create("none", 1, _ => { }),
             store,
-            new TransactorOptions(),
             new RecoveryOptions { DropRemovedTables = true }
         );
         loading.Run();

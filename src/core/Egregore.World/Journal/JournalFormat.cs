@@ -66,9 +66,7 @@ public static class JournalFormat
     /// <summary>CRC-32C (Castagnoli), as in RFC 3720.</summary>
     public static uint Crc32C(ReadOnlySpan<byte> bytes) => ~CrcMore(CrcStart, bytes);
 
-    /// <summary>
-    /// Goes on with a CRC-32C that was begun with <see cref="CrcStart"/>; its complement is the checksum.
-    /// </summary>
+    /// <summary>Continues a CRC-32C that began with <see cref="CrcStart"/>; its complement is the checksum.</summary>
     internal static uint CrcMore(uint crc, ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length >= 8)
@@ -101,7 +99,7 @@ public static class JournalFormat
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RecordKind : byte
 {
-    /// <summary>A peer's action, or the host's own.</summary>
+    /// <summary>A reducer call by a player or by the host.</summary>
     Action = 1,
 
     /// <summary>A scheduled call that came due.</summary>
@@ -113,7 +111,7 @@ public enum RecordKind : byte
     /// <summary>A session ended.</summary>
     Disconnect = 4,
 
-    /// <summary>Rows that another zone told, land that came or went, or a note on them. No reducer ran.</summary>
+    /// <summary>Rows from a neighbouring zone, a region's handoff, or an ownership record. No reducer ran.</summary>
     Border = 5,
 
     /// <summary>A session and its player's rows left for another zone. No reducer ran.</summary>

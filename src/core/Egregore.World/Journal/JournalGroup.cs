@@ -195,7 +195,7 @@ public sealed class JournalGroup
     }
 }
 
-/// <summary>What a record says beside its changes.</summary>
+/// <summary>The fields of a record, without its changes.</summary>
 internal readonly ref struct TransactionRecord
 {
     public required RecordKind Kind { get; init; }
@@ -233,7 +233,7 @@ internal readonly ref struct TransactionRecord
 
     public required ReadOnlySpan<byte> Arguments { get; init; }
 
-    /// <summary>0: the reducer did not ask where anybody is; else one more than the states that it was given.</summary>
+    /// <summary>0 if the reducer read no motion state; otherwise one more than the number that it read.</summary>
     public int StatesAsked { get; init; }
 
     /// <summary>These, as <see cref="Avatars"/> writes them.</summary>

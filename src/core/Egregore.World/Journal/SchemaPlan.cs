@@ -8,7 +8,7 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum SchemaStepKind
 {
-    /// <summary>A table that the kept rows do not have; it begins empty.</summary>
+    /// <summary>A new table, which begins empty.</summary>
     AddTable,
 
     /// <summary>
@@ -51,7 +51,7 @@ public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text)
 }
 
 /// <summary>
-/// What lies between the rows kept and this version of the game: shown before it is applied, and never a wipe.
+/// The steps that take the stored rows to this version of the game. They can be previewed, and never erase a world.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
@@ -103,7 +103,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
                 return plan;
             }
             var recovery = new RecoveryOptions { DropRemovedTables = dropRemovedTables };
-            var loading = new WorldRecovery.Loading(definition, store, new TransactorOptions(), recovery);
+            var loading = new WorldRecovery.Loading(definition, store, recovery);
             loading.Run();
             return loading.Plan;
         }

@@ -108,8 +108,7 @@ public sealed class SnapshotJob
     }
 
     /// <summary>
-    /// Makes the rest and writes it, then lets the store drop what lies before the snapshot before this one (kept as a
-    /// reserve).
+    /// Writes all remaining parts. The store keeps the previous snapshot as a reserve, and drops everything older.
     /// </summary>
     public void WriteAll(IJournalStore store)
     {
@@ -168,7 +167,7 @@ public sealed class SnapshotJob
         }
     }
 
-    /// <summary>Goes on with the hash over all parts: SHA-256 of the chain so far and the part's own SHA-256.</summary>
+    /// <summary>Continues the hash over all parts: SHA-256 of the chain so far and the part's own SHA-256.</summary>
     internal static void Chain(Span<byte> chain, ReadOnlySpan<byte> part)
     {
         Span<byte> both = stackalloc byte[2 * JournalFormat.HashBytes];

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Journal;
 
-/// <summary>What stands in front of a snapshot's rows.</summary>
+/// <summary>A snapshot's first part: its position in the journal, and the schemas.</summary>
 internal sealed record SnapshotHeader(
     string Game,
     int GameVersion,
@@ -116,7 +116,7 @@ internal sealed record SnapshotHeader(
     }
 }
 
-/// <summary>Reads a snapshot into a database; the first part that is not as written makes all of it unusable.</summary>
+/// <summary>Reads a snapshot into a database; one corrupt part makes all of it unusable.</summary>
 internal static class SnapshotReader
 {
     /// <exception cref="JournalStoreException">The header is intact, but in a newer format.</exception>
@@ -206,7 +206,7 @@ internal static class SnapshotReader
 
     private static string ReadLayout(ref PartReader reader) => Encoding.UTF8.GetString(reader.Raw(reader.UInt32()));
 
-    /// <summary>Reads everything; gives null, or what is wrong.</summary>
+    /// <summary>Reads all parts. Returns what is wrong, or null.</summary>
     public static string? TryRead(
         IEnumerable<ReadOnlyMemory<byte>> parts,
         Func<SnapshotHeader, SnapshotTarget> begin,
@@ -297,7 +297,7 @@ internal static class SnapshotReader
         var count = reader.UInt32();
         for (uint i = 0; i < count && !reader.Failed; i++)
         {
-            target.Add(SessionState.Read(ref reader, target.ResultsPerSessionMax));
+            target.Add(SessionState.Read(ref reader));
         }
         return !reader.Failed && reader.IsEnd;
     }

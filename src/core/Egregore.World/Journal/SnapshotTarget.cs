@@ -12,12 +12,10 @@ internal sealed class SnapshotTarget
         WorldDefinition definition,
         IReadOnlyList<StoredTable> stored,
         bool dropRemovedTables,
-        int resultsPerSessionMax,
         WorldMigration? migration = null
     )
     {
         Db = new Database(definition);
-        ResultsPerSessionMax = resultsPerSessionMax;
         foreach (var table in migration?.Tables.Where(table => table.IsNeeded) ?? [])
         {
             Held.Add(table.Stored);
@@ -45,8 +43,6 @@ internal sealed class SnapshotTarget
 
     /// <summary>Rows that wait for a migration, which converts only their last state.</summary>
     public KeptTables Held { get; } = new();
-
-    public int ResultsPerSessionMax { get; }
 
     /// <summary>
     /// Why changes could not be applied, once for each table. Their checksums were right, so these are mismatches
@@ -125,15 +121,12 @@ internal sealed class SnapshotTarget
                 break;
             case RecordKind.Arrived:
                 var reader = new PartReader(record.Arguments);
-                Add(SessionState.Read(ref reader, ResultsPerSessionMax));
+                Add(SessionState.Read(ref reader));
                 break;
             case RecordKind.Action when record.Session != 0:
                 var session = Session(record.Session, record.Sender);
                 session.Request = Math.Max(session.Request, record.Request);
-                session.Remember(
-                    new Answer(record.Request, record.Transaction, RefusalCode.None, "", true),
-                    ResultsPerSessionMax
-                );
+                session.Remember(new Answer(record.Request, record.Transaction, RefusalCode.None, "", true));
                 break;
         }
     }

@@ -32,7 +32,7 @@ public sealed class Simulation
     /// <summary>The name of the reducer behind a game's <c>OnTick</c>.</summary>
     internal const string TickName = "$tick";
 
-    private readonly SimulationLimits _limits;
+    private readonly TransactorOptions? _server;
     private readonly IMotionRules? _motion;
     private readonly MotionClock _clock;
     private readonly byte[] _input;
@@ -40,9 +40,11 @@ public sealed class Simulation
     private Crossings? _crossings;
     private UndoLog? _undo;
 
-    internal Simulation(Database db, SimulationLimits limits)
+    /// <param name="db">The tables.</param>
+    /// <param name="server">Null on a client, which schedules no calls.</param>
+    internal Simulation(Database db, TransactorOptions? server = null)
     {
-        (Db, _limits, _motion) = (db, limits, db.Definition.Motion);
+        (Db, _server, _motion) = (db, server, db.Definition.Motion);
         Avatars = new Avatars(_motion);
         Context = new ReducerContext(db);
         _clock = new MotionClock(_motion?.TickRateHz ?? 1);
@@ -86,7 +88,7 @@ public sealed class Simulation
 
     internal ReducerContext Context { get; }
 
-    internal Timers Timers => field ??= new Timers(this, _limits.LoopCatchUpMsMax);
+    internal Timers Timers => field ??= new Timers(this, _server?.LoopCatchUpMsMax ?? 0);
 
     /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
     internal ReducerDefinition? TickRule => Db.Definition.FindReducer(TickName);
@@ -254,15 +256,14 @@ public sealed class Simulation
     internal ReadOnlyMemory<byte> Begin(in Invocation call)
     {
         Random?.BeginCall();
-        Db.Begin(_limits.Transaction);
+        Db.Begin();
         Context.Begin(
             call.Sender,
             WorldTimeMs,
             IsPrediction || IsReplica ? 0 : Transaction + 1,
             call.Seed,
-            _limits.ScheduledMax,
+            _server is null ? 0 : WorldLimits.ScheduledMax,
             call.Avatars ?? Avatars,
-            _limits.StatesAskedMax,
             IsPrediction || IsReplica
         );
         Context.BeginEvents();
@@ -300,11 +301,3 @@ public sealed class Simulation
     private void FireCrossings(long tick, ISimulationHost host) =>
         _crossings?.Fire(host, _clock.TimeOf(tick - 1) - LagMs, _clock.TimeOf(tick) - LagMs);
 }
-
-/// <summary>The bounds of a <see cref="Simulation"/>'s reducers; see <see cref="TransactorOptions"/>.</summary>
-internal readonly record struct SimulationLimits(
-    TransactionLimits Transaction,
-    int StatesAskedMax,
-    int ScheduledMax = 0,
-    int LoopCatchUpMsMax = 0
-);

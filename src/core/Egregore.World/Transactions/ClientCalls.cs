@@ -119,7 +119,7 @@ public sealed class ClientCalls
         {
             Value = outcome.Value,
         };
-        state.Remember(answer, _transactor.Options.ResultsPerSessionMax);
+        state.Remember(answer);
         if (group is not null)
         {
             group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
@@ -167,8 +167,8 @@ public sealed class ClientCalls
         arguments = null;
         if (reducer is null || reducer.IsInternal)
             return (RefusalCode.UnknownReducer, "no such reducer");
-        if (bytes.Length > _transactor.Options.ArgumentBytesMax)
-            return (RefusalCode.TooLarge, $"arguments take at most {_transactor.Options.ArgumentBytesMax} bytes");
+        if (bytes.Length > WorldLimits.ArgumentBytesMax)
+            return (RefusalCode.TooLarge, $"arguments take at most {WorldLimits.ArgumentBytesMax} bytes");
         if (_transactor.Journal.IsBehind)
             return (RefusalCode.Overloaded, "the journal does not keep up");
         arguments = reducer.ReadArguments(bytes);

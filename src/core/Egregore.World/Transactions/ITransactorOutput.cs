@@ -29,7 +29,7 @@ public interface ITransactorOutput
     /// <summary>A table's visibility rule threw: a bug of the game. The row is hidden from that viewer.</summary>
     void VisibilityFailed(string table, Exception exception) { }
 
-    /// <summary>What a reducer noted of a session's action, for the host's detectors.</summary>
+    /// <summary>A reducer's observation of a player, for the host's cheat detectors.</summary>
     /// <param name="session">Its number.</param>
     /// <param name="hitAfterMs">Of <see cref="ReducerContext.NoteHit"/>, or null.</param>
     /// <param name="couldKnow">Of <see cref="ReducerContext.NoteKnowledge"/>, or null.</param>

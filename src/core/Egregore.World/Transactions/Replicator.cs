@@ -119,8 +119,8 @@ public sealed class Replicator
             return (RefusalCode.None, "");
         }
         var table = feed.Definition;
-        if (view.Area && view.Radius > options.RadiusMax)
-            return (RefusalCode.TooLarge, $"an area's radius is at most {options.RadiusMax} cells");
+        if (view.Area && view.Radius > WorldLimits.RadiusMax)
+            return (RefusalCode.TooLarge, $"an area's radius is at most {WorldLimits.RadiusMax} cells");
         if (table.HasCells && !view.Area && view.Index.Length > 0 && _publisher.ViewOf is not null)
             return (RefusalCode.BadArguments, $"table {table.Name} has cells: subscribe to an area, not to an index");
         var isNew = session.Find(id) is null && !session.Pending.Exists(pending => pending.Id == id);

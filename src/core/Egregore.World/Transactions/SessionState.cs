@@ -21,7 +21,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     /// <summary>The largest request number taken.</summary>
     public uint Request { get; set; }
 
-    /// <summary>When its connection went, in milliseconds of world time; null: it is there.</summary>
+    /// <summary>The world time at which it lost its connection; null while it is connected.</summary>
     public long? DisconnectedMs { get; set; }
 
     /// <summary>Its end is being written.</summary>
@@ -35,7 +35,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     /// <summary>It has ended for good. Stays when its end could not be kept and is tried again.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>When its player came from another zone, in milliseconds of world time; null: not here.</summary>
+    /// <summary>The world time at which its player arrived from another zone; null if it joined here.</summary>
     public long? CameMs { get; set; }
 
     /// <summary>Limits the steps of its calls to one budget a second.</summary>
@@ -44,7 +44,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     private int AnswerCount => _answers.Count - _first;
 
     /// <summary>
-    /// Its player comes from another zone: the rows of all that was answered come in this transaction.
+    /// Its player has arrived from another zone, so this transaction has the rows of all answered calls.
     /// </summary>
     public void Came(ulong transaction, long nowMs)
     {
@@ -73,7 +73,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     }
 
     /// <summary>Reads a session as it was written, or something else where the reader fails.</summary>
-    public static SessionState Read(ref Journal.PartReader part, int resultsMax)
+    public static SessionState Read(ref Journal.PartReader part)
     {
         var id = part.UInt64();
         var peer = new PeerId(part.UInt64(), part.UInt64());
@@ -81,25 +81,22 @@ internal sealed class SessionState(ulong id, PeerId peer)
         var answers = part.UInt32();
         for (uint i = 0; i < answers && !part.Failed; i++)
         {
-            session.Remember(
-                new Answer(part.UInt32(), part.UInt64(), (RefusalCode)part.UInt16(), part.Text(), true),
-                resultsMax
-            );
+            session.Remember(new Answer(part.UInt32(), part.UInt64(), (RefusalCode)part.UInt16(), part.Text(), true));
         }
         return session;
     }
 
     public Answer? Find(uint request) => IndexOf(request) is >= 0 and var index ? _answers[index] : null;
 
-    public void Remember(in Answer answer, int max)
+    public void Remember(in Answer answer)
     {
         _answers.Add(answer);
-        if (AnswerCount > max)
+        if (AnswerCount > WorldLimits.AnswersMax)
         {
             // Releases its return value.
             _answers[_first++] = default;
         }
-        if (_first >= max)
+        if (_first >= WorldLimits.AnswersMax)
         {
             _answers.RemoveRange(0, _first);
             _first = 0;

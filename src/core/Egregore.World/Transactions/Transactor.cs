@@ -32,15 +32,14 @@ public sealed class Transactor
     /// <summary>A new, empty world. <see cref="WorldRecovery.Open"/> makes one from a journal.</summary>
     /// <exception cref="ArgumentException">Names an option that cannot work.</exception>
     public Transactor(WorldDefinition definition, TransactorOptions options, ITransactorOutput? output = null)
-        : this(new SnapshotTarget(definition, [], false, options.ResultsPerSessionMax), new(), options, output) { }
+        : this(new SnapshotTarget(definition, [], false), new(), options, output) { }
 
     internal Transactor(SnapshotTarget loaded, JournalPosition at, TransactorOptions options, ITransactorOutput? output)
     {
-        options.Validate();
         Options = options;
         _output = output ?? new NoOutput();
         _random = new SecretRandom(options.RandomSecret);
-        Simulation = new Simulation(loaded.Db, options.Limits)
+        Simulation = new Simulation(loaded.Db, options)
         {
             Random = _random,
             Transaction = at.Transaction,

@@ -3,10 +3,10 @@ using Egregore.Wire;
 
 namespace Egregore.World.Zones;
 
-/// <summary>What one zone tells a neighbour, for its players to see over the border.</summary>
-/// <param name="Cells">Cells that are told whole: rows that are not among the others are gone.</param>
+/// <summary>The rows and players near a border, which one zone replicates to its neighbour.</summary>
+/// <param name="Cells">Cells that are sent in full. The receiver deletes their other rows.</param>
 /// <param name="Rows">Rows with a cell, as the journal writes changes.</param>
-/// <param name="Players">Players who came into sight, changed or went.</param>
+/// <param name="Players">Players who have appeared, changed or left.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BorderNews(
     IReadOnlyList<Cell> Cells,

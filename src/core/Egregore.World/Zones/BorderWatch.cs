@@ -32,7 +32,7 @@ public sealed class BorderWatch
         Restart();
     }
 
-    /// <summary>Tells all of it again: the neighbour may have missed something.</summary>
+    /// <summary>Starts over with all rows, because the neighbour may have missed an update.</summary>
     public void Restart()
     {
         _mapVersion = _map.Version;
@@ -46,8 +46,8 @@ public sealed class BorderWatch
     }
 
     /// <summary>
-    /// The next news, about 256 KiB at most; null: there is none. What is told whole may be a moment ahead of the
-    /// journal; if that cannot be kept, all is told again.
+    /// The next update, of about 256 KiB at most; null if there is none. Full cells may be ahead of the journal. If
+    /// those changes are undone, everything is sent again.
     /// </summary>
     /// <param name="players">Players in the zone who can be seen from the neighbour.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)

@@ -84,7 +84,7 @@ public sealed class PlayerHandoffs
         _transactor.Advance(nowMs);
         var reader = new PartReader(handoff.Span);
         var broughtBy = reader.UInt32();
-        var state = SessionState.Read(ref reader, _transactor.Options.ResultsPerSessionMax);
+        var state = SessionState.Read(ref reader);
         if (reader.Failed)
             return new(RefusalCode.Malformed, "no parcel", 0);
         if (Moved.Find(state.Peer) is { } known && known.Number >= number)

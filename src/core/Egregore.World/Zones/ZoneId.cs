@@ -6,7 +6,7 @@ namespace Egregore.World.Zones;
 /// <summary>A square of one world, and the zone that is named after it. The default is the main world's.</summary>
 /// <param name="X">Counted in squares of its own size.</param>
 /// <param name="Z">The same.</param>
-/// <param name="Depth">0: a square of the game's grid; 1: a quarter of one; 2: a quarter of that.</param>
+/// <param name="Depth">0 for a square of the game's grid, 1 for a quadrant of one, and so on.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 {
@@ -25,7 +25,7 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
     /// <summary>One of its quadrants, 0 to 3.</summary>
     public ZoneId Quadrant(int index) => new((2 * X) + (index & 1), (2 * Z) + (index >> 1), Depth + 1);
 
-    /// <summary>Its name among worlds: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for a quarter of that.</summary>
+    /// <summary>Its world's name: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for one of its quadrants.</summary>
     public override string ToString() => $"{Prefix}{Part(X)}-{Part(Z)}{(Depth == 0 ? "" : "-" + Part(Depth))}";
 
     /// <summary>Whether a world's name is that of a zone.</summary>
@@ -59,19 +59,19 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 }
 
 /// <summary>Says which zone has a quadrant.</summary>
-/// <param name="Quadrant">The land.</param>
+/// <param name="Quadrant">The region.</param>
 /// <param name="Number">
 /// How often it has changed hands. Odd: it is a zone of its own. Even: its parent has it. The higher number is newer.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Ownership(ZoneId Quadrant, uint Number)
 {
-    /// <summary>The zone that has the land, or is to take it.</summary>
+    /// <summary>The zone that owns the region, or is about to.</summary>
     public ZoneId Holder => Number % 2 == 1 ? Quadrant : Quadrant.Parent;
 }
 
 /// <summary>A quadrant on its way between its own zone and its parent.</summary>
-/// <param name="Ownership">The land, and the number of this move.</param>
+/// <param name="Ownership">The region, and the number of this handoff.</param>
 /// <param name="Rows">Its rows and scheduled calls, and copies of the rows in sight of it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RegionHandoff(Ownership Ownership, ReadOnlyMemory<byte> Rows);

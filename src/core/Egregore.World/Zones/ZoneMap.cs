@@ -7,8 +7,8 @@ namespace Egregore.World.Zones;
 /// square (0, 0) is the world's.
 /// </summary>
 /// <remarks>
-/// Exact for the zone's own land, whose ownership records are in its journal. The rest is hearsay and may be old, but
-/// it always names a zone that knows better. The world's thread only.
+/// It is exact for the zone's own region, whose ownership records are in its journal. The rest comes from other zones
+/// and may be out of date, but always names a zone that knows more. For the world's thread only.
 /// </remarks>
 /// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
 /// <param name="here">The zone whose map this is.</param>
@@ -26,7 +26,10 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     /// <summary>Rises whenever a border moves.</summary>
     public long Version { get; private set; }
 
-    /// <summary>This zone's quadrants that are zones of their own.</summary>
+    /// <summary>
+    /// The quadrants that are worth splitting off, starting with the one that has closest to half of the players. Empty
+    /// if all players are in one smallest square, since no border could separate them.
+    /// </summary>
     public IEnumerable<ZoneId> SplitOff => QuadrantsOf(here).Where(IsZone);
 
     /// <summary>Whether a square is a zone of its own now. Those of the grid always are.</summary>
@@ -59,7 +62,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     }
 
     /// <summary>
-    /// How far a cell lies outside of a zone's land, in cells; 0: it is in it; the largest number: the zone has none.
+    /// A cell's distance from a zone's region, in cells: 0 inside, and the largest number if the zone has no region.
     /// </summary>
     public long Outside(ZoneId zone, Cell cell)
     {
@@ -86,7 +89,9 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     public IEnumerable<Cell> Strip(ZoneId other, int cells) =>
         LandOf(here).SelectMany(own => LandOf(other).SelectMany(next => Strip(own, next, cells))).Distinct();
 
-    /// <summary>The other zones with land at most so many cells from a cell; no more than a square's side.</summary>
+    /// <summary>
+    /// The other zones whose regions are within a distance of a cell. The distance is at most a square's side.
+    /// </summary>
     public IEnumerable<ZoneId> Near(Cell cell, int cells)
     {
         var middle = SquareOf(cell, 0);
@@ -156,7 +161,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         Version++;
     }
 
-    /// <summary>Takes an ownership record of other zones' land, if it is newer than the known one.</summary>
+    /// <summary>Applies an ownership record of another zone's region, if it is newer than the known one.</summary>
     internal void Hear(Ownership ownership)
     {
         if (ownership.Number <= _heard.GetValueOrDefault(ownership.Quadrant))

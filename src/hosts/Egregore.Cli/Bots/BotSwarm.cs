@@ -12,7 +12,7 @@ namespace Egregore.Cli.Bots;
 /// <param name="Side">Side of the square that they live in, in units of the game.</param>
 /// <param name="Seed">Of what they do.</param>
 /// <param name="Direct">They make direct links.</param>
-/// <param name="Rooms">They fill so many rooms, in turn; 0: the main world.</param>
+/// <param name="Rooms">The number of rooms that the bots fill, round-robin; 0 for the main world.</param>
 /// <param name="Kind">The name of the class that plays them; null: the default.</param>
 /// <param name="MotionClock">Maps the host's time to that of the first bot's motion; null: they are the same.</param>
 internal sealed record SwarmOptions(
@@ -26,7 +26,7 @@ internal sealed record SwarmOptions(
     Func<long, long>? MotionClock
 );
 
-/// <summary>Figures of the last second, all bots together.</summary>
+/// <summary>The metrics of all bots in the last second.</summary>
 internal sealed record SwarmMetrics(
     int Bots,
     int Live,

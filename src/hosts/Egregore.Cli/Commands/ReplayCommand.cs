@@ -10,8 +10,8 @@ using Egregore.World.Zones;
 namespace Egregore.Cli.Commands;
 
 /// <summary>
-/// <c>egregore replay</c>: runs a journal's actions again and compares what they do with what the journal says they
-/// did; or verifies the signed inputs of an incident.
+/// <c>egregore replay</c>: runs a journal's reducer calls again and compares their changes with the stored ones, or
+/// verifies the signed inputs of an incident.
 /// </summary>
 internal sealed class ReplayCommand : Command
 {
@@ -103,7 +103,7 @@ internal sealed class ReplayCommand : Command
         return report;
     }
 
-    /// <summary>The same check as truth's: the rules, and the player's own signature.</summary>
+    /// <summary>The server's own check of the evidence, including the player's signature.</summary>
     private static int Judge(string path, Game game)
     {
         if (WorldDefinition.Of(game).Motion is not { } rules)

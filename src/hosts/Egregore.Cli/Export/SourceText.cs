@@ -19,7 +19,7 @@ internal static class SourceText
     public static string Commas<T>(IEnumerable<T> items, Func<T, string> write) =>
         string.Join(", ", items.Select(write));
 
-    /// <summary>One item below the other, for a place in a template that is indented by so many spaces.</summary>
+    /// <summary>Joins items as lines, for a placeholder with this indentation.</summary>
     public static string Lines<T>(int indent, IEnumerable<T> items, Func<T, string> write) =>
         string.Join('\n', items.Select(write)).TrimEnd().ReplaceLineEndings("\n" + new string(' ', indent));
 

@@ -13,7 +13,7 @@ public static class ApiKeyed
     /// Answers only requests with an API key of that role (<c>Authorization: Bearer KEY</c>), and notes who asked. The
     /// key is looked at before a byte of the body is read: bodies are large, and strangers many.
     /// </summary>
-    /// <param name="endpoints">What is kept from others.</param>
+    /// <param name="endpoints">What the key protects, for the refusal.</param>
     /// <param name="role">What the key must be good for.</param>
     /// <param name="takesCookie">
     /// Whether a GET may carry the key in a cookie instead: for pages that are not ours, and cannot send the header.

@@ -6,15 +6,15 @@ namespace Egregore.Server.Access;
 
 /// <summary>One line of the audit log.</summary>
 /// <param name="At">When.</param>
-/// <param name="Who">The API key's name; null: somebody without a key.</param>
+/// <param name="Who">The API key's name; null for a request without a key.</param>
 /// <param name="From">The address.</param>
 /// <param name="What">What was asked for.</param>
 /// <param name="Allowed">Whether it was done.</param>
 internal sealed record AuditEntry(DateTimeOffset At, string? Who, string From, string What, bool Allowed);
 
 /// <summary>
-/// Who used which API key, and for what: <c>audit.jsonl</c> in the data folder. The same line is written once a minute.
-/// A full file becomes <c>audit.1.jsonl</c>, in place of the one before. Thread-safe.
+/// Records each use of an API key in <c>audit.jsonl</c> in the data folder. A repeated line is written once a minute. A
+/// full file replaces <c>audit.1.jsonl</c>. Thread-safe.
 /// </summary>
 internal sealed partial class AuditLog(ServerOptions options, TimeProvider time, ILogger<AuditLog> log)
 {

@@ -19,7 +19,7 @@ public sealed record TicketRequest(string PublicKey, string Challenge, string Si
 
 /// <summary>A ticket for one Hello.</summary>
 /// <param name="Ticket">Goes into the first message on <c>/ws</c> and nowhere else.</param>
-/// <param name="Expires">Milliseconds since the Unix epoch, truth's clock.</param>
+/// <param name="Expires">The server's clock, in milliseconds since the Unix epoch.</param>
 /// <param name="Peer">The peer's id: 32 hexadecimal digits.</param>
 public sealed record TicketResponse(string Ticket, long Expires, string Peer);
 

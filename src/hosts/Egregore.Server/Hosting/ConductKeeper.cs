@@ -15,7 +15,7 @@ internal sealed class ConductKeeper : IHostedService, IDisposable
             options.DataFolder,
             "players.db",
             "players' trust and penalties",
-            options.ReputationSaveSeconds,
+            everySeconds: 2,
             () => conduct.Version,
             conduct.Export,
             log

@@ -4,8 +4,7 @@ using Egregore.Authority.Loop;
 namespace Egregore.Server.Hosting;
 
 /// <summary>
-/// One thread for many: each seat gets a turn when it was woken, and when its time has come. A turn that takes long
-/// holds up the others.
+/// Runs many loops on one thread. A loop gets an iteration when it is woken or due. A long iteration delays the others.
 /// </summary>
 internal sealed class LoopThread : IScheduler, IDisposable
 {
@@ -83,7 +82,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
             _seats = [.. _seats.Where(other => other != seat)];
     }
 
-    /// <summary>A place on a thread.</summary>
+    /// <summary>One loop on the thread.</summary>
     /// <param name="thread">The thread.</param>
     /// <param name="turn">One turn. It must not throw; while it runs, the others wait.</param>
     /// <param name="waitMs">Milliseconds until a turn is due that nobody asked for; 0: now, -1: none is.</param>
@@ -97,21 +96,21 @@ internal sealed class LoopThread : IScheduler, IDisposable
         private TimeSpan _threadWorkedBefore = thread._worked;
         private long _measuredAt = Stopwatch.GetTimestamp();
 
-        /// <summary>Takes the seat; the first turn comes soon.</summary>
+        /// <summary>Starts the loop. Its first iteration follows soon.</summary>
         public void Join()
         {
             thread.Add(this);
             Wake();
         }
 
-        /// <summary>Asks for a turn. From any thread; does nothing once left.</summary>
+        /// <summary>Asks for an iteration. Any thread; ignored after the loop has left.</summary>
         public void Wake()
         {
             _woken = true;
             thread.Wake();
         }
 
-        /// <summary>No turn of it runs or begins any more. From any thread, also in a turn.</summary>
+        /// <summary>Ends the loop: no iteration begins afterwards. Any thread, also within an iteration.</summary>
         public void Leave()
         {
             lock (_turn)

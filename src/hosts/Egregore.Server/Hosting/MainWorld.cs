@@ -7,7 +7,7 @@ namespace Egregore.Server.Hosting;
 /// Starts and stops the main world with its application; where there are several nodes, when it is this one's to run.
 /// Stopping begins before the web server stops, so that it need not wait for sessions.
 /// </summary>
-/// <remarks>It starts once in the life of a process: one that loses it ends.</remarks>
+/// <remarks>It starts only once. A process that loses the main world ends.</remarks>
 internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifetime lifetime, INodes? nodes = null)
     : IHostedService
 {

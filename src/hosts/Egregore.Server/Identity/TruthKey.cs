@@ -5,8 +5,8 @@ using Egregore.Wire;
 namespace Egregore.Server.Identity;
 
 /// <summary>
-/// Truth's own key pair: receipts and snapshots of trust are signed with it. It is kept beside the journal, so that
-/// they can be verified after a restart. Nodes share one, in their database.
+/// The server's key pair, which signs receipts and reputation snapshots. It is stored beside the journal, so that
+/// signatures stay valid after a restart. The nodes of a cluster share one through their database.
 /// </summary>
 internal static class TruthKey
 {

@@ -65,7 +65,7 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
             call
         );
 
-    /// <summary>Players of each world in which somebody is.</summary>
+    /// <summary>The number of players in each world that has any.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>
         main.World?.Sessions.Peers is { Length: > 0 } players ? [(Main, players), .. rooms.Players()] : rooms.Players();
 
@@ -75,9 +75,7 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
     /// <summary>Whether this node ends: other nodes go on with its worlds.</summary>
     public bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
-    /// <summary>
-    /// Ends a world: its players are told, and its journal takes what is left. The main one ends with its node only.
-    /// </summary>
+    /// <summary>Stops a world gracefully. The main world stops only with its node.</summary>
     public void Stop(string world)
     {
         if (world != Main)

@@ -27,11 +27,7 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
             Bind(options, section, prefix, others);
         if (OptionBounds.Check(options, prefix) is not { } problem)
             return;
-        var entry = problem.Key is null ? null : section?.GetSection(problem.Key);
-        // A rule between two options can fail for the one that was left alone.
-        throw entry?.Exists() == false
-            ? Error($"{problem.Message}. That is its default: set {prefix}{problem.Key}", entry: null)
-            : Error(problem.Message, entry);
+        throw Error(problem.Message, problem.Key is null ? null : section?.GetSection(problem.Key));
     }
 
     private void Bind(object options, IConfiguration section, string prefix, string[] others)
@@ -156,6 +152,8 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
 
     private EgregoreEnvironmentException Unknown(IConfigurationSection entry, string prefix, string[] known)
     {
+        if (RemovedOptions.Explain(prefix, entry) is { } removal)
+            return Error(removal, entry);
         var message = $"{prefix}{entry.Key} is not an option";
         if (known.MinBy(name => Distance(name, entry.Key)) is { } nearest)
             message += $"; the nearest name is {prefix}{nearest}";

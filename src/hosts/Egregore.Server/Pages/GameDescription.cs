@@ -19,7 +19,7 @@ namespace Egregore.Server.Pages;
 /// <param name="Hash">Of these files: another one is another game.</param>
 /// <param name="Seed">The world's seed, as decimal text: it does not fit a JSON number.</param>
 /// <param name="TickRateHz">Movement ticks a second.</param>
-/// <param name="Flat">Whether places have x and y only.</param>
+/// <param name="Flat">Whether positions have only x and y.</param>
 /// <param name="Motion">How a player moves.</param>
 /// <param name="Tables">Those that players are sent rows of.</param>
 /// <param name="Reducers">Those that players may call.</param>
@@ -332,7 +332,7 @@ internal sealed record QueryDescription(
     ImmutableArray<FieldDescription> Result
 );
 
-/// <summary>A field of a row or an argument of a reducer; the id is its place in the FlatBuffer.</summary>
+/// <summary>A field of a row, or an argument of a reducer. The id is its FlatBuffers field id.</summary>
 internal sealed record FieldDescription(string Name, int Id, object Type, string? Default);
 
 internal sealed record EnumDescription(IReadOnlyDictionary<string, object> Enum, string Base);

@@ -69,7 +69,9 @@ internal sealed class GameFiles
         });
     }
 
-    /// <summary>Where .NET for the tab lies that has the game in it; null: the game is loaded by any game's.</summary>
+    /// <summary>
+    /// The folder of the .NET runtime that was trimmed for this game; null if browsers get the general one.
+    /// </summary>
     public string? TabFolder { get; }
 
     /// <summary>The description.</summary>

@@ -22,7 +22,7 @@ public static class PageTypes
         var world = WorldDefinition.Of(game);
         var motion = (IMotion)world.Motion!;
         var types = new GameTypes();
-        // Names and places that the engine keeps reach a page as players.
+        // The engine's tables of names and positions reach a page as players.
         var tables = world.Tables.Where(table => !table.IsHidden && RowOf(table).Assembly != typeof(Game).Assembly);
         var text = new StringBuilder();
         Interface("Tables", [.. tables.Select(table => DeclareTable(table, types))]);

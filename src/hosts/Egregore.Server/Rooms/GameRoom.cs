@@ -14,7 +14,7 @@ namespace Egregore.Server.Rooms;
 /// <param name="name">Its name, also its code.</param>
 /// <param name="address">Of the client that created it; empty: unknown.</param>
 /// <param name="waker">Starts its world.</param>
-/// <param name="usedMs">When somebody was in it last, where there is a journal; null: the room is new.</param>
+/// <param name="usedMs">When it last had a player; null for a new room without a journal.</param>
 /// <param name="nowMs">Now: from this time on, players can reach it.</param>
 internal sealed partial class GameRoom(string name, string address, RoomWaker waker, long? usedMs, long nowMs)
 {
@@ -89,7 +89,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Who they are.</summary>
     public PeerId[] Peers => Volatile.Read(ref _awake) is { } awake ? Seats?.Players ?? awake.Sessions.Peers : [];
 
-    /// <summary>Wakes it if need be, for somebody who will enter soon.</summary>
+    /// <summary>Wakes it if it sleeps, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
     public void Wake(long nowMs)
@@ -249,7 +249,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
-    /// <summary>The server stops: sessions are told, the journal takes what is left.</summary>
+    /// <summary>Stops the room gracefully, because the server stops.</summary>
     public void Stop()
     {
         lock (_gate)

@@ -9,7 +9,7 @@ using Egregore.World.Zones;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>Why there is no room for somebody who asks.</summary>
+/// <summary>Why a request for a room was refused.</summary>
 internal enum RoomRefusal : byte
 {
     None,
@@ -23,7 +23,7 @@ internal enum RoomRefusal : byte
     /// <summary>A room that only the server could have made, and did not.</summary>
     Unknown,
 
-    /// <summary>It has no place left.</summary>
+    /// <summary>It has no free seat.</summary>
     Full,
 
     /// <summary>The server has as many rooms as it may.</summary>
@@ -40,9 +40,9 @@ internal enum RoomRefusal : byte
 }
 
 /// <summary>
-/// All rooms of the server. A room is there from the moment that somebody asks for it, falls asleep when it has been
-/// empty for <see cref="ServerOptions.RoomSleepSeconds"/>, wakes when somebody enters, and is deleted when nobody came
-/// for the time that <see cref="RoomRetention"/> sets, or when a new room needs its slot.
+/// All rooms of the server. A room is created on the first request for it. It sleeps once it has been empty for
+/// <see cref="ServerOptions.RoomSleepSeconds"/>, and wakes when a player enters. It is deleted after the time that
+/// <see cref="RoomRetention"/> sets, or when a new room needs its slot.
 /// </summary>
 /// <remarks>
 /// The name says what a room is: <c>p-…</c> is private (found by its code alone), <c>m-…</c> was made by a match (and
@@ -126,7 +126,7 @@ internal sealed partial class GameRooms(
             Listing = seats?.Listing,
         };
 
-    /// <summary>Players of each room in which somebody is, private or not.</summary>
+    /// <summary>The number of players in each room that has any, including private rooms.</summary>
     public IReadOnlyList<(string Room, PeerId[] Players)> Players()
     {
         lock (_gate)
@@ -176,14 +176,14 @@ internal sealed partial class GameRooms(
         }
     }
 
-    /// <summary>The world of a room in which somebody is, private or not; else null.</summary>
+    /// <summary>The world of a public or private room that has players; otherwise null.</summary>
     public WorldAuthority? FindWorld(string name)
     {
         lock (_gate)
             return _rooms.GetValueOrDefault(name)?.World;
     }
 
-    /// <summary>Runs a room on this node, for somebody who will enter soon.</summary>
+    /// <summary>Runs a room on this node, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     public void Start(string name)
     {
@@ -197,7 +197,7 @@ internal sealed partial class GameRooms(
         room.Wake(NowMs);
     }
 
-    /// <summary>The world of a room that runs, which stays awake as if somebody had just left it; else null.</summary>
+    /// <summary>A running room's world, or null. The room stays awake as if a player had just left.</summary>
     public WorldAuthority? Visit(string name)
     {
         GameRoom? room;
@@ -301,7 +301,7 @@ internal sealed partial class GameRooms(
         }
     }
 
-    /// <summary>Whether a room's world runs, or somebody who asked for it may still come.</summary>
+    /// <summary>Whether a room's world runs, or a player who asked for it may still join.</summary>
     internal bool IsAwakeOrAsked(string name)
     {
         lock (_gate)

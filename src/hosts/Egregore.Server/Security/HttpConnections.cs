@@ -50,15 +50,15 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
         _proxies.KnownProxies.Contains(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)
         || _proxies.KnownIPNetworks.Any(network => network.Contains(address));
 
-    /// <summary>One connection's place: a feature of the connection, and so of its requests.</summary>
+    /// <summary>One connection's slot. It is a feature of the connection, so its requests can reach it.</summary>
     internal sealed class Place(HttpConnections owner, ConnectionContext connection)
     {
         private LinkedListNode<Place>? _node;
         private string _address = "";
 
         /// <summary>
-        /// Counts the connection for an address, and no longer for the one before. False: there is no place, and the
-        /// connection has ended.
+        /// Moves the connection to the quota of an address. If that has no free slot, closes the connection and returns
+        /// false.
         /// </summary>
         public bool Enter(string address)
         {
@@ -89,7 +89,8 @@ internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
         }
 
         /// <summary>
-        /// Gives the place back: the connection ended, or is a WebSocket or a search, which have their own bounds.
+        /// Frees the slot. The connection has ended, or has become a WebSocket or a search, which have their own
+        /// bounds.
         /// </summary>
         public void Leave()
         {

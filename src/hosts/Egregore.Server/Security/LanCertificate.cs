@@ -8,9 +8,8 @@ using Egregore.Storage.Sqlite;
 namespace Egregore.Server.Security;
 
 /// <summary>
-/// The certificate that the server makes for its own network, where nobody else would give it one. Browsers ask about
-/// it once; after that pages have what they only get over HTTPS. It is kept beside the journal, so that they ask no
-/// second time, and made anew a month before it ends.
+/// A self-signed certificate for the local network, which gives pages a secure context. Browsers warn about it once. It
+/// is stored beside the journal so that they do not warn again, and is renewed a month before it expires.
 /// </summary>
 internal sealed class LanCertificate(string folder, TimeProvider time) : IDisposable
 {

@@ -6,10 +6,9 @@ using Egregore.Wire;
 namespace Egregore.Server.Sockets;
 
 /// <summary>
-/// What waits to be sent on one connection: WebSocket frames, one behind the other in one pooled buffer, which
-/// <see cref="Flush"/> sends in one system call and gives back. While a send is under way more is collected; what would
-/// go over the bound is refused: the caller closes a consumer too slow for truth's messages, and drops those of other
-/// peers.
+/// One connection's send queue: WebSocket frames in a pooled buffer, which <see cref="Flush"/> sends in one system
+/// call. More frames collect while a send is in progress. A frame that would exceed the bound is refused; the caller
+/// then closes the connection if the message is the server's, and drops it if it is a peer's.
 /// </summary>
 /// <remarks>
 /// Thread-safe. Where the connection is a socket on a poll loop the flush writes to it without waiting: through
@@ -30,8 +29,9 @@ internal sealed class Outbox
     private int _sendingBytes;
     private bool _closed;
 
-    /// <param name="socket">The connection's socket when nothing stands between it and the pipe, or null. Nobody else
-    /// may send on it from now on.</param>
+    /// <param name="socket">
+    /// The connection's socket, or null if a layer such as TLS lies above it. Nothing else may send on it.
+    /// </param>
     /// <param name="output">The connection's pipe.</param>
     /// <param name="bytesMax">Bytes that may wait.</param>
     public Outbox(PollSocket? socket, PipeWriter output, int bytesMax)
@@ -48,8 +48,8 @@ internal sealed class Outbox
     public long MessagesSent { get; private set; }
 
     /// <summary>
-    /// Bytes of truth's own messages queued since the connection opened, framing included. What peers send is not among
-    /// them: else they could use up what the room may send to another player.
+    /// The bytes of the server's own messages queued so far, with framing. Relayed messages do not count, or a peer
+    /// could use up another player's budget.
     /// </summary>
     public long BytesQueued { get; private set; }
 
@@ -64,14 +64,13 @@ internal sealed class Outbox
     }
 
     /// <summary>
-    /// Queues one of truth's envelopes as one binary message. False: it does not fit (or the box is closed).
+    /// Queues one of the server's envelopes as a binary message. False if it does not fit, or the queue is closed.
     /// </summary>
     public bool TryAdd(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
         TryAdd(kind, sequence, payload, 0, default, default, 0, [], _bytesMax);
 
     /// <summary>
-    /// Queues another peer's envelope. Peers may fill a quarter of the bound, so that truth's messages always find
-    /// room.
+    /// Queues a relayed envelope. Those may fill a quarter of the bound, so the server's messages always fit.
     /// </summary>
     public bool TryRelay(
         Kind kind,
@@ -174,7 +173,7 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Takes nothing more and gives the buffer back.</summary>
+    /// <summary>Closes the queue, and returns its buffer to the pool.</summary>
     public void Close()
     {
         lock (_lock)

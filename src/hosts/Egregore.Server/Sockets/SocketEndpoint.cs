@@ -51,8 +51,8 @@ internal sealed class SocketEndpoint(
             return;
         }
 
-        // What is in the way of a socket comes before the question whether one was asked for: a page whose handshake
-        // failed is not told why, and asks once more with a plain GET.
+        // Refusals come before the check for an upgrade. A page cannot see why its handshake failed, so it asks again
+        // with a plain GET.
         var address = RateLimits.AddressOf(context);
         var place = application.ApplicationStopping.IsCancellationRequested ? SlotResult.Full : slots.TryTake(address);
         if (place == SlotResult.Full)

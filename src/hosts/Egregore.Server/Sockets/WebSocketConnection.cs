@@ -13,9 +13,8 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Egregore.Server.Sockets;
 
 /// <summary>
-/// One WebSocket: takes bytes from its poll loop, or from the transport's pipe where there is none (TLS, other systems
-/// than Linux), hands whole messages to its host, and owns the outbox. One thread at a time reads; frames are unmasked
-/// where they lie, and nothing is allocated for them.
+/// One WebSocket. It gets bytes from its poll loop, or from the transport's pipe with TLS and outside of Linux, and
+/// hands whole messages to its host. One thread at a time reads. Frames are unmasked in place, without allocation.
 /// </summary>
 internal sealed partial class WebSocketConnection : Connection, IPollHandler
 {
@@ -116,7 +115,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         }
     }
 
-    /// <summary>Nothing more will come.</summary>
+    /// <summary>The stream has ended.</summary>
     public void Ended() => _ended.TrySetResult();
 
     protected override bool TryQueue(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
@@ -210,8 +209,8 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
     }
 
     /// <summary>
-    /// Processes whole frames; what is left of one is held until the rest comes, in a buffer that grows with what came,
-    /// not with what was promised.
+    /// Processes the complete frames. An incomplete one waits in a buffer that grows with the bytes received, not with
+    /// the length that its header claims.
     /// </summary>
     private void Feed(Span<byte> data)
     {

@@ -6,6 +6,6 @@ internal interface IPollHandler
     /// <summary>Bytes came; the span is the loop's scratch and may be written over.</summary>
     void Received(Span<byte> data);
 
-    /// <summary>Nothing more will come: the peer closed, or the socket failed. Called once at most.</summary>
+    /// <summary>The peer has closed the socket, or it has failed. Called at most once.</summary>
     void Ended();
 }

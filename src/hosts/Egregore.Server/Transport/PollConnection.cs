@@ -62,7 +62,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     /// the pipe any more.
     /// </summary>
     /// <param name="handler">Who takes it.</param>
-    /// <param name="prompt">Whether it is read as soon as something comes, and not with a crowd's messages.</param>
+    /// <param name="prompt">Whether each message is read at once, instead of in a batch with other sockets.</param>
     public void TakeOver(IPollHandler handler, bool prompt) => Socket.HandOver(handler, prompt ? _loop : _patient, () =>
         {
             while (_input.Reader.TryRead(out var result) && !result.Buffer.IsEmpty)

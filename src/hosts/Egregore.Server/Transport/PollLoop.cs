@@ -7,9 +7,9 @@ using System.Runtime.InteropServices;
 namespace Egregore.Server.Transport;
 
 /// <summary>
-/// One thread that waits for many sockets (epoll, level-triggered) and reads each that is ready once a round, with one
-/// system call. Rounds that follow each other within a few milliseconds are a crowd's: then a patient loop waits as
-/// long for more, since waking up costs more than reading.
+/// One thread that waits for many sockets with level-triggered epoll, and reads each ready socket with one system call
+/// a round. When rounds follow each other within milliseconds, a batching loop sleeps between them, since a wake-up
+/// costs more than a read.
 /// </summary>
 /// <remarks>
 /// Why not .NET's own engine: for each message that costs an epoll event, a hand-over to the pool, whose threads spin
@@ -34,7 +34,7 @@ internal sealed partial class PollLoop : IDisposable
     private volatile bool _stop;
 
     /// <param name="name">Names its thread.</param>
-    /// <param name="patienceMs">So long a crowd's messages may wait for each other; 0: not at all.</param>
+    /// <param name="patienceMs">How long messages may wait to be batched; 0 turns batching off.</param>
     /// <param name="log">Takes faults.</param>
     /// <exception cref="Win32Exception">The system gives no epoll.</exception>
     public PollLoop(string name, int patienceMs, ILogger log)

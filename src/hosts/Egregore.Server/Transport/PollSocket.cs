@@ -4,16 +4,16 @@ using System.Runtime.InteropServices;
 namespace Egregore.Server.Transport;
 
 /// <summary>
-/// A connected socket on a <see cref="PollLoop"/>: its handler gets what comes; sending never waits, and
-/// <see cref="WritableAsync"/> says when to go on.
+/// A connected socket on a <see cref="PollLoop"/>. Its handler gets the received bytes. Sending never blocks, and
+/// <see cref="WritableAsync"/> waits until the socket takes more.
 /// </summary>
 /// <remarks>
 /// The .NET socket stays unregistered with .NET's own engine: no asynchronous operation of it may be used.
 /// </remarks>
 internal sealed class PollSocket
 {
-    // A hello, and the actions that waited for the welcome. On a patient loop, each would add up to 20 ms to the wait
-    // of a player who crosses a border.
+    // These are the hello, and the calls that waited for the welcome. Batching would add up to 20 ms to each of them
+    // while a player crosses a border.
     private const int ReadsBeforeMove = 3;
 
     private readonly Socket _socket;
@@ -92,7 +92,7 @@ internal sealed class PollSocket
     /// Hands the socket to another handler, on the loop's thread: <paramref name="before"/> runs there first, and
     /// nothing comes in between.
     /// </summary>
-    /// <param name="handler">Who takes what comes from then on.</param>
+    /// <param name="handler">The new handler.</param>
     /// <param name="to">The loop that reads it after the next few messages.</param>
     /// <param name="before">What is done first.</param>
     public void HandOver(IPollHandler handler, PollLoop to, Action before) =>

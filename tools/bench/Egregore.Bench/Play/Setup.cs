@@ -100,12 +100,7 @@ internal sealed record Setup(PlayPart Part)
         if (SnapshotHz is { } rateHz)
         {
             // As with `serve --full-rate`, each snapshot has every player in sight.
-            var crowd = options.Crowd with
-            {
-                Focus = options.Crowd.AttendedMax,
-                SmallCrowdBytesPerSecond = 65_536,
-                LargeCrowdBytesPerSecond = 65_536,
-            };
+            var crowd = options.Crowd with { Focus = options.Crowd.AttendedMax, BytesPerSecond = 65_536 };
             options = options with { DirectLinks = false, TickRateHz = rateHz, Crowd = crowd };
         }
 

@@ -221,8 +221,6 @@ public sealed class WorkArea : IBenchArea
                 PagesFolder = "",
                 BrowserFolder = "",
                 RequestUnitsPerSecond = 100_000_000,
-                ReplayCacheMax = 1_000_000,
-                TicketSeconds = 300,
                 HelloTimeoutMs = 60_000,
                 IdleSeconds = 3_600,
             },

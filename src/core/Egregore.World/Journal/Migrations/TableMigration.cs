@@ -117,7 +117,7 @@ internal sealed class TableMigration
 
     /// <summary>Returns a stored row as a row of the table, or null if the game's method deletes it.</summary>
     /// <exception cref="MigrationException">It cannot be converted.</exception>
-    public object? Convert(ReadOnlySpan<byte> bytes, Table table, int rowSizeBytesMax)
+    public object? Convert(ReadOnlySpan<byte> bytes, Table table)
     {
         if (_problem is not null)
         {
@@ -127,9 +127,9 @@ internal sealed class TableMigration
             ? RunHook(bytes, table.Database)
             : table.ReadRow(_converter is null ? bytes : _converter.Convert(bytes))
                 ?? throw new MigrationException(Table.Name, "a stored row does not fit the types of its fields");
-        if (row is not null && Converts && table.RowSizeMax(row) is var size && size > rowSizeBytesMax)
+        if (row is not null && Converts && table.RowSizeMax(row) is var size && size > WorldLimits.RowBytesMax)
         {
-            throw Failure(bytes, $"would take {size} bytes; the limit is {rowSizeBytesMax}");
+            throw Failure(bytes, $"would take {size} bytes; the limit is {WorldLimits.RowBytesMax}");
         }
         (Converted, Deleted) = row is null ? (Converted, Deleted + 1) : (Converted + 1, Deleted);
         return row;

@@ -9,7 +9,7 @@ namespace Egregore.World.Journal;
 /// </summary>
 internal sealed class WorldMigration
 {
-    private const int ParcelBytesMax = 60 * 1024;
+    private const int HandoffBytesMax = 60 * 1024;
 
     private readonly SnapshotHeader _stored;
     private readonly WorldDefinition _definition;
@@ -59,12 +59,12 @@ internal sealed class WorldMigration
     public TableMigration? Of(uint storedId) => Tables.Find(table => table.Stored.Id == storedId);
 
     /// <summary>Moves the rows that were held back into their tables, or adds to the target's misfits.</summary>
-    public void Apply(SnapshotTarget target, TransactorOptions options)
+    public void Apply(SnapshotTarget target)
     {
         var db = target.Db;
         foreach (var table in Tables.Where(table => table.IsNeeded))
         {
-            Try(() => Fill(table, target.Held.Find(table.Stored.Id)!, db.Find(table.Table.Id)!, options));
+            Try(() => Fill(table, target.Held.Find(table.Stored.Id)!, db.Find(table.Table.Id)!));
         }
         MoveKeyCounters(db);
         var calls = db.Table(_definition.Scheduled);
@@ -78,7 +78,7 @@ internal sealed class WorldMigration
         }
         if (_definition.Moved is not null && (IsNeeded || _calls.Count > 0))
         {
-            Try(() => ConvertHandoffs(db, options));
+            Try(() => ConvertHandoffs(db));
         }
 
         void Try(Action convert)
@@ -94,7 +94,7 @@ internal sealed class WorldMigration
         }
     }
 
-    private static void Fill(TableMigration migration, KeptTable held, Table table, TransactorOptions options)
+    private static void Fill(TableMigration migration, KeptTable held, Table table)
     {
         foreach (var (key, bytes) in held.Rows)
         {
@@ -106,7 +106,7 @@ internal sealed class WorldMigration
                     throw migration.Failure(bytes, "does not fit its key or the types of its fields");
                 }
             }
-            else if (migration.Convert(bytes, table, options.RowSizeBytesMax) is { } row)
+            else if (migration.Convert(bytes, table) is { } row)
             {
                 table.Put(row);
                 if (table.Count == count)
@@ -148,25 +148,25 @@ internal sealed class WorldMigration
     }
 
     /// <summary>Converts the rows of players and regions that have left this zone, and may not have arrived.</summary>
-    private void ConvertHandoffs(Database db, TransactorOptions options)
+    private void ConvertHandoffs(Database db)
     {
         var players = db.Table(_definition.Moved!);
         foreach (var player in players.Rows.Where(player => player.Parcel.Length > 0).ToArray())
         {
             var reader = new PartReader(player.Parcel.Span);
             reader.UInt32();
-            SessionState.Read(ref reader, options.ResultsPerSessionMax);
-            var parcel = new PartWriter();
-            parcel.Raw(player.Parcel.Span[..^reader.Left]);
-            ConvertRows(player.Parcel.Span[^reader.Left..], parcel, db, options);
-            if (parcel.Length > ParcelBytesMax)
+            SessionState.Read(ref reader);
+            var handoff = new PartWriter();
+            handoff.Raw(player.Parcel.Span[..^reader.Left]);
+            ConvertRows(player.Parcel.Span[^reader.Left..], handoff, db);
+            if (handoff.Length > HandoffBytesMax)
             {
                 throw new MigrationException(
                     "zones",
                     "the rows of a player between two zones would be too large. Run the old version until it arrives"
                 );
             }
-            ((Table)players).Put(player with { Parcel = parcel.Written });
+            ((Table)players).Put(player with { Parcel = handoff.Written });
         }
         var pieces = db.Table<LandPiece, long>();
         foreach (var region in pieces.Rows.ToArray().GroupBy(piece => piece.Quarter))
@@ -177,12 +177,12 @@ internal sealed class WorldMigration
                 stored.Raw(piece.Bytes.Span);
                 pieces.Drop(piece);
             }
-            ConvertRows(stored.Written.Span, converted, db, options);
+            ConvertRows(stored.Written.Span, converted, db);
             RegionTransfers.StorePieces(pieces, region.Key, converted.Written);
         }
     }
 
-    private void ConvertRows(ReadOnlySpan<byte> rows, PartWriter into, Database db, TransactorOptions options)
+    private void ConvertRows(ReadOnlySpan<byte> rows, PartWriter into, Database db)
     {
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())
@@ -201,7 +201,7 @@ internal sealed class WorldMigration
                 continue;
             }
             var table = db.Find(migration.Table.Id)!;
-            if (migration.Convert(changes.Row, table, options.RowSizeBytesMax) is { } row)
+            if (migration.Convert(changes.Row, table) is { } row)
             {
                 Zones.BorderWatch.Write(into, [(table, row is ScheduledCall call ? Convert(call) : row)]);
             }
