@@ -164,4 +164,4 @@
     - name: Measuring cheats
       href: internals/cheats.md
     - name: Decision records
-      href: decisions/0001-three-layers.md
+      href: decisions/README.md

@@ -1,5 +1,5 @@
 // A validator: names of characters that fit over a head. It shows how a game or a player adds one
-// (docs/content-kernels.md).
+// (docs/guides/content-kernels.md).
 import { CHARACTER, field, follow, get, letters, NOTHING, root, wrong } from '../lib/thing';
 export { alloc } from '../lib/thing';
 

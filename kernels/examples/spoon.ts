@@ -1,4 +1,4 @@
-// A generator: spoons. It shows how a game or a player adds one (docs/content-kernels.md).
+// A generator: spoons. It shows how a game or a player adds one (docs/guides/content-kernels.md).
 import { get, ITEM, made, make, NOTHING, root, set, setText } from '../lib/thing';
 export { alloc } from '../lib/thing';
 

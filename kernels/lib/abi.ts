@@ -1,5 +1,5 @@
-// Kernel ABI v1 (docs/kernels.md): the host writes a task's bytes where `alloc` says and calls `run`; the answer is
-// (pointer << 32) | length, or -n, which refuses the input.
+// Kernel ABI v1 (docs/guides/kernels.md): the host writes a task's bytes where `alloc` says and calls `run`; the answer
+// is (pointer << 32) | length, or -n, which refuses the input.
 
 /** The input is not of the kernel's layout, or over its bounds. */
 export const MALFORMED: i64 = -1;

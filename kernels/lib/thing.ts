@@ -1,5 +1,5 @@
-// Things that players make, read and written in a kernel (docs/content-kernels.md). They are FlatBuffers: a table has
-// its fields by number, in the order of src/modules/Egregore.Content/content.fbs.
+// Things that players make, read and written in a kernel (docs/guides/content-kernels.md). They are FlatBuffers: a
+// table has its fields by number, in the order of src/modules/Egregore.Content/content.fbs.
 import { answer, room } from './abi';
 export { alloc } from './abi';
 
