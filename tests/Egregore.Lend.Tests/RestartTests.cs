@@ -71,10 +71,9 @@ public sealed class RestartTests
         byte[] bytes;
         using (var store = new SqliteValueStore(Path.Combine(server.DataPath, "work.db")))
             bytes = store.Read()!;
-        var read = new WorkCoordinator(new WorkOptions(), new Silent(), 1);
-        Assert.Null(read.ImportStanding(bytes, 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1_000));
-        Assert.Equal(0, read.Ledger.Accounts.Sum(account => account.Balance));
-        var balance = read.StandingOf(PeerId.FromPublicKey(honestKey.PublicKey.Span), 1)!.Balance;
+        var credits = new WorkCredits();
+        Assert.Null(StandingFile.Read(bytes, new(new(), credits, new Random(1), _ => { }), credits, 1, unixUs: 0));
+        var balance = credits.BalanceOf(PeerId.FromPublicKey(honestKey.PublicKey.Span));
         Assert.True(balance > 0, "it was paid");
 
         await server.RestartAsync();
@@ -127,22 +126,5 @@ public sealed class RestartTests
             }
         );
         Assert.True(reply.IsSuccessStatusCode, await reply.Content.ReadAsStringAsync());
-    }
-
-    private sealed class Silent : IWorkSink
-    {
-        public void Assign(HelperId helper, in Assignment assignment) { }
-
-        public void Cancel(HelperId helper, ulong lease) { }
-
-        public void Receipt(HelperId helper, in Receipt receipt) { }
-
-        public void StandingChanged(HelperId helper) { }
-
-        public void RunHere(in LocalRun run) { }
-
-        public void Settled(in Settlement settlement) { }
-
-        public void Posted(in Egregore.Work.Credits.LedgerLine line) { }
     }
 }

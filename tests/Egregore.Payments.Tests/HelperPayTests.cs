@@ -4,7 +4,6 @@ using Egregore.Payments.Tests.Support;
 using Egregore.Server.Seams;
 using Egregore.Wire;
 using Egregore.Work;
-using Egregore.Work.Credits;
 
 namespace Egregore.Payments.Tests;
 
@@ -12,19 +11,21 @@ public sealed class HelperPayTests : PaymentTest, IHelperPayroll
 {
     private const long WorkPerCredit = 54_000_000_000;
 
+    private readonly WorkCredits _credits = new();
     private bool _losesAnswer;
 
     [Fact]
     public async Task A_helper_gets_its_receipt_only_when_its_earnings_are_stored()
     {
         using var batches = NewBatches();
-        batches.Add(new(1, 0, AccountId.Operator, AccountId.Of(Bob), 3 * WorkPerCredit, default, 0), Rig.Clock.NowMs);
+        batches.TryPay(new(Bob, default, 3 * WorkPerCredit, default, 0), 0);
+        Assert.False(batches.TrySpend(Bob, 1, 0), "what goes to a wallet must not buy tasks as well");
         batches.Withhold(null!, new Receipt(7, default, WorkVerdict.Accepted, 0, 3 * WorkPerCredit, null));
         _losesAnswer = true;
-        Assert.Empty(await batches.StoreAsync(Rig.Clock.NowMs));
+        Assert.Empty(await batches.StoreAsync());
         _losesAnswer = false;
-        Assert.Equal(7ul, Assert.Single(await batches.StoreAsync(Rig.Clock.NowMs)).Receipt.Lease);
-        Assert.Empty(await batches.StoreAsync(Rig.Clock.NowMs));
+        Assert.Equal(7ul, Assert.Single(await batches.StoreAsync()).Receipt.Lease);
+        Assert.Empty(await batches.StoreAsync());
         await Node.Payroll.CollectAsync(Bob, Bob);
         await AssertHasAsync(Bob, granted: 3);
     }
@@ -33,13 +34,13 @@ public sealed class HelperPayTests : PaymentTest, IHelperPayroll
     public async Task Old_balances_are_carried_over_once_as_granted_credit()
     {
         await RestartAsync(Rig.Options with { HelperGrants = false });
-        var (folder, old) = (Directory.CreateTempSubdirectory("egregore-work-"), new Ledger(8, 8));
+        var folder = Directory.CreateTempSubdirectory("egregore-work-");
         for (var start = 0; start < 2; start++)
         {
-            old.TryTransfer(AccountId.Operator, AccountId.Of(Bob), 5 * WorkPerCredit, 0, out _);
+            _credits.TryPay(new(Bob, default, 5 * WorkPerCredit, default, 0), 0);
             using var batches = NewBatches();
-            batches.CarryOver(folder.FullName, old);
-            await batches.StoreAsync(Rig.Clock.NowMs);
+            batches.CarryOver(folder.FullName);
+            await batches.StoreAsync();
             await Node.Payroll.CollectAsync(Bob, Bob);
         }
         folder.Delete(recursive: true);
@@ -66,5 +67,6 @@ public sealed class HelperPayTests : PaymentTest, IHelperPayroll
     async Task<bool> IHelperPayroll.TryRecordAsync(IReadOnlyList<EarningsReceipt> batch) =>
         await Node.Payroll.TryRecordAsync(batch) && !_losesAnswer;
 
-    private EarningsBatches NewBatches() => new(this, EcdsaP256.FromPrivateKey(Rig.Key.ExportPrivateKey()), 8);
+    private EarningsBatches NewBatches() =>
+        new(this, EcdsaP256.FromPrivateKey(Rig.Key.ExportPrivateKey()), _credits, () => Rig.Clock.NowMs);
 }

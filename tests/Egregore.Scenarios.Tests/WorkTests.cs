@@ -74,7 +74,7 @@ public sealed class WorkTests
             WorkSettings.TryParse(settings.ToCommandLine().Split(' ')[3..], out var parsed, out var error),
             error
         );
-        Assert.Equal(settings with { Options = parsed.Options }, parsed);
+        Assert.Equal(settings, parsed);
     }
 
     [Theory]

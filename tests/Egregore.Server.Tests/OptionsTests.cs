@@ -81,7 +81,7 @@ public sealed class OptionsTests
     [InlineData("World=", "World has 0 characters; it must have 1 to 64")]
     [InlineData("Photos=false", "Photos is a section; set one of its options, such as Photos:Enabled")]
     [InlineData("ZoneLoad:CalmPercent=41", "ZoneLoad:CalmPercent is 41; it must be 1 to 40")]
-    [InlineData("Helpers:Coordinator:BanUs=0", "Helpers:Coordinator:BanUs is 0; it must be at least 1")]
+    [InlineData("Helpers:Coordinator:SendFuel=-1", "Helpers:Coordinator:SendFuel is -1; it must be at least 0")]
     [InlineData("Helpers:Coordinator:LocalRunsMax=65", "Helpers:Coordinator:LocalRunsMax is 65; it must be 0 to 64")]
     [InlineData("Helpers:Sandbox:RunTimeMax=60", "Helpers:Sandbox:RunTimeMax is 60.00:00:00; it must be 00:00:00.001")]
     [InlineData($"TurnSecrets={Secret}", "TurnSecrets is not an option; the nearest name is TurnSecret")]

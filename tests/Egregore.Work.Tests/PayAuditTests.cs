@@ -2,36 +2,29 @@ using Egregore.Wire;
 
 namespace Egregore.Work.Tests;
 
-/// <summary>Two helpers that confirm whatever the other one says.</summary>
+/// <summary>Two helpers that confirm whatever the other one says, in a game with payments.</summary>
 public sealed class PayAuditTests
 {
-    private const ulong Fuel = 100_500;
     private const long Price = 100;
 
-    private static readonly WorkOptions NoOtherAudits = new()
-    {
-        TruthAuditPermille = 0,
-        AgreementCheckPermille = 0,
-        RingerPermille = 0,
-        PayBatchUs = 10_000_000,
-    };
+    private static readonly WorkOptions Options = new() { PayBatchUs = 10_000_000 };
 
     [Fact]
     public void True_results_are_paid_in_full_and_by_the_player_once_also_after_the_helper_has_left()
     {
-        var bench = Pair(NoOtherAudits);
+        var rig = Rig.WithPayments(Options);
+        var leaver = rig.Join(1);
+        rig.Join(2);
         for (var i = 0; i < 5; i++)
-            Run(bench);
-        bench.Coordinator.Leave(bench.Assigned[0].Helper, bench.Now);
-        Wait(bench, seconds: 9);
-        Assert.Empty(bench.Receipts);
-        Wait(bench, seconds: 1);
-        Assert.Equal((10 * Price, 5 * Price), (Paid(bench), PaidByPlayer(bench)));
-        Assert.Equal(
-            bench.Lines.DistinctBy(line => (line.To, line.Payer)).Count(),
-            bench.Coordinator.Counters.LocalAudits
-        );
-        Assert.Equal(5 * Price, bench.Receipts.Sum(one => one.Receipt.Credits));
+            Run(rig);
+        rig.Leave(leaver);
+        Wait(rig, seconds: 9);
+        Assert.Empty(rig.Receipts);
+
+        Wait(rig, seconds: 1);
+        Assert.Equal((10 * Price, 5 * Price), (Paid(rig), PaidByPlayer(rig)));
+        Assert.Equal(rig.Payments.DistinctBy(one => (one.Helper, one.Payer)).Count(), rig.Work.Counters.ServerAudits);
+        Assert.Equal(5 * Price, rig.Receipts.Sum(receipt => receipt.Credits));
     }
 
     [Theory]
@@ -46,12 +39,12 @@ public sealed class PayAuditTests
             .Range(1, 400)
             .Average(seed =>
             {
-                var bench = Pair(NoOtherAudits, (ulong)seed);
+                var rig = Pair(Options, seed);
                 for (var i = 0; i < 8; i++)
-                    Run(bench, i < lies ? factor * Fuel : Fuel, i < lies && isInvented ? [1] : null);
-                Wait(bench, seconds: 10);
-                Assert.Equal(16, bench.Receipts.Count);
-                return Paid(bench) / (2.0 * Price);
+                    Run(rig, i < lies ? factor * Rig.Fuel : Rig.Fuel, i < lies && isInvented ? [1] : null);
+                Wait(rig, seconds: 10);
+                Assert.Equal(16, rig.Receipts.Count);
+                return Paid(rig) / (2.0 * Price);
             });
         Assert.InRange(results, 0.85 * (8 - lies), 1.1 * (8 - lies));
     }
@@ -60,170 +53,168 @@ public sealed class PayAuditTests
     [InlineData(WorkFault.Trapped, 1)]
     [InlineData(WorkFault.Missing, 0)]
     [InlineData(WorkFault.TooLate, 0)]
-    public void An_audit_that_fails_pays_nothing_and_only_a_trap_counts_against_the_helper(WorkFault fault, int wrong)
+    public void An_audit_that_fails_pays_nothing_and_only_a_trap_counts_against_the_helper(WorkFault fault, long wrong)
     {
-        var bench = Pair(NoOtherAudits with { PayBatchSize = 1 });
-        Run(bench);
-        bench.Advance(1_000);
-        bench.Coordinator.FailLocal(Assert.Single(bench.Locals).Token, fault, bench.Now);
-        Assert.Equal((0, wrong), (Paid(bench), bench.Coordinator.Counters.Wrong));
-        Assert.NotEqual(WorkVerdict.Accepted, Assert.Single(bench.Receipts).Receipt.Verdict);
+        var rig = Pair(Options);
+        Run(rig);
+        rig.Advance(10_000_000, stepUs: 1_000_000);
+        rig.Complete(Assert.Single(rig.Runs), fault);
+        Assert.Equal((0, wrong), (Paid(rig), rig.Work.Counters.Wrong));
+        Assert.NotEqual(WorkVerdict.Accepted, Assert.Single(rig.Receipts).Verdict);
+    }
+
+    [Fact]
+    public void A_full_batch_is_audited_at_once()
+    {
+        var rig = Rig.WithPayments(Options);
+        rig.Join(1);
+        rig.Train(tasks: 10);
+        for (var i = 0; i < Payouts.BatchSize; i++)
+            Run(rig);
+        Assert.Equal(0, PaidByPlayer(rig));
+        Wait(rig, seconds: 1);
+        Assert.Equal(Payouts.BatchSize * Price, PaidByPlayer(rig));
     }
 
     [Fact]
     public void Unpaid_results_that_fill_the_memory_stop_new_tasks_until_they_are_audited()
     {
-        var bench = Pair(
-            NoOtherAudits with
-            {
-                BytesMax = 1 << 20,
-                PayBatchSize = 65_536,
-                WindowUs = 0,
-                PlayerFuelMax = long.MaxValue,
-            }
-        );
-        var taken = Enumerable.Range(0, 10_000).TakeWhile(_ => Run(bench).Taken).Count();
-        Assert.InRange(taken, 4_000, 8_192);
-        Wait(bench, seconds: 1);
-        Assert.True(Run(bench).Taken);
+        var rig = Pair(Options);
+        var task = Rig.Task() with { Input = new byte[1 << 20], FuelExpected = Rig.Fuel };
+        var taken = Enumerable.Range(10, 300).TakeWhile(payer => Submit(payer)).Count();
+        Assert.InRange(taken, 250, 260);
+        rig.CompleteRuns();
+        Assert.True(rig.Submit(task).Taken);
+
+        bool Submit(int payer)
+        {
+            var isTaken = rig.Submit(task with { Payer = Rig.Peer(payer) }).Taken;
+            rig.AnswerAll([1], Rig.Fuel);
+            rig.Advance(600_000, stepUs: 600_000);
+            return isTaken;
+        }
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public void Overstated_fuel_does_not_use_up_the_asking_players_allowance(int localRuns)
+    public void Overstated_fuel_does_not_use_up_the_asking_players_allowance(int runs)
     {
-        var bench = Pair(NoOtherAudits with { LocalRunsMax = localRuns, PlayerFuelMax = 2 * (long)Fuel, SendFuel = 0 });
-        Run(bench, fuel: 10_000_000);
-        Assert.Equal(Math.Min(1, localRuns), bench.Coordinator.Counters.Wrong);
-        Assert.True(Run(bench).Taken);
+        var rig = Pair(
+            Options with
+            {
+                LocalRunsMax = runs,
+                PlayerFuelPerSecond = 2 * (long)Rig.Fuel / 50,
+                SendFuel = 0,
+            }
+        );
+        Run(rig, fuel: 10_000_000);
+        Assert.Equal(Math.Min(1, runs), rig.Work.Counters.Wrong);
+        Assert.True(Run(rig).Taken);
     }
 
     [Fact]
     public void Claims_do_not_raise_the_estimate_of_later_tasks()
     {
-        var bench = Pair(NoOtherAudits);
-        Run(bench, fuel: 4_000_000, expected: 0);
-        Assert.Equal(0, bench.Coordinator.Counters.Wrong);
-        Run(bench, fuel: 4_000_001, expected: 0);
-        Assert.Equal(1, bench.Coordinator.Counters.Wrong);
+        var rig = Pair(Options);
+        Run(rig, fuel: 4_000_000, expected: 0);
+        Assert.Equal(0, rig.Work.Counters.Wrong);
+        Run(rig, fuel: 4_000_001, expected: 0);
+        Assert.Equal(1, rig.Work.Counters.Wrong);
     }
 
     [Fact]
     public void True_results_for_an_accomplice_hide_no_lie_to_another_player()
     {
-        var bench = Pair(NoOtherAudits);
+        var rig = Pair(Options);
         for (var i = 0; i < 100; i++)
-            Run(bench, payer: 8);
-        Run(bench, fuel: 2 * Fuel);
-        Wait(bench, seconds: 12);
-        Assert.True(Paid(bench) >= 100 * Price);
-        Assert.Equal(0, PaidByPlayer(bench));
+            Run(rig, payer: 8);
+        Run(rig, fuel: 2 * Rig.Fuel);
+        Wait(rig, seconds: 12);
+        Assert.True(Paid(rig) >= 100 * Price);
+        Assert.Equal(0, PaidByPlayer(rig));
     }
 
     [Fact]
     public void A_flood_of_urgent_runs_delays_pay_by_one_more_period()
     {
-        var bench = Pair(NoOtherAudits);
-        Run(bench);
+        var rig = Pair(Options);
+        Run(rig);
         for (var second = 0; second < 25; second++)
         {
-            Assert.True(second >= 20 || Paid(bench) == 0);
+            Assert.True(second >= 20 || Paid(rig) == 0);
             for (var i = 0; i < 4; i++)
-                bench.Submit(deadlineUs: bench.Now + 50_000_000, fuelExpected: 1, isLocalIfCheaper: true);
-            bench.Advance(1_000_000, stepUs: 1_000_000);
-            bench.AnswerLocal(bench.Locals[second]);
+                rig.Submit(Rig.Task() with { DeadlineMs = 50_000, FuelExpected = 1, IsLocalIfCheaper = true });
+            rig.Advance(1_000_000, stepUs: 1_000_000);
+            rig.Complete(rig.Runs[second]);
         }
-        Assert.Equal(2 * Price, Paid(bench));
-    }
 
-    [Fact]
-    public void Work_that_was_paid_into_a_wallet_buys_no_tasks_as_well()
-    {
-        var bench = Pair(NoOtherAudits with { PlayerFuelMax = 1, PlayerFuelPerSecond = 0, SendFuel = 0 });
-        Run(bench, payer: 1);
-        Wait(bench, seconds: 10);
-        Assert.Equal(2 * Price, Paid(bench));
-        Assert.Equal(SubmitStatus.NoCredit, Run(bench, payer: 1).Status);
+        Assert.Equal(2 * Price, Paid(rig));
     }
 
     [Fact]
     public void A_host_that_stops_can_finish_the_audits()
     {
-        var bench = Pair(NoOtherAudits);
-        Run(bench);
-        Assert.False(bench.Coordinator.FinishPayAudits(bench.Now));
-        Wait(bench, seconds: 0);
-        Assert.True(bench.Coordinator.FinishPayAudits(bench.Now));
-        Assert.Equal(2 * Price, Paid(bench));
+        var rig = Pair(Options);
+        Run(rig);
+        Assert.False(rig.Work.FinishPayAudits(rig.Now));
+        rig.CompleteRuns();
+        Assert.True(rig.Work.FinishPayAudits(rig.Now));
+        Assert.Equal(2 * Price, Paid(rig));
     }
 
     [Fact]
     public void The_holders_of_a_block_do_not_shut_a_newcomer_out()
     {
-        var bench = Pair(NoOtherAudits);
-        bench.Coordinator.AddBlock("grid"u8, out var block);
-        Work();
-        var newcomer = bench.Join(3);
-        Work();
-        Assert.InRange(bench.Assigned.Count(one => one.Helper == newcomer), 20, 100);
+        var rig = Pair(Options);
+        Work(null);
+        Assert.InRange(Work(rig.Join(3)), 20, 100);
 
-        void Work()
+        int Work(Rig.Helper? counted)
         {
-            bench.Assigned.Clear();
             for (int i = 0, answered = 0; i < 200; i++)
             {
-                bench.Coordinator.Submit(
-                    new()
-                    {
-                        Kernel = bench.Kernel,
-                        World = new(Bench.World),
-                        Shared = block,
-                        Input = "hello"u8,
-                    },
-                    bench.Now
-                );
-                bench.Advance(10_000);
-                while (answered < bench.Assigned.Count)
-                    bench.Answer(bench.Assigned[answered++]);
+                rig.Submit(Rig.Task() with { Shared = Rig.Block([1, 2]) });
+                rig.Advance(10_000);
+                while (answered < rig.Assigned.Count)
+                    rig.Answer(rig.Assigned[answered++]);
             }
+
+            var tasks = rig.Assigned.Count(sent => sent.Helper == counted);
+            rig.Assigned.Clear();
+            return tasks;
         }
     }
 
-    private static long PaidByPlayer(Bench bench) =>
-        bench.Lines.Where(line => line.Payer == Bench.Peer(9)).Sum(line => line.Amount);
+    private static long Paid(Rig rig) => rig.Payments.Sum(payment => payment.Amount);
 
-    private static Bench Pair(WorkOptions options, ulong seed = 1)
+    private static long PaidByPlayer(Rig rig) =>
+        rig.Payments.Where(one => one.Payer == Rig.Peer(9)).Sum(one => one.Amount);
+
+    private static Rig Pair(WorkOptions options, int seed = 1)
     {
-        var bench = new Bench(options, seed, auditsPay: true);
-        bench.Join(1);
-        bench.Join(2);
-        return bench;
+        var rig = Rig.WithPayments(options, seed);
+        rig.JoinMany(2);
+        return rig;
     }
 
-    private static long Paid(Bench bench) => bench.Lines.Sum(line => line.Amount);
-
     private static SubmitResult Run(
-        Bench bench,
-        ulong fuel = Fuel,
+        Rig rig,
+        ulong fuel = Rig.Fuel,
         byte[]? output = null,
-        ulong expected = Fuel,
+        ulong expected = Rig.Fuel,
         int payer = 9
     )
     {
-        bench.Assigned.Clear();
-        var submitted = bench.Submit(fuelExpected: expected, payer: Bench.Peer(payer));
-        for (var i = 0; i < bench.Assigned.Count; i++)
-            bench.Answer(bench.Assigned[i], output, fuel);
-        Wait(bench, seconds: 0);
+        var submitted = rig.Submit(Rig.Task() with { FuelExpected = expected, Payer = Rig.Peer(payer) });
+        rig.AnswerAll(output, fuel);
+        rig.CompleteRuns();
         return submitted;
     }
 
-    private static void Wait(Bench bench, int seconds)
+    private static void Wait(Rig rig, int seconds)
     {
-        bench.Advance(seconds * 1_000_000L, stepUs: 1_000_000);
-        for (var i = 0; i < bench.Locals.Count; i++)
-            bench.AnswerLocal(bench.Locals[i]);
-        bench.Locals.Clear();
+        rig.Advance(seconds * 1_000_000L, stepUs: 1_000_000);
+        rig.CompleteRuns();
     }
 }

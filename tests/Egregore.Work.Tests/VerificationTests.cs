@@ -5,281 +5,270 @@ namespace Egregore.Work.Tests;
 public sealed class VerificationTests
 {
     [Fact]
-    public void More_than_three_wrong_answers_ban_for_an_hour_and_give_the_leases_back()
+    public void The_fourth_wrong_result_bans_for_an_hour_and_reassigns_the_helpers_tasks()
     {
-        var bench = new Bench(new WorkOptions { TruthAuditPermille = 1_000 });
-        var liar = bench.Join(1, credits: 20);
+        var rig = new Rig(roll: Rig.ServerAudits);
+        var liar = rig.Join(1, slots: 20);
         for (var i = 0; i < 4; i++)
         {
-            bench.Submit($"t{i}");
-            bench.Answer(bench.Assigned[^1], [66], park: 0);
+            rig.Submit();
+            rig.AnswerAll([66]);
             if (i == 3)
-                bench.Submit("in its hands");
-            bench.AnswerLocal(bench.Locals[^1]);
-            Assert.Equal(i == 3 ? 3_600_000_000 : 0, bench.Coordinator.StandingOf(liar, bench.Now)!.BannedUs);
+                rig.Submit("leased");
+            rig.CompleteRuns();
+            Assert.Equal(i == 3 ? 3_600_000u : 0, rig.Standing(1).BannedMs);
         }
 
-        Assert.Equal(1, bench.Coordinator.Counters.Bans);
-        Assert.Equal(bench.Assigned[^1].Lease, Assert.Single(bench.Cancelled).Lease);
-        Assert.Contains(liar, bench.Standings);
-        var honest = bench.Join(2);
-        Assert.Equal(honest, bench.Assigned[^1].Helper);
-        Assert.Equal("in its hands"u8.ToArray(), bench.Assigned[^1].Input);
+        Assert.Equal((1L, 4), (rig.Work.Counters.Bans, liar.Standings));
+        Assert.Equal(rig.Assigned[0].Task.Lease, Assert.Single(rig.Cancelled));
+        Assert.Equal((rig.Join(2), "leased"), (rig.Assigned[1].Helper, rig.Assigned[1].Input));
     }
 
     [Fact]
-    public void Without_truth_a_third_copy_decides()
+    public void Without_the_server_a_third_copy_decides()
     {
-        var bench = new Bench(new WorkOptions { LocalRunsMax = 0 });
-        for (var i = 1; i <= 3; i++)
-            bench.Join(i);
-        bench.Submit();
-        bench.Answer(bench.Assigned[0], [13]);
-        bench.Answer(bench.Assigned[1]);
-        Assert.Equal(3, bench.Assigned.Count);
-        bench.Answer(bench.Assigned[2]);
+        var rig = new Rig(Rig.NoServer);
+        rig.JoinMany(3);
+        rig.Submit();
+        rig.Answer(rig.Assigned[0], [13]);
+        rig.Answer(rig.Assigned[1]);
+        rig.Answer(rig.Assigned[2]);
         Assert.Equal(
             (TaskOutcome.RolledBack, VerifiedBy.Replication),
-            (bench.Settlements[1].Outcome, bench.Settlements[1].By)
+            (rig.Settlements[1].Outcome, rig.Settlements[1].By)
         );
-        Assert.Equal(Bench.Right("hello"u8), bench.Settlements[1].Output);
-        Assert.Equal(1, bench.Coordinator.Counters.Wrong);
+        Assert.Equal(Rig.Right(), rig.Settlements[1].Output.ToArray());
+        Assert.Equal(1, rig.Work.Counters.Wrong);
     }
 
     [Fact]
-    public void Nobody_decides_when_all_answers_differ()
+    public void A_task_fails_if_all_results_differ()
     {
-        var bench = new Bench(new WorkOptions { LocalRunsMax = 0 });
-        for (var i = 1; i <= 3; i++)
-            bench.Join(i);
-        bench.Submit();
+        var rig = new Rig(Rig.NoServer);
+        rig.JoinMany(3);
+        rig.Submit();
         for (byte i = 0; i < 3; i++)
-            bench.Answer(bench.Assigned[i], [i]);
-        bench.Advance(1_100_000);
-        Assert.Equal(
-            (TaskOutcome.Failed, TaskFailure.Undecided),
-            (bench.Settlements[1].Outcome, bench.Settlements[1].Failure)
-        );
-        Assert.Empty(bench.Lines);
+            rig.Answer(rig.Assigned[i], [i]);
+        rig.Advance(1_000_000);
+        Assert.Equal(TaskFailure.Undecided, rig.Settlements[1].Failure);
+        Assert.Empty(rig.Payments);
     }
 
     [Fact]
-    public void A_helper_caught_has_its_open_results_looked_at_and_rolled_back_within_a_second()
+    public void The_server_recomputes_some_agreements_and_catches_colluders()
     {
-        var bench = new Bench(
-            new WorkOptions
+        var rig = new Rig(roll: Rig.HelperAudits);
+        rig.JoinMany(2);
+        rig.Submit();
+        rig.Answer(rig.Assigned[0], [13]);
+        rig.Roll = 0.09;
+        rig.Answer(rig.Assigned[1], [13]);
+        rig.Complete(Assert.Single(rig.Runs));
+        Assert.Equal((TaskOutcome.RolledBack, 2L), (rig.Settlements[1].Outcome, rig.Work.Counters.Wrong));
+    }
+
+    [Fact]
+    public void When_a_helper_is_caught_its_recent_unsampled_results_are_rolled_back()
+    {
+        var rig = new Rig(roll: Rig.HelperAudits);
+        rig.Join(1, slots: 60);
+        rig.Train();
+        for (var i = 0; i < 10; i++)
+        {
+            rig.Roll = i == 9 ? 0.01 : Rig.HelperAudits;
+            rig.Submit($"lie{i}");
+            rig.AnswerAll([7]);
+            rig.Advance(80_000);
+        }
+
+        // The first four were final after 500 ms.
+        rig.CompleteRuns();
+        Assert.Equal(4, rig.Settlements.Count(settled => settled.Outcome == TaskOutcome.Confirmed));
+        Assert.Equal(6, rig.Settlements.Count(settled => settled.Outcome == TaskOutcome.RolledBack));
+    }
+
+    [Fact]
+    public void A_critical_result_fails_if_the_server_cannot_verify_it()
+    {
+        var rig = new Rig(Rig.NoServer, kind: VerificationClass.Critical);
+        rig.JoinMany(4);
+        rig.Submit();
+        rig.AnswerAll();
+        rig.Advance(1_000_000);
+        Assert.Equal(TaskFailure.Undecided, Assert.Single(rig.Settlements).Failure);
+    }
+
+    [Fact]
+    public void With_a_quorum_a_critical_result_needs_so_many_helpers_that_agree()
+    {
+        var rig = new Rig(Rig.NoServer with { CriticalQuorum = 3 }, kind: VerificationClass.Critical);
+        rig.JoinMany(5);
+        rig.Submit();
+        rig.Answer(rig.Assigned[0]);
+        rig.Answer(rig.Assigned[1]);
+        Assert.Equal((3, 0), (rig.Assigned.Count, rig.Settlements.Count));
+        rig.Answer(rig.Assigned[2]);
+        var settled = Assert.Single(rig.Settlements);
+        Assert.Equal((TaskOutcome.Verified, VerifiedBy.Replication), (settled.Outcome, settled.By));
+        Assert.Equal(Rig.Right(), settled.Output.ToArray());
+    }
+
+    [Theory]
+    [InlineData(WorkFault.Trapped, TaskFailure.KernelRefused, 0)]
+    [InlineData(WorkFault.None, TaskFailure.None, 1)]
+    public void The_server_judges_a_reported_trap(WorkFault onServer, TaskFailure failure, long wrong)
+    {
+        var rig = new Rig();
+        rig.Join(1);
+        rig.Submit();
+        rig.Fail(rig.Assigned[0], WorkFault.Trapped);
+        rig.Complete(Assert.Single(rig.Runs), onServer);
+        Assert.Equal((failure, wrong), (Assert.Single(rig.Settlements).Failure, rig.Work.Counters.Wrong));
+    }
+
+    [Fact]
+    public void A_run_on_the_server_ends_once()
+    {
+        var rig = new Rig();
+        rig.Submit();
+        rig.Advance(40_000);
+        rig.Complete(rig.Runs[0]);
+        rig.Complete(rig.Runs[0], WorkFault.Trapped);
+        Assert.Equal(TaskOutcome.Verified, Assert.Single(rig.Settlements).Outcome);
+    }
+
+    [Fact]
+    public void If_the_servers_run_fails_helpers_make_the_audit()
+    {
+        var rig = new Rig(roll: Rig.ServerAudits);
+        rig.JoinMany(2);
+        rig.Submit();
+        rig.Answer(rig.Assigned[0]);
+        rig.Complete(Assert.Single(rig.Runs), WorkFault.Internal);
+        rig.Answer(rig.Assigned[1]);
+        Assert.Equal(
+            (TaskOutcome.Confirmed, VerifiedBy.Replication),
+            (rig.Settlements[1].Outcome, rig.Settlements[1].By)
+        );
+    }
+
+    [Fact]
+    public void A_ringer_looks_like_any_task_is_paid_like_one_and_catches_a_lie()
+    {
+        var rig = new Rig(roll: Rig.EverySample);
+        var first = rig.Join(1);
+        rig.Submit("known");
+        rig.AnswerAll();
+        rig.CompleteRuns();
+        rig.Submit("never the same twice");
+        Assert.Single(rig.Assigned);
+        rig.Park(first, new WorkPark { Paused = true });
+
+        foreach (
+            var (number, output, verdict) in new[]
             {
-                TruthAuditPermille = 1_000,
-                NewChecks = 1,
-                SamplePerDistrust = 0,
-                RingerPermille = 0,
-                LocalRunsMax = 4,
-            },
-            seed: 3
-        );
-        bench.Join(1, credits: 60);
-        bench.Submit();
-        bench.Answer(bench.Assigned[0]);
-        bench.AnswerLocal(bench.Locals[0]);
-        bench.Settlements.Clear();
-        bench.Locals.Clear();
-        // Lies until one is sampled; those before it within the window are open still.
-        var lies = 0;
-        while (bench.Locals.Count == 0)
-        {
-            bench.Submit($"lie{lies}", tag: (ulong)++lies);
-            bench.Answer(bench.Assigned[^1], [7]);
-            bench.Now += 5_000;
-        }
-
-        Assert.True(lies > 1);
-        var at = 0;
-        while (at < bench.Locals.Count)
-        {
-            bench.AnswerLocal(bench.Locals[at++]);
-            bench.Now += 2_000;
-        }
-
-        var rolledBack = bench.Settlements.Where(s => s.Outcome == TaskOutcome.RolledBack).ToArray();
-        Assert.Equal(Math.Min(lies, 100), rolledBack.Length);
-        foreach (var settled in rolledBack)
-        {
-            var shown = bench.Settlements.First(s => s.Tag == settled.Tag && s.Outcome == TaskOutcome.Provisional);
-            Assert.InRange(settled.AtUs - shown.AtUs, 0, 1_000_000);
-        }
-    }
-
-    [Fact]
-    public void A_critical_result_without_truth_fails_rather_than_pass()
-    {
-        var bench = new Bench(new WorkOptions { LocalRunsMax = 0 }, kind: VerificationClass.Critical);
-        for (var i = 1; i <= 4; i++)
-            bench.Join(i);
-        bench.Submit();
-        bench.Answer(bench.Assigned[0]);
-        bench.Advance(1_100_000);
-        Assert.Equal(TaskFailure.Undecided, bench.Settlements[^1].Failure);
-        Assert.DoesNotContain(bench.Settlements, s => s.Outcome == TaskOutcome.Verified);
-    }
-
-    [Fact]
-    public void A_critical_result_by_quorum_needs_so_many_that_agree()
-    {
-        var bench = new Bench(
-            new WorkOptions { LocalRunsMax = 0, CriticalQuorum = 3 },
-            kind: VerificationClass.Critical
-        );
-        for (var i = 1; i <= 5; i++)
-            bench.Join(i);
-        bench.Submit();
-        Assert.Equal(3, bench.Assigned.Count);
-        bench.Answer(bench.Assigned[0]);
-        bench.Answer(bench.Assigned[1]);
-        Assert.Single(bench.Settlements);
-        bench.Answer(bench.Assigned[2]);
-        Assert.Equal(
-            (TaskOutcome.Verified, VerifiedBy.Replication),
-            (bench.Settlements[1].Outcome, bench.Settlements[1].By)
-        );
-        Assert.Equal(Bench.Right("hello"u8), bench.Settlements[1].Output);
-    }
-
-    [Fact]
-    public void A_trap_is_an_answer_that_truth_judges()
-    {
-        var bench = new Bench();
-        bench.Join(1, credits: 1);
-        bench.Submit();
-        bench.Coordinator.Failure(bench.Assigned[0].Helper, bench.Assigned[0].Lease, WorkFault.Trapped, 0, bench.Now);
-        var local = Assert.Single(bench.Locals);
-        Assert.True(bench.Coordinator.FailLocal(local.Token, WorkFault.Trapped, bench.Now));
-        Assert.Equal(TaskFailure.KernelRefused, Assert.Single(bench.Settlements).Failure);
-        Assert.Equal(0, bench.Coordinator.Counters.Wrong);
-
-        var lie = new Bench();
-        lie.Join(1, credits: 1);
-        lie.Submit();
-        lie.Coordinator.Failure(lie.Assigned[0].Helper, lie.Assigned[0].Lease, WorkFault.Trapped, 0, lie.Now);
-        lie.AnswerLocal(lie.Locals[0]);
-        Assert.Equal(TaskOutcome.Verified, Assert.Single(lie.Settlements).Outcome);
-        Assert.Equal(1, lie.Coordinator.Counters.Wrong);
-    }
-
-    [Fact]
-    public void A_local_runs_token_works_once()
-    {
-        var bench = new Bench();
-        bench.Submit();
-        bench.Advance(40_000);
-        var local = Assert.Single(bench.Locals);
-        Assert.False(bench.Coordinator.CompleteLocal(local.Token + 1, [1], 1, 1, bench.Now));
-        Assert.True(bench.Coordinator.CompleteLocal(local.Token, Bench.Right(local.Input), 1, 1, bench.Now));
-        Assert.False(bench.Coordinator.CompleteLocal(local.Token, [1], 1, 1, bench.Now));
-        Assert.False(bench.Coordinator.FailLocal(local.Token, WorkFault.Internal, bench.Now));
-        Assert.Single(bench.Settlements);
-    }
-
-    [Fact]
-    public void Truth_that_cannot_run_leaves_the_decision_to_helpers()
-    {
-        var bench = new Bench(new WorkOptions { TruthAuditPermille = 1_000 });
-        bench.Join(1);
-        bench.Join(2);
-        bench.Submit();
-        bench.Answer(bench.Assigned[0]);
-        Assert.True(bench.Coordinator.FailLocal(Assert.Single(bench.Locals).Token, WorkFault.Internal, bench.Now));
-        Assert.Equal(2, bench.Assigned.Count);
-        bench.Answer(bench.Assigned[1]);
-        Assert.Equal(
-            (TaskOutcome.Verified, VerifiedBy.Replication),
-            (bench.Settlements[1].Outcome, bench.Settlements[1].By)
-        );
-    }
-
-    [Fact]
-    public void Ringers_look_like_any_task_and_catch_who_lies_on_them()
-    {
-        var bench = new Bench(
-            new WorkOptions
-            {
-                TruthAuditPermille = 1_000,
-                RingerPermille = 1_000,
-                NewChecks = 1,
-                SamplePerDistrust = 0,
+                (2, Rig.Right("lie"), WorkVerdict.Wrong),
+                (3, Rig.Right("known"), WorkVerdict.Accepted),
             }
-        );
-        var first = bench.Join(1, credits: 1);
-        // Truth checks one task of the first helper: the ringer.
-        bench.Submit("known");
-        bench.Answer(bench.Assigned[0], park: 0);
-        bench.AnswerLocal(bench.Locals[0]);
-        var second = bench.Join(2, credits: 4);
-        bench.Submit("new");
-        Assert.Equal(3, bench.Assigned.Count);
-        var real = bench.Assigned[1];
-        var ringer = bench.Assigned[2];
-        Assert.Equal("known"u8.ToArray(), ringer.Input);
-        Assert.Equal(second, ringer.Helper);
-        Assert.Equal(
-            (real.Kernel, real.RunMs, real.Fuel, real.OutputMax, real.Shared),
-            (ringer.Kernel, ringer.RunMs, ringer.Fuel, ringer.OutputMax, ringer.Shared)
-        );
-        Assert.Equal(WorkVerdict.Wrong, bench.Answer(ringer, [1, 2]));
-        Assert.Equal(1, bench.Coordinator.Counters.Wrong);
-        Assert.Equal(1, bench.Coordinator.Counters.Ringers);
+        )
+        {
+            var helper = rig.Join(number, slots: 2);
+            rig.Submit("new");
+            var (real, ringer) = (rig.Assigned[^2], rig.Assigned[^1]);
+            Assert.Equal((helper, "known"), (ringer.Helper, ringer.Input));
+            Assert.Equal(
+                real.Task.ToArray(),
+                (ringer.Task with { Lease = real.Task.Lease, Input = real.Task.Input }).ToArray()
+            );
+            Assert.Equal(verdict, rig.Answer(ringer, output, park: 0));
+        }
 
-        // A right answer to one is paid by the operator, as much as for a task.
-        var third = bench.Join(3, credits: 4);
-        bench.Coordinator.Pause(second);
-        bench.Submit("newer");
-        var other = bench.Assigned.Single(s => s.Helper == third && s.Input.AsSpan().SequenceEqual("known"u8));
-        Assert.Equal(WorkVerdict.Accepted, bench.Answer(other));
-        Assert.Equal(Credits.AccountKind.Operator, bench.Lines[^1].From.Kind);
-        Assert.True(bench.Coordinator.IsConnected(first));
+        Assert.Equal((0L, 100L), (rig.Standing(2).Balance, rig.Standing(3).Balance));
+    }
+
+    [Fact]
+    public void A_secret_task_never_becomes_a_ringer()
+    {
+        var rig = new Rig(roll: Rig.EverySample);
+        rig.Submit(Rig.Task("secret") with { IsSecret = true });
+        Assert.Equal(1, rig.CompleteRuns());
+        rig.Join(1);
+        rig.Submit("public");
+        Assert.Equal("public", Assert.Single(rig.Assigned).Input);
     }
 
     [Fact]
     public void Penalties_rise_from_late_over_wrong_to_forged()
     {
-        int Trust(Action<Bench, HelperId> offence)
-        {
-            var bench = new Bench(new WorkOptions { TruthAuditPermille = 1_000, LocalRunsMax = 2 });
-            var helper = bench.Join(1, credits: 1);
-            for (var i = 0; i < 20; i++)
-            {
-                bench.Submit($"t{i}");
-                bench.Answer(bench.Assigned[^1]);
-                foreach (var local in bench.Locals.ToArray())
-                    bench.AnswerLocal(local);
-                bench.Locals.Clear();
-                bench.Advance(600_000, 10_000);
-            }
-
-            bench.Submit("offence", deadlineUs: bench.Now + 400_000);
-            offence(bench, helper);
-            return bench.Coordinator.StandingOf(helper, bench.Now)!.Kernels[0].TrustPermille;
-        }
-
-        var honest = Trust((_, _) => { });
-        var late = Trust((bench, _) => bench.Advance(500_000, 10_000));
-        var wrong = Trust((bench, _) => bench.Answer(bench.Assigned[^1], new byte[1_025]));
-        var forged = Trust((bench, helper) => bench.Coordinator.Misbehaved(helper, "asked for a name", bench.Now));
+        var honest = Trust(_ => { });
+        var late = Trust(rig => rig.Advance(200_000));
+        var wrong = Trust(rig => rig.Answer(rig.Assigned[0], new byte[1_025]));
+        var forged = Trust(rig => rig.Send(rig.Assigned[0].Helper, Kind.Subscribe, []));
         Assert.True(honest > late && late > wrong && wrong > forged, $"{honest} {late} {wrong} {forged}");
+
+        static int Trust(Action<Rig> offend)
+        {
+            var rig = new Rig(roll: Rig.HelperAudits);
+            rig.Join(1);
+            rig.Train(tasks: 20);
+            rig.Submit();
+            offend(rig);
+            return rig.Standing(1).Kernels[0].Trust;
+        }
     }
 
     [Fact]
-    public void Trust_stays_with_the_owner_over_a_disconnect()
+    public void A_reputation_outlasts_a_disconnect()
     {
-        var bench = new Bench(new WorkOptions { TruthAuditPermille = 1_000 });
-        var helper = bench.Join(1);
-        bench.Train(helper, 30);
-        var before = bench.Coordinator.StandingOf(helper, bench.Now)!;
-        bench.Coordinator.Leave(helper, bench.Now);
-        Assert.Null(bench.Coordinator.StandingOf(helper, bench.Now));
-        var again = bench.Join(1);
-        var after = bench.Coordinator.StandingOf(again, bench.Now)!;
-        Assert.Equal(before.Balance, after.Balance);
-        Assert.Equal(before.Kernels, after.Kernels);
-        Assert.True(after.Kernels[0].TrustPermille > 900);
+        var rig = new Rig();
+        var helper = rig.Join(1);
+        rig.Train(tasks: 30);
+        var before = rig.Standing(1);
+        rig.Leave(helper);
+        rig.Join(1);
+        Assert.Equal(before.ToArray(), rig.Standing(1).ToArray());
+        Assert.True(before.Kernels[0].Trust > 900);
+    }
+
+    [Fact]
+    public void A_trusted_helper_that_always_lies_escapes_as_rarely_as_sampling_predicts()
+    {
+        const int Runs = 400;
+        const int Lies = 30;
+        var escaped = Enumerable
+            .Range(1, Runs)
+            .Count(seed =>
+            {
+                var rig = new Rig(seed: seed, kind: VerificationClass.Cosmetic);
+                rig.Join(1);
+                rig.Train();
+                for (var i = 0; i < Lies && rig.Runs.Count == 0; i++)
+                {
+                    rig.Submit();
+                    rig.AnswerAll([1]);
+                }
+
+                return rig.Runs.Count == 0;
+            });
+        var expected = Math.Pow(0.95, Lies);
+        var deviation = Math.Sqrt(expected * (1 - expected) / Runs);
+        Assert.InRange(escaped / (double)Runs, expected - (4 * deviation), expected + (4 * deviation));
+    }
+
+    [Fact]
+    public void The_audited_share_follows_the_reputation_down_to_its_floor()
+    {
+        var (rig, audits) = (new Rig(kind: VerificationClass.Cosmetic), 0);
+        rig.Join(1);
+        for (var i = 0; i < 400; i++)
+        {
+            rig.Submit();
+            var expected = audits < 10 ? 1_000 : Math.Max(50, 3_000 / (2.0 + audits));
+            Assert.InRange(rig.Standing(1).Kernels[0].Sampled, expected - 2, expected + 2);
+            rig.AnswerAll();
+            audits += rig.CompleteRuns();
+        }
+
+        Assert.InRange(audits, 40, 140);
     }
 }

@@ -52,7 +52,7 @@ public sealed partial class Database
     /// <summary>
     /// Set whenever code opens a table with hidden rows, to read or to write. Clear it before the code to be watched.
     /// </summary>
-    internal bool HasOpenedHiddenRows { get; set; }
+    public bool HasOpenedHiddenRows { get; set; }
 
     /// <summary>
     /// The first thing that the open transaction has used which clients of a rollback room lack; null if there is none.

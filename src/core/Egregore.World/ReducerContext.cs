@@ -213,7 +213,7 @@ public sealed partial class ReducerContext
     internal Func<ulong>? RandomSource { get; set; }
 
     /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>
-    internal bool HasSeenSecrets =>
+    public bool HasSeenSecrets =>
         Db.HasOpenedHiddenRows || (AskedForStates && Db.Definition.HidesPositions?.Value == true);
 
     internal int? HitAfterMs { get; private set; }

@@ -68,6 +68,9 @@ public sealed partial class EgregoreWorlds
             != 0;
     }
 
+    /// <summary>The public rooms of this node that have players, as the room list shows them.</summary>
+    public IReadOnlyList<RoomInfo> ListRooms() => _calls.Rooms.Listed();
+
     /// <summary>Saves a room, on any node, as a plain file. It has all hidden and private rows.</summary>
     /// <param name="room">The name or code of a room.</param>
     /// <param name="cancellationToken">Cancels the wait for a cluster.</param>

@@ -9,12 +9,13 @@ namespace Egregore.Helpers;
 /// The load of the dashboard's demonstration: piles of rubble that are blasted apart again and again. Each frame of
 /// each pile is a real task of the physics kernel. The piles belong to no world, so it works in any game.
 /// </summary>
-internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions options, TimeProvider time)
+internal sealed class BlastDemo(WorkHost work, TimeProvider time)
 {
     private const int Piles = 12,
         PileSide = 3,
         StepsPerFrame = 3,
-        FramesPerBlast = 20;
+        FramesPerBlast = 20,
+        Seconds = 25;
 
     /// <summary>The server takes over a task that has found no helper in 15 % of this time.</summary>
     private const int DeadlineMs = 2_000;
@@ -26,7 +27,6 @@ internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions op
     private readonly KernelHash _kernel = KernelModules.HashOf(PhysicsTask.KernelName);
     private int _isRunning;
 
-    /// <summary>Runs for <see cref="HelpersOptions.BlastSeconds"/>.</summary>
     /// <returns>Null if another blast is running.</returns>
     public async Task<BlastResult?> RunAsync(CancellationToken cancel)
     {
@@ -60,18 +60,21 @@ internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions op
             // The piles explode at different times, which keeps the load even.
             var isBlast = frame == 0 || (frame + pile) % FramesPerBlast == 0;
             var input = isBlast ? Explode(bodies, strength: 4 + (0.1f * pile) + (0.01f * frame)) : Write(bodies, []);
-            var answer = (await tasks.RunAsync(work, _kernel, input, null, DeadlineMs, cancel)).Answer;
-            if (answer?.Output is not { } output || !TryApply(Convert.FromBase64String(output), bodies))
+            var task = new WorkTask
+            {
+                Kernel = _kernel,
+                Input = input,
+                DeadlineMs = DeadlineMs,
+            };
+            var result = await work.RunAsync(task, cancel);
+            if (result.Error is not null || !TryApply(result.Output.Span, bodies))
                 failed++;
-            else if (answer.Level.Equals(nameof(FailoverLevel.Truth), StringComparison.OrdinalIgnoreCase))
+            else if (result.Level == FailoverLevel.Server)
                 byServer++;
             else
                 byHelpers++;
             frame++;
-        } while (
-            time.GetElapsedTime(started).TotalSeconds < options.BlastSeconds
-            && await frames.WaitForNextTickAsync(cancel)
-        );
+        } while (time.GetElapsedTime(started).TotalSeconds < Seconds && await frames.WaitForNextTickAsync(cancel));
         return new BlastResult(byHelpers, byServer, failed);
     }
 
@@ -93,7 +96,7 @@ internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions op
         return input;
     }
 
-    private static bool TryApply(byte[] bytes, PhysicsBody[] bodies)
+    private static bool TryApply(ReadOnlySpan<byte> bytes, PhysicsBody[] bodies)
     {
         if (PhysicsOutput.Read(bytes, out var output) is not null || output.BodyCount != bodies.Length)
             return false;

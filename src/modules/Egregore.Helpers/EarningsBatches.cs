@@ -1,20 +1,25 @@
 using System.Security.Cryptography;
+using System.Text;
 using Egregore.Server.Seams;
 using Egregore.Wire;
 using Egregore.Work;
-using Egregore.Work.Credits;
 
 namespace Egregore.Helpers;
 
 /// <summary>
-/// In a game with payments: sums up helpers' earnings, and stores them in signed batches. A helper gets a task's
-/// receipt only afterwards, so a crash loses nothing that was acknowledged.
+/// The ledger of a game with payments. It sums up helpers' earnings, and hands them to the payroll in signed batches. A
+/// helper gets a task's receipt only afterwards, so a crash loses nothing that was acknowledged.
 /// </summary>
 /// <param name="payroll">Stores the batches.</param>
 /// <param name="key">The server's key, for this object alone.</param>
-/// <param name="waitingMax">The limit of receipts that wait. More are not sent, but their pay is kept.</param>
-internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int waitingMax) : IDisposable
+/// <param name="credits">Keeps counting the work credits that helpers are shown.</param>
+/// <param name="nowMs">Returns the Unix time.</param>
+internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, WorkCredits credits, Func<long> nowMs)
+    : IWorkLedger,
+        IDisposable
 {
+    // Further receipts are not sent, but their pay is kept.
+    private const int WaitingMax = 65_536;
     private const string OpeningFile = "opening-balances.txt";
     private const long HourMs = 3_600_000;
 
@@ -22,34 +27,22 @@ internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int
     private readonly Dictionary<(PeerId Helper, PeerId Payer, long HourMs), Total> _totals = [];
     private readonly List<(HelperSession Session, Receipt Receipt)> _waiting = [];
 
+    public bool HasValue => true;
+
     /// <summary>
     /// Carries over the balances from before the game had payments. The first start fixes them in a file, and each
     /// start sends them under the same ids.
     /// </summary>
-    public void CarryOver(string dataFolder, Ledger ledger)
+    public void CarryOver(string dataFolder)
     {
         var path = Path.Combine(dataFolder, OpeningFile);
         if (!File.Exists(path))
         {
-            using (
-                var file = new StreamWriter(
-                    new FileStream(
-                        path + ".part",
-                        FileMode.Create,
-                        FileAccess.Write,
-                        FileShare.None,
-                        0,
-                        FileOptions.WriteThrough
-                    )
-                )
-            )
+            using (var file = File.Create(path + ".part"))
             {
-                foreach (
-                    var (account, balance) in ledger.Accounts.Where(one => one is ({ Kind: AccountKind.Owner }, > 0))
-                )
-                {
-                    file.WriteLine($"{NewId()} {account.Owner} {balance}");
-                }
+                var lines = credits.Balances.Select(one => $"{NewId()} {one.Key} {one.Value}\n");
+                file.Write(Encoding.ASCII.GetBytes(string.Concat(lines)));
+                file.Flush(flushToDisk: true);
             }
             File.Move(path + ".part", path);
         }
@@ -67,25 +60,31 @@ internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int
         }
     }
 
-    public void Add(in LedgerLine line, long nowMs)
+    public long BalanceOf(PeerId owner) => credits.BalanceOf(owner);
+
+    /// <summary>Earnings go to a wallet, and must not be spent a second time.</summary>
+    public bool TrySpend(PeerId player, long amount, long nowUs) => false;
+
+    public bool TryPay(WorkPayment payment, long nowUs)
     {
-        if (line.To.Kind != AccountKind.Owner)
-            return;
-        var name = (line.To.Owner, line.Payer, nowMs / HourMs * HourMs);
+        if (!credits.TryPay(payment, nowUs))
+            return false;
+        var name = (payment.Helper, payment.Payer, nowMs() / HourMs * HourMs);
         lock (_gate)
         {
             if (!_totals.TryGetValue(name, out var total))
                 _totals[name] = total = new(NewId());
-            total.Work += line.Amount;
-            total.Fuel += (long)line.Fuel;
+            total.Work += payment.Amount;
+            total.Fuel += (long)payment.Fuel;
         }
+        return true;
     }
 
-    public void Withhold(HelperSession session, in Receipt receipt)
+    public void Withhold(HelperSession session, Receipt receipt)
     {
         lock (_gate)
         {
-            if (_waiting.Count < waitingMax)
+            if (_waiting.Count < WaitingMax)
                 _waiting.Add((session, receipt));
         }
     }
@@ -93,7 +92,7 @@ internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int
     /// <summary>
     /// Stores the totals that have grown, and returns the receipts that they cover. One call at a time.
     /// </summary>
-    public async Task<List<(HelperSession Session, Receipt Receipt)>> StoreAsync(long nowMs)
+    public async Task<List<(HelperSession Session, Receipt Receipt)>> StoreAsync()
     {
         List<EarningsReceipt> batch = [];
         List<(HelperSession, Receipt)> covered;
@@ -104,7 +103,7 @@ internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int
             {
                 if (total.Work > total.Stored)
                     batch.Add(new(total.Id, name.Helper, name.Payer, name.HourMs, total.Work, total.Fuel));
-                else if (name.HourMs + HourMs <= nowMs)
+                else if (name.HourMs + HourMs <= nowMs())
                     _totals.Remove(name);
             }
         }

@@ -1,40 +1,173 @@
-using Egregore.Authority.Routing;
+using System.Net;
+using System.Security.Cryptography;
+using Egregore.Server.Access;
+using Egregore.Server.Sockets;
+using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
 
 namespace Egregore.Helpers;
 
-/// <summary>A helper's connection after its hello.</summary>
-internal sealed class HelperSession(
-    Connection connection,
-    HelperId id,
-    PeerId owner,
-    string name,
-    HelperTier tier,
-    int slots,
-    long sinceMs
-)
+/// <summary>One helper's socket: its hello, and the messages between it and the coordinator.</summary>
+/// <remarks>The members of <see cref="IHelperLink"/> run under the host's lock.</remarks>
+internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocketHandler, IHelperLink
 {
-    public Connection Connection { get; } = connection;
+    /// <summary>A message holds one task's output.</summary>
+    public const int MessageBytesMax = IWorkHost.TaskBytesMax;
+    public const int BytesPerSecond = 16 << 20;
 
-    public HelperId Id { get; } = id;
+    private const ushort ProtocolVersion = 1;
+    private const int StandingEveryMs = 1_000;
 
-    public PeerId Owner { get; } = owner;
+    private bool _hasSentHello;
+    private bool _isStandingStale;
+    private long _standingSentMs;
 
-    public string Name { get; } = name;
+    /// <summary>Null until its hello is accepted.</summary>
+    public HelperEntry? Entry { get; private set; }
 
-    public HelperTier Tier { get; } = tier;
+    public string Name { get; private set; } = "";
 
-    public int Slots { get; } = slots;
+    public long SinceMs { get; } = host.NowMs;
 
-    public long SinceMs { get; } = sinceMs;
+    public void OnMessage(Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (Entry is { } entry)
+        {
+            if (host.Receive(entry, kind, payload) is not RefusalCode.None and var code)
+                socket.Refuse(code, code == RefusalCode.Forbidden ? $"a helper may not send {kind}" : $"not a {kind}");
+        }
+        else if (kind != Kind.HelperHello || _hasSentHello)
+        {
+            socket.Close(RefusalCode.Unauthenticated, "the first message must be a helper's hello");
+        }
+        else if (HelperHello.TryRead(payload, out var hello) is not VerifyError.None and var error)
+        {
+            socket.Close(RefusalCode.Malformed, $"not a valid message: {error}");
+        }
+        else
+        {
+            _hasSentHello = true;
+            socket.Authenticate(hello!.Ticket, owner => OnAuthenticated(hello, owner));
+        }
+    }
 
-    /// <summary>When it was last told its standing; under the host's lock, as what follows.</summary>
-    public long ToldMs { get; set; }
+    public void OnMessagesRead() => host.Flush();
 
-    /// <summary>Whether something became of its work since.</summary>
-    public bool Worked { get; set; }
+    public void OnClosed() =>
+        host.Update(
+            (coordinator, nowUs) =>
+            {
+                if (host.Sessions.Remove(this))
+                    coordinator.Leave(Entry!, nowUs);
+            }
+        );
 
-    /// <summary>Whether its outbox waits for a flush.</summary>
-    public bool Touched { get; set; }
+    public void Flush() => socket.Flush();
+
+    public void Assign(WorkAssign assignment) => Send(Kind.WorkAssign, assignment.ToArray());
+
+    public void Cancel(ulong lease) => Send(Kind.WorkCancel, new WorkCancel { Lease = lease }.ToArray());
+
+    public void SendReceipt(Receipt receipt)
+    {
+        if (host.Earnings is { } earnings && receipt.Credits > 0)
+            earnings.Withhold(this, receipt);
+        else
+            SendReceiptNow(receipt);
+    }
+
+    public void SendReceiptNow(Receipt receipt)
+    {
+        _isStandingStale = true;
+        Send(Kind.WorkReceipt, host.Signer.Sign(Entry!.Profile.Owner, receipt, host.NowMs).ToArray());
+        if (receipt.Verdict is WorkVerdict.Wrong or WorkVerdict.Refused or WorkVerdict.Late)
+            host.NoteRefusal(this, receipt.Kernel, receipt.Verdict.ToString(), receipt.Text ?? "");
+    }
+
+    public void SendStanding()
+    {
+        (_isStandingStale, _standingSentMs) = (false, host.NowMs);
+        var standing = host.Read((coordinator, nowUs) => coordinator.StandingOf(Entry!.Profile.Owner, nowUs))!;
+        if (standing.BannedMs > 0)
+            host.NoteRefusal(this, default, "Banned", standing.Reason);
+        Send(Kind.WorkStanding, standing.ToArray());
+    }
+
+    /// <summary>After receipts, a helper gets its new balance and reputation at most once a second.</summary>
+    public void RefreshStanding(long nowMs)
+    {
+        if (_isStandingStale && nowMs - _standingSentMs >= StandingEveryMs)
+            SendStanding();
+    }
+
+    /// <summary>Hashes the /24 or /48 network. Loopback is no range, or all local helpers would share one.</summary>
+    private static ulong RangeOf(string text)
+    {
+        if (!IPAddress.TryParse(text, out var address) || IPAddress.IsLoopback(address))
+            return 0;
+        var bytes = address.GetAddressBytes();
+        return BitConverter.ToUInt64(SHA256.HashData(bytes.AsSpan(0, bytes.Length == 4 ? 3 : 6))) | 1;
+    }
+
+    private void OnAuthenticated(HelperHello hello, PeerId owner)
+    {
+        if (hello.Protocol > ProtocolVersion)
+        {
+            socket.Close(RefusalCode.VersionMismatch, $"this is protocol {ProtocolVersion}");
+            return;
+        }
+
+        var isCloud =
+            hello.Tier == HelperTier.Cloud && socket.HasRole(hello.ApiKey, ApiRoles.Worker, "lend a cloud worker");
+        if (hello.Tier != HelperTier.Peer && !isCloud)
+        {
+            socket.Close(RefusalCode.Forbidden, "a cloud worker needs an API key of this server");
+            return;
+        }
+
+        Name = PlayerName.Clean(hello.Name) is { Length: > 0 } name ? name : "helper";
+        var slots = Math.Clamp((int)hello.Slots, 1, WorkCoordinator.FreeSlotsMax);
+        var profile = new HelperProfile(owner, slots, hello.Tier, RangeOf(socket.Address));
+        host.Update((coordinator, nowUs) => Join(coordinator, profile, nowUs));
+    }
+
+    private void Join(WorkCoordinator coordinator, HelperProfile profile, long nowUs)
+    {
+        // In a cluster, the socket can close while its ticket is being checked.
+        if (socket.IsClosing)
+            return;
+        if ((Entry = coordinator.Join(profile, this, nowUs)) is null)
+        {
+            if (coordinator.StandingOf(profile.Owner, nowUs) is { BannedMs: > 0 } ban)
+                socket.Close(
+                    RefusalCode.Forbidden,
+                    $"banned for {Math.Max(1, ban.BannedMs / 60_000)} minutes: {ban.Reason}"
+                );
+            else
+                socket.Close(RefusalCode.Overloaded, "no room for more helpers");
+            return;
+        }
+
+        host.Sessions.Add(this);
+        var welcome = new HelperWelcome
+        {
+            Peer = profile.Owner,
+            Time = (ulong)host.NowMs,
+            CreditsMax = WorkCoordinator.FreeSlotsMax,
+            TaskBytesMax = IWorkHost.TaskBytesMax,
+            // The rest of a message is for the lease and the hash.
+            OutputBytesMax = MessageBytesMax - 1_024,
+            PublicKey = host.Signer.PublicKey,
+            Kernels = host.Library.WithSamples.SelectMany(kernel => kernel.ToArray()).ToArray(),
+        };
+        Send(Kind.HelperWelcome, welcome.ToArray());
+        SendStanding();
+    }
+
+    private void Send(Kind kind, byte[] payload)
+    {
+        socket.Send(kind, payload);
+        host.FlushLater(this);
+    }
 }

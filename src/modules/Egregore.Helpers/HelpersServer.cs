@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Egregore.Helpers.Lend;
 using Egregore.Server;
-using Egregore.Server.Api;
 using Egregore.Server.Sockets;
 using Egregore.Tasks;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -32,8 +31,6 @@ public sealed class HelpersServer : ServerModule
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
         services.TryAddSingleton<Modules.IPathHelpers, PathHelpers>();
-        services.TryAddSingleton<HelperSockets>();
-        services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton<WorkReporter>();
         services.TryAddSingleton<BlastDemo>();
         services.AddHostedService(s => s.GetRequiredService<WorkHost>());
@@ -42,17 +39,21 @@ public sealed class HelpersServer : ServerModule
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
-        WorkApi.Map(routes);
-        var sockets = routes.ServiceProvider.GetRequiredService<SocketEndpoint>();
-        var helpers = routes.ServiceProvider.GetRequiredService<HelperSockets>();
-        routes
-            .Map("/work", context => sockets.HandleAsync(context, helpers))
-            .WithCost(SocketEndpoint.Cost)
-            .ExcludeFromDescription();
+        var options = routes.ServiceProvider.GetRequiredService<HelpersOptions>();
+        var host = routes.ServiceProvider.GetRequiredService<WorkHost>();
+        var bounds = new SocketBounds(
+            options.Enabled ? options.ConnectionsMax : 0,
+            options.ConnectionsPerAddressMax,
+            HelperSession.MessageBytesMax,
+            options.MessagesPerSecond,
+            HelperSession.BytesPerSecond
+        );
+        routes.MapSocket("/work", bounds, socket => new HelperSession(socket, host));
+        WorkApi.Map(routes, options);
     }
 
     /// <returns>A <see cref="WorkReport"/>.</returns>
     /// <inheritdoc/>
     public override object Report(IServiceProvider services, int players, long nowMs) =>
-        services.GetRequiredService<WorkReporter>().Take(players, nowMs);
+        services.GetRequiredService<WorkReporter>().Report();
 }

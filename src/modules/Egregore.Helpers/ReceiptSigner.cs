@@ -1,34 +1,34 @@
-using Egregore.Server;
-using Egregore.Server.Identity;
 using Egregore.Wire;
 using Egregore.Work;
 
 namespace Egregore.Helpers;
 
-/// <summary>
-/// Signs receipts with truth's key, so many a second: a signature costs some 30 us, and helpers that do thousands of
-/// tasks a second have the ledger.
-/// </summary>
-internal sealed class ReceiptSigner(ServerOptions server, HelpersOptions options) : IDisposable
+/// <summary>Signs receipts for pay with the server's key, which it owns.</summary>
+internal sealed class ReceiptSigner(EcdsaP256 key) : IDisposable
 {
-    private readonly EcdsaP256 _key = TruthKey.Load(server);
-    private long _second;
-    private int _signed;
+    // A signature takes about 30 µs. Further receipts are sent unsigned, but their pay counts.
+    private const int SignedPerSecond = 500;
 
-    public ReadOnlyMemory<byte> PublicKey => _key.PublicKey;
+    private TokenBucket _signatures = new(SignedPerSecond, SignedPerSecond, nowMs: 0);
 
-    /// <summary>The signature; empty: none is due, or there were enough this second.</summary>
-    public byte[] Sign(PeerId owner, in Receipt receipt, long nowMs)
+    public ReadOnlyMemory<byte> PublicKey => key.PublicKey;
+
+    public WorkReceipt Sign(PeerId owner, Receipt receipt, long nowMs)
     {
-        if (nowMs / 1_000 != _second)
-            (_second, _signed) = (nowMs / 1_000, 0);
-        if (receipt.Credits == 0 || _signed >= options.ReceiptsSignedPerSecond)
-            return [];
-        _signed++;
-        Span<byte> bytes = stackalloc byte[ReceiptBytes.Size];
-        ReceiptBytes.Write(bytes, owner, receipt, (ulong)nowMs);
-        return _key.Sign(bytes);
+        Span<byte> signed = stackalloc byte[ReceiptBytes.Size];
+        ReceiptBytes.Write(signed, owner, receipt, (ulong)nowMs);
+        return new WorkReceipt
+        {
+            Lease = receipt.Lease,
+            Kernel = receipt.Kernel.IsNone ? null : receipt.Kernel.ToArray(),
+            Verdict = receipt.Verdict,
+            Fuel = receipt.Fuel,
+            Credits = receipt.Credits,
+            Time = (ulong)nowMs,
+            Text = receipt.Text ?? "",
+            Signature = receipt.Credits != 0 && _signatures.TryTake(1, nowMs) ? key.Sign(signed) : null,
+        };
     }
 
-    public void Dispose() => _key.Dispose();
+    public void Dispose() => key.Dispose();
 }

@@ -1,131 +1,147 @@
 using System.Buffers.Text;
-using System.Globalization;
-using Egregore.Authority.Telemetry;
 using Egregore.Sandbox;
+using Egregore.Server;
 using Egregore.Server.Access;
-using Egregore.Server.Api;
-using Egregore.Server.Nodes;
-using Egregore.Server.Pages;
-using Egregore.Wire;
+using Egregore.Tasks;
 using Egregore.Work;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Net.Http.Headers;
+using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Egregore.Helpers;
 
-/// <summary>
-/// Kernels by hash for everybody; uploading, tasks and the ledger for holders of an API key (<c>Authorization: Bearer
-/// KEY</c>).
-/// </summary>
+/// <summary>An uploaded kernel.</summary>
+/// <param name="Hash">The SHA-256 of the metered module, in hexadecimal.</param>
+/// <param name="Bytes">The size of the metered module.</param>
+public sealed record KernelUploaded(string Hash, int Bytes);
+
+/// <summary>A task.</summary>
+/// <param name="Kernel">The kernel's hash, in hexadecimal.</param>
+/// <param name="Input">Its input, in base64 or base64url.</param>
+/// <param name="Class"><c>critical</c>, <c>simulated</c> or <c>cosmetic</c>, if stricter than the kernel's.</param>
+/// <param name="DeadlineMs">The time that helpers have, 1 to 60,000. Default 200.</param>
+public sealed record TaskSubmitted(string Kernel, string Input, string? Class, int? DeadlineMs);
+
+/// <summary>A task's first result.</summary>
+/// <param name="Outcome"><c>provisional</c>, <c>verified</c> or <c>failed</c>.</param>
+/// <param name="Output">The kernel's output in base64; null if the task has failed.</param>
+/// <param name="Failure">Why it has failed.</param>
+/// <param name="By">The evidence: <c>none</c>, <c>server</c>, <c>replication</c> or <c>trust</c>.</param>
+/// <param name="Level">The source: <c>peer</c>, <c>anotherpeer</c>, <c>cloud</c> or <c>server</c>.</param>
+/// <param name="Fuel">The fuel of the run.</param>
+/// <param name="Ms">The time since the submit.</param>
+public sealed record TaskAnswer(
+    string Outcome,
+    string? Output,
+    string? Failure,
+    string By,
+    string Level,
+    ulong Fuel,
+    double Ms
+);
+
+/// <summary>The HTTP routes. Anybody may download kernels. Reports, uploads and tasks need an API key.</summary>
 internal static class WorkApi
 {
     private const int TaskBodyBytesMax = 2 << 20;
-    private const string ModuleSuffix = ".wasm",
-        SampleSuffix = ".sample";
+    private const string ClassRule = "class must be critical, simulated or cosmetic";
 
-    public static void Map(IEndpointRouteBuilder app)
+    public static void Map(IEndpointRouteBuilder app, HelpersOptions options)
     {
-        var options = app.ServiceProvider.GetRequiredService<HelpersOptions>();
-        app.MapGet("/kernels/{name}", Module)
+        app.MapGet("/kernels/{name}", Download)
             .WithTags("work")
-            .WithSummary(
-                "A kernel's metered module: HASH.wasm; where its tasks are expected, the input of one: HASH.sample"
-            )
-            .Produces(StatusCodes.Status200OK, contentType: "application/wasm")
-            .ProducesProblem(StatusCodes.Status404NotFound);
+            .WithSummary("A kernel's metered module (HASH.wasm), or an input to warm it up (HASH.sample)")
+            .Produces(Status200OK, contentType: "application/wasm")
+            .ProducesProblem(Status404NotFound);
+
         var work = app.MapGroup("/api").WithTags("work");
+        work.MapGet("/help-wanted", ListWanted).WithSummary("The worlds of this node that want help");
+
         var reports = work.MapGroup("");
         reports.RequireApiKey(ApiRoles.Auditor);
         reports
-            .MapGet("/kernels", (WorkHost host) => TypedResults.Ok(host.KernelCounts()))
-            .WithSummary("Kernels, with what was computed by them");
+            .MapGet("/kernels", (WorkReporter reporter) => reporter.Report().Kernels)
+            .WithSummary("The kernels, with their numbers of tasks");
         reports
-            .MapGet("/work", async (WorldStatistics statistics, CancellationToken cancel) =>
-                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules["helpers"])
+            .MapGet("/work", (WorkReporter reporter) => reporter.Report())
+            .WithSummary("The helpers of this node, and their work");
+        reports
+            .MapGet("/ledger.csv", (WorkHost host) =>
+                Results.Text(host.Read((_, _) => host.Credits.ToCsv()), "text/csv")
             )
-            .Produces<WorkReport>()
-            .WithSummary("Helpers and their work")
-            .WithMetadata(new OfMainWorld());
-        work.MapGet("/help-wanted", (WorkHost host, Egregore.Server.Rooms.GameRooms rooms) =>
-                host.Wanted(rooms.Listed().Select(room => room.Room).ToHashSet())
-            )
-            .WithSummary("The worlds of this node that want help");
-        var keyed = work.MapGroup("");
+            .WithSummary("The latest transfers of work credits")
+            .Produces(Status200OK, contentType: "text/csv");
+
+        var keyed = work.MapGroup("").ProducesProblem(Status401Unauthorized);
         keyed.RequireApiKey(ApiRoles.Publisher);
-        keyed
-            .MapPost("/kernels", UploadAsync)
-            .WithSummary(
-                "Upload a kernel (application/wasm, not metered): it is checked, metered and named by its hash"
-            )
-            .WithMetadata(new RequestSizeLimitAttribute(options.Sandbox.ModuleBytesMax))
-            .Produces<KernelUploaded>()
-            .ProducesProblem(StatusCodes.Status400BadRequest)
-            .ProducesProblem(StatusCodes.Status401Unauthorized);
         keyed
             .MapDelete("/kernels/{hash}", Revoke)
             .WithSummary("Revoke an uploaded kernel")
-            .ProducesProblem(StatusCodes.Status401Unauthorized)
-            .ProducesProblem(StatusCodes.Status404NotFound);
-        keyed
-            .MapPost("/tasks", TaskAsync)
-            .WithSummary("Submit a task and wait for what it came to")
+            .ProducesProblem(Status404NotFound);
+
+        var computing = keyed.MapGroup("").ProducesProblem(Status503ServiceUnavailable);
+        computing.AddEndpointFilter(
+            async (context, next) =>
+                WasmtimeEngine.LoadError is { } error
+                    ? Problem(error, Status503ServiceUnavailable)
+                    : await next(context)
+        );
+        computing
+            .MapPost("/kernels", UploadAsync)
+            .WithSummary("Upload a kernel (application/wasm, not metered): it is validated, metered and hashed")
+            .WithMetadata(new RequestSizeLimitAttribute(options.Sandbox.ModuleBytesMax))
+            .Produces<KernelUploaded>()
+            .ProducesProblem(Status400BadRequest);
+        computing
+            .MapPost("/tasks", RunAsync)
+            .WithSummary("Submit a task, and wait for its first result")
             .WithMetadata(new RequestSizeLimitAttribute(TaskBodyBytesMax))
             .Produces<TaskAnswer>()
-            .ProducesProblem(StatusCodes.Status400BadRequest)
-            .ProducesProblem(StatusCodes.Status401Unauthorized)
-            .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        keyed
+            .ProducesProblem(Status400BadRequest);
+        computing
             .MapPost("/demo/blast", BlastAsync)
             .WithSummary("Load the helpers with the physics of a blast, for the dashboard's demonstration")
             .Produces<BlastResult>()
-            .ProducesProblem(StatusCodes.Status401Unauthorized)
-            .ProducesProblem(StatusCodes.Status409Conflict);
-        reports
-            .MapGet("/ledger.csv", Ledger)
-            .WithSummary("The ledger: payments for tasks")
-            .Produces(StatusCodes.Status200OK, contentType: "text/csv")
-            .ProducesProblem(StatusCodes.Status401Unauthorized);
+            .ProducesProblem(Status409Conflict);
     }
 
-    private static IResult Module(string name, WorkHost host, HttpContext context)
+    private static List<WantedHelp> ListWanted(WorkHost host, HelpersOptions options, EgregoreWorlds worlds)
     {
-        var isSample = name.EndsWith(SampleSuffix, StringComparison.Ordinal);
-        var suffix = isSample ? SampleSuffix : ModuleSuffix;
-        if (
-            !name.EndsWith(suffix, StringComparison.Ordinal)
-            || !KernelHash.TryParse(name.AsSpan(0, name.Length - suffix.Length), out var hash)
-            || !host.Library.Holds(hash)
-        )
-        {
-            return TypedResults.Problem("no kernel of that hash is here", statusCode: StatusCodes.Status404NotFound);
-        }
+        var publicRooms = worlds.ListRooms().Select(room => room.Room).ToHashSet();
+        return options.Enabled ? host.Read((_, _) => host.Demand.List(publicRooms, host.NowMs)) : [];
+    }
 
-        if (isSample)
-        {
-            return host.Library.TryGetSample(hash, out var sample)
-                ? TypedResults.Bytes(sample, "application/octet-stream")
-                : TypedResults.Problem(
-                    "there is no sample task of that kernel",
-                    statusCode: StatusCodes.Status404NotFound
-                );
-        }
+    private static IResult Download(string name, WorkHost host, HttpContext context)
+    {
+        var file = KernelHash.TryParse(Path.GetFileNameWithoutExtension(name), out var hash)
+            ? host.Library.Find(hash)
+            : null;
+        if (file?.Sample is { } sample && Path.GetExtension(name) == ".sample")
+            return TypedResults.Bytes(sample, "application/octet-stream");
+        if (file is null || Path.GetExtension(name) != ".wasm")
+            return Problem("there is no such kernel or sample", Status404NotFound);
 
-        // Named by its content: it never changes.
+        var (encoding, bytes) =
+            Accepts("br") ? ("br", file.Brotli.Value)
+            : Accepts("gzip") ? ("gzip", file.Gzip.Value)
+            : ((string?)null, file.Module);
         var headers = context.Response.Headers;
+        // The name is the content's hash, so the file never changes.
         headers.CacheControl = "public, max-age=31536000, immutable";
-        headers.Vary = "Accept-Encoding";
-        var encoding =
-            Encodings.Takes(context.Request, Encodings.Brotli) ? Encodings.Brotli
-            : Encodings.Takes(context.Request, Encodings.Gzip) ? Encodings.Gzip
-            : "";
-        if (encoding.Length > 0)
-            headers.ContentEncoding = encoding;
+        (headers.Vary, headers.ContentEncoding) = ("Accept-Encoding", encoding);
         return TypedResults.Bytes(
-            host.Library.Get(hash, encoding),
+            bytes,
             "application/wasm",
             entityTag: new EntityTagHeaderValue($"\"{hash}{encoding}\"")
         );
+
+        bool Accepts(string token) =>
+            context
+                .Request.GetTypedHeaders()
+                .AcceptEncoding.Any(one =>
+                    one.Value.Equals(token, StringComparison.OrdinalIgnoreCase) && one.Quality != 0
+                );
     }
 
     private static async Task<IResult> UploadAsync(
@@ -133,146 +149,96 @@ internal static class WorkApi
         WorkHost host,
         HelpersOptions options,
         string name,
-        string? @class,
-        long? price,
-        ulong? fuel,
-        int? output,
-        int? input
+        string @class = "simulated",
+        long price = 1_000,
+        ulong fuel = 2_000_000_000,
+        int output = 256 * 1024,
+        int input = 256 * 1024
     )
     {
-        if (WasmtimeEngine.LoadError is { } error)
-            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
         if (name.Length is 0 or > 32 || !name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'))
-            return Bad("name has 1 to 32 lower-case letters, digits and dashes");
-        if (
-            !Enum.TryParse<VerificationClass>(@class ?? "simulated", ignoreCase: true, out var kind)
-            || !Enum.IsDefined(kind)
-        )
-        {
-            return Bad("class is critical, simulated or cosmetic");
-        }
+            return Problem("name must have 1 to 32 lower-case letters, digits and dashes");
+        if (ParseClass(@class) is not { } kind)
+            return Problem(ClassRule);
+        if (price is < 0 or > 1_000_000_000 || fuel is 0 or > 1UL << 40)
+            return Problem("price must be 0 to 1000000000 millionths for a million of fuel, and fuel 1 to 2^40");
+        if (Math.Min(input, output) < 1 || Math.Max(input, output) > IWorkHost.TaskBytesMax)
+            return Problem($"input and output must be 1 to {IWorkHost.TaskBytesMax} bytes");
 
-        if (
-            price is < 0 or > 1_000_000_000
-            || fuel is 0 or > 1UL << 40
-            || output is < 1 or > WorkHost.TaskBytesMax
-            || input is < 1 or > WorkHost.TaskBytesMax
-        )
-        {
-            return Bad(
-                "price is 0 to 1000000000 millionths for a million of fuel, fuel 1 to 2^40, input and output 1 "
-                    + "to 1048576 bytes"
-            );
-        }
-
-        using var body = new MemoryStream();
         try
         {
+            using var body = new MemoryStream();
             await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        }
-        catch (BadHttpRequestException e)
-        {
-            return TypedResults.Problem(e.Message, statusCode: e.StatusCode);
-        }
-
-        try
-        {
-            var metered = KernelModule.Meter(body.GetBuffer().AsSpan(0, (int)body.Length), options.Sandbox);
+            var metered = KernelModule.Meter(body.ToArray(), options.Sandbox);
             var manifest = new KernelManifest
             {
                 Hash = KernelHash.Of(metered),
                 Name = name,
                 Class = kind,
-                PricePerMegafuel = price ?? 1_000,
-                FuelMax = fuel ?? 2_000_000_000,
-                OutputBytesMax = output ?? 256 * 1024,
-                InputBytesMax = input ?? 256 * 1024,
+                PricePerMegafuel = price,
+                FuelMax = fuel,
+                OutputBytesMax = output,
+                InputBytesMax = input,
             };
-            return host.Library.TryGet(manifest.Hash, out _) || host.AddKernel(manifest, metered, uploaded: true)
+            return host.AddKernel(manifest, metered, isUploaded: true)
                 ? TypedResults.Ok(new KernelUploaded(manifest.Hash.ToString(), metered.Length))
-                : TypedResults.Problem("no room for more kernels", statusCode: StatusCodes.Status503ServiceUnavailable);
+                : Problem("no room for more kernels", Status503ServiceUnavailable);
         }
-        catch (KernelRefusedException e)
+        catch (Exception e) when (e is KernelRefusedException or BadHttpRequestException)
         {
-            return Bad(e.Message);
+            return Problem(e.Message, (e as BadHttpRequestException)?.StatusCode ?? Status400BadRequest);
         }
     }
 
     private static IResult Revoke(string hash, WorkHost host) =>
-        KernelHash.TryParse(hash, out var kernel) && host.RemoveKernel(kernel)
+        KernelHash.TryParse(hash, out var kernel) && host.RevokeKernel(kernel)
             ? TypedResults.NoContent()
-            : TypedResults.Problem(
-                "no uploaded kernel of that hash is here",
-                statusCode: StatusCodes.Status404NotFound
-            );
+            : Problem("there is no such uploaded kernel", Status404NotFound);
 
-    private static async Task<IResult> TaskAsync(
-        HttpContext context,
-        WorkHost host,
-        ApiTasks tasks,
-        TaskSubmitted request
-    )
+    private static async Task<IResult> RunAsync(WorkHost host, TaskSubmitted request, CancellationToken cancel)
     {
-        if (WasmtimeEngine.LoadError is { } error)
-            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
         if (!KernelHash.TryParse(request.Kernel, out var kernel))
-            return Bad("kernel is a hash of 64 hexadecimal digits");
-        VerificationClass? kind = null;
-        if (request.Class is { } text)
-        {
-            if (!Enum.TryParse<VerificationClass>(text, ignoreCase: true, out var parsed) || !Enum.IsDefined(parsed))
-                return Bad("class is critical, simulated or cosmetic");
-            kind = parsed;
-        }
-
-        if (
-            request.Input is null
-            || request.Input.Length > TaskBodyBytesMax
-            || !Base64Url.IsValid(request.Input.Replace('+', '-').Replace('/', '_'))
-        )
-        {
-            return Bad("input is base64 or base64url");
-        }
-
+            return Problem("kernel must be a hash of 64 hexadecimal digits");
+        if (request.Class is not null && ParseClass(request.Class) is null)
+            return Problem(ClassRule);
+        if (request.Input?.Replace('+', '-').Replace('/', '_') is not { } input || !Base64Url.IsValid(input))
+            return Problem("input must be base64 or base64url");
         if (request.DeadlineMs is < 1 or > 60_000)
-            return Bad("deadlineMs is 1 to 60000");
-        var input = Base64Url.DecodeFromChars(request.Input.Replace('+', '-').Replace('/', '_'));
-        var answer = await tasks.RunAsync(host, kernel, input, kind, request.DeadlineMs ?? 200, context.RequestAborted);
-        return answer.Refused is { } refused
-            ? TypedResults.Problem(
-                refused,
-                statusCode: answer.Overloaded
-                    ? StatusCodes.Status503ServiceUnavailable
-                    : StatusCodes.Status400BadRequest
+            return Problem("deadlineMs must be 1 to 60000");
+
+        var task = new WorkTask
+        {
+            Kernel = kernel,
+            Input = Base64Url.DecodeFromChars(input),
+            Class = ParseClass(request.Class),
+            DeadlineMs = request.DeadlineMs ?? 200,
+        };
+        var result = await host.RunAsync(task, cancel);
+        if (result.Failure is TaskFailure.UnknownKernel or TaskFailure.TooLarge)
+            return Problem(result.Error!);
+        if (result.Failure is TaskFailure.NoCredit or TaskFailure.Overloaded)
+            return Problem(result.Error!, Status503ServiceUnavailable);
+        return TypedResults.Ok(
+            new TaskAnswer(
+                result.Outcome.ToString().ToLowerInvariant(),
+                result.Error is null ? Convert.ToBase64String(result.Output.Span) : null,
+                result.Error is null ? null : result.Failure.ToString(),
+                result.By.ToString().ToLowerInvariant(),
+                result.Level.ToString().ToLowerInvariant(),
+                result.Fuel,
+                result.ElapsedUs / 1_000.0
             )
-            : TypedResults.Ok(answer.Answer);
-    }
-
-    private static async Task<IResult> BlastAsync(BlastDemo demo, CancellationToken cancel)
-    {
-        if (WasmtimeEngine.LoadError is { } error)
-            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
-        return await demo.RunAsync(cancel) is { } result
-            ? TypedResults.Ok(result)
-            : TypedResults.Problem("another blast is running", statusCode: StatusCodes.Status409Conflict);
-    }
-
-    private static ContentHttpResult Ledger(WorkHost host)
-    {
-        var csv = host.With(
-            (coordinator, _) =>
-            {
-                using var writer = new StringWriter(CultureInfo.InvariantCulture);
-                coordinator.Ledger.WriteCsv(writer);
-                return writer.ToString();
-            }
         );
-        return TypedResults.Text(csv, "text/csv");
     }
 
-    private static ProblemHttpResult Bad(string text)
-    {
-        ServerMeter.Refused(RefusalCode.Malformed);
-        return TypedResults.Problem(text, statusCode: StatusCodes.Status400BadRequest);
-    }
+    private static async Task<IResult> BlastAsync(BlastDemo demo, CancellationToken cancel) =>
+        await demo.RunAsync(cancel) is { } result
+            ? TypedResults.Ok(result)
+            : Problem("another blast is running", Status409Conflict);
+
+    private static VerificationClass? ParseClass(string? text) =>
+        Enum.TryParse<VerificationClass>(text, ignoreCase: true, out var kind) && Enum.IsDefined(kind) ? kind : null;
+
+    private static ProblemHttpResult Problem(string text, int status = Status400BadRequest) =>
+        TypedResults.Problem(text, statusCode: status);
 }

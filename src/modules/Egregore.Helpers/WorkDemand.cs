@@ -1,4 +1,4 @@
-using Egregore.Server.Rooms;
+using Egregore.World.Zones;
 
 namespace Egregore.Helpers;
 
@@ -11,7 +11,7 @@ internal sealed record WantedHelp(string Name, long TasksPerMinute);
 internal sealed class WorkDemand(string mainName)
 {
     private const string Others = "other rooms";
-    private const int WorldsMax = 100;
+    private const int WorldsMax = 4_096;
 
     private Dictionary<string, long> _current = [];
     private Dictionary<string, long> _last = [];
@@ -23,8 +23,8 @@ internal sealed class WorkDemand(string mainName)
         var name =
             world is null ? Others
             : _current.ContainsKey(world) ? world
-            : world == "" || world == mainName || GameRooms.IsZone(world) ? mainName
-            : GameRooms.IsListed(world) && _current.Count < WorldsMax ? world
+            : world == "" || world == mainName || ZoneId.TryParse(world, out _) ? mainName
+            : _current.Count < WorldsMax ? world
             : Others;
         _current[name] = _current.GetValueOrDefault(name) + 1;
     }

@@ -1,6 +1,4 @@
-using Egregore.Authority;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
+using System.Security.Cryptography;
 using Egregore.Kernels;
 using Egregore.Sandbox;
 using Egregore.Server;
@@ -13,114 +11,78 @@ using Egregore.Work;
 
 namespace Egregore.Helpers;
 
-/// <summary>
-/// The coordinator with its clock. It is called under one lock, by the thread that reads a helper's message, so that a
-/// result is settled and the next task sent without a change of threads; what it decides to send waits in the outboxes
-/// until the lock is left.
-/// </summary>
+/// <summary>Gives the coordinator a clock, a lock, threads for kernels, and storage.</summary>
+/// <remarks>
+/// The thread that reads a helper's message calls the coordinator itself, so a result is settled and the next task is
+/// sent without a change of threads. Messages are queued under the lock, and flushed outside it.
+/// </remarks>
 internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 {
-    /// <summary>All worlds of a server share one account with the coordinator.</summary>
-    public static readonly WorldId World = IWorkHost.World;
+    private const int StoreEverySeconds = 2;
+    private const int EarningsEveryMs = 500;
+    private const int RefusalsMax = 64;
 
-    /// <summary>The bits of a task's tag that its submitter chooses.</summary>
-    public const ulong KeyMask = IWorkHost.KeyMask;
+    // A stopping server audits pay for at most so long.
+    private const int LastAuditsMs = 5_000;
 
-    /// <summary>Shared block and input of any task.</summary>
-    public const int TaskBytesMax = IWorkHost.TaskBytesMax;
+    // The clock's longest sleep, with helpers and without.
+    private const long IdleUs = 250_000;
+    private const long AloneUs = 2_000_000;
 
-    private const int IdleWaitMs = 250,
-        AloneWaitMs = 2_000,
-        LastAuditsMs = 5_000,
-        StandingEveryMs = 1_000;
-
-    /// <summary>
-    /// With more tasks than this unanswered a new one leaves with others, at the next answer or tick: a system call for
-    /// each took a third of the server's time.
-    /// </summary>
-    private const int PromptTasksMax = 64;
-
-    private readonly HelpersOptions _options;
+    private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly IHostApplicationLifetime _lifetime;
-    private readonly Lock _gate = new();
     private readonly WorkCoordinator _coordinator;
     private readonly KernelSandbox _sandbox;
-    private readonly LocalRuns _local;
-    private readonly ReputationStore _keeper;
-    private readonly ReceiptSigner _signer;
-    private readonly WorkTally _tally;
-    private readonly WorkDemand _demand;
-    private readonly HelperConnections _helpers;
-    private readonly WorkDecisions _decisions;
-    private readonly Thread _thread;
-    private readonly AutoResetEvent _tickCameCloser = new(false);
+    private readonly KernelThreads _threads;
+    private readonly ReputationStore _store;
+    private readonly HashSet<HelperSession> _unflushed = [];
+    private readonly AutoResetEvent _wake = new(false);
     private readonly long _startTimestamp;
-    private readonly EarningsBatches? _earnings;
-    private Task _storing = Task.CompletedTask;
-    private volatile bool _stopped;
-    private long _wakesUs;
+    private Task _storingEarnings = Task.CompletedTask;
+    private volatile bool _isStopped;
+    private long _wakeAtUs;
     private long _lastNowUs;
 
     public WorkHost(
-        ServerOptions options,
-        HelpersOptions helpers,
+        ServerOptions server,
+        HelpersOptions options,
         TimeProvider time,
-        RandomSource random,
         IHostApplicationLifetime lifetime,
         ILogger<WorkHost> log,
         IHelperPayroll? payroll = null
     )
     {
-        _options = helpers;
-        _time = time;
-        _lifetime = lifetime;
-        _log = log;
-        _startTimestamp = time.GetTimestamp();
-        _signer = new ReceiptSigner(options, helpers);
-        _sandbox = new KernelSandbox(_options.Sandbox, time);
+        (_time, _lifetime, _log, _startTimestamp) = (time, lifetime, log, time.GetTimestamp());
+        _sandbox = new KernelSandbox(options.Sandbox, time);
         Library = new KernelLibrary(_sandbox, log);
-        _demand = new WorkDemand(options.World);
-        _tally = new WorkTally(Library);
-        _helpers = new HelperConnections(_gate);
-        _local = new LocalRuns(_sandbox, Library, _options.Coordinator.LocalRunsMax, LocalDone);
-        _earnings = payroll is null ? null : new(payroll, TruthKey.Load(options), helpers.ReceiptsWaitingMax);
-        _decisions = new WorkDecisions(
-            _helpers,
-            _signer,
-            _tally,
-            helper => _coordinator!.StandingOf(helper, NowUs),
-            _local,
-            () => NowMs,
-            _earnings
-        );
-        _coordinator = new WorkCoordinator(_options.Coordinator, _decisions, seed: 0, random.NextUInt64)
-        {
-            AuditsPay = payroll is not null,
-        };
-        _coordinator.AddWorld(World, new WorldTerms());
-        // Where answers are sampled is nobody's business.
-        foreach (var manifest in StandardKernels.Salted(random.NextUInt64()))
+        Signer = new ReceiptSigner(TruthKey.Load(server));
+        Demand = new WorkDemand(server.World);
+        Earnings = payroll is null ? null : new EarningsBatches(payroll, TruthKey.Load(server), Credits, () => NowMs);
+        _threads = new KernelThreads(Library, options.Coordinator.LocalRunsMax, OnRunEnded);
+        var random = new SecureRandom();
+        _coordinator = new(options.Coordinator, (IWorkLedger?)Earnings ?? Credits, random, _threads.Start);
+        // The salt keeps helpers from knowing which parts of an output the invariants sample.
+        foreach (var manifest in StandardKernels.Salted((ulong)random.NextInt64(long.MaxValue)))
         {
             if (StandardKernels.TryGetModule(manifest.Hash, out var module))
                 AddKernel(manifest, module);
         }
 
-        _keeper = new ReputationStore(
-            options.DataFolder,
+        _store = new ReputationStore(
+            server.DataFolder,
             "work.db",
             "helpers' trust and balances",
-            _options.KeepEverySeconds,
-            () => With((coordinator, _) => coordinator.StandingVersion),
-            () => With((coordinator, nowUs) => coordinator.ExportStanding(nowUs, WallUs)),
+            StoreEverySeconds,
+            () => Read((work, _) => work.ReputationVersion + Credits.Version),
+            () => Read((work, nowUs) => StandingFile.Write(work, Credits, nowUs, NowMs * 1_000)),
             log
         );
-        _thread = new Thread(Run) { IsBackground = true, Name = "work" };
         try
         {
-            _keeper.Load(bytes => With((coordinator, nowUs) => coordinator.ImportStanding(bytes, nowUs, WallUs)));
-            _earnings?.CarryOver(options.DataFolder, _coordinator.Ledger);
+            _store.Load(bytes => Read((work, nowUs) => StandingFile.Read(bytes, work, Credits, nowUs, NowMs * 1_000)));
+            Earnings?.CarryOver(server.DataFolder);
         }
         catch (EgregoreEnvironmentException)
         {
@@ -131,336 +93,238 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     public KernelLibrary Library { get; }
 
+    /// <summary>Null in a game without payments.</summary>
+    public EarningsBatches? Earnings { get; }
+
+    // Use these five only under the lock.
+    public WorkCredits Credits { get; } = new();
+    public ReceiptSigner Signer { get; }
+    public WorkDemand Demand { get; }
+    public HashSet<HelperSession> Sessions { get; } = [];
+    public Queue<WorkRefusal> Refusals { get; } = new();
+
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Helpers connected.</summary>
-    public int HelperCount => With((coordinator, _) => coordinator.HelperCount);
+    public int HelperCount => Read((coordinator, _) => coordinator.HelperCount);
 
-    private long WallUs => NowMs * 1_000;
-
-    // Under the lock; the coordinator's time must not fall.
     private long NowUs =>
         _lastNowUs = Math.Max(_lastNowUs, (long)_time.GetElapsedTime(_startTimestamp).TotalMicroseconds);
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _thread.Start();
-        _keeper.Start();
-        if (_earnings is not null)
-            _lifetime.ApplicationStarted.Register(() => _storing = StoreEarningsAsync(_earnings));
-        // The first task does not wait for a compiler.
-        new Thread(Library.Warm)
-        {
-            IsBackground = true,
-            Name = "kernels",
-            Priority = ThreadPriority.BelowNormal,
-        }.Start();
+        new Thread(RunClock) { IsBackground = true, Name = "work" }.Start();
+        new Thread(Library.WarmUp) { IsBackground = true, Priority = ThreadPriority.BelowNormal }.Start();
+        _store.Start();
+        if (Earnings is not null)
+            _lifetime.ApplicationStarted.Register(() => _storingEarnings = StoreEarningsAsync(Earnings));
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken)
     {
-        _stopped = true;
-        _tickCameCloser.Set();
-        return _storing.WaitAsync(cancellationToken);
+        _isStopped = true;
+        _wake.Set();
+        return _storingEarnings.WaitAsync(cancellationToken);
     }
 
     public void Dispose()
     {
-        _stopped = true;
-        _local.Dispose();
-        _keeper.Dispose();
+        _isStopped = true;
+        _threads.Dispose();
+        _store.Dispose();
         _sandbox.Dispose();
-        _signer.Dispose();
-        _earnings?.Dispose();
+        Signer.Dispose();
+        Earnings?.Dispose();
     }
 
-    /// <summary>Registers a receiver of settlements.</summary>
-    /// <returns>The upper bits of its tasks' tags. The bits of <see cref="KeyMask"/> are the receiver's own.</returns>
-    public ulong Listen(ISettlements listener)
+    /// <summary>Calls a function under the lock, with the coordinator and its time.</summary>
+    public T Read<T>(Func<WorkCoordinator, long, T> read)
     {
         lock (_gate)
-            return _decisions.Listen(listener);
+            return read(_coordinator, NowUs);
     }
 
-    /// <summary>Ends <see cref="Listen"/>. Later settlements of its tasks are dropped.</summary>
-    public void StopListening(ulong tag)
+    /// <summary>The same for changes. Afterwards, it sends the messages that they have caused.</summary>
+    public void Update(Action<WorkCoordinator, long> update)
     {
         lock (_gate)
-            _decisions.StopListening(tag);
+            update(_coordinator, NowUs);
+        Flush();
     }
 
-    /// <summary>Makes a kernel known to helpers, truth and the coordinator.</summary>
-    /// <returns>False where it is known already, or there is no room.</returns>
-    /// <exception cref="KernelRefusedException">No kernel.</exception>
-    public bool AddKernel(KernelManifest manifest, ReadOnlyMemory<byte> metered, bool uploaded = false)
+    /// <returns>False if the server has too many kernels.</returns>
+    /// <exception cref="KernelRefusedException">An uploaded module is invalid.</exception>
+    public bool AddKernel(KernelManifest manifest, ReadOnlyMemory<byte> metered, bool isUploaded = false)
     {
-        if (!Library.Add(manifest, metered, uploaded))
-            return false;
-        if (With((coordinator, _) => coordinator.AddKernel(manifest)))
+        if (isUploaded)
+            _sandbox.Load(manifest.Hash, metered.Span);
+        lock (_gate)
+        {
+            if (!_coordinator.AddKernel(manifest))
+                return false;
+            Library.Add(manifest.Hash, new KernelFile(metered, isUploaded));
             return true;
-        Library.Remove(manifest.Hash);
-        return false;
+        }
+    }
+
+    /// <returns>False if it is not an uploaded kernel.</returns>
+    public bool RevokeKernel(KernelHash kernel)
+    {
+        lock (_gate)
+        {
+            if (Library.Find(kernel) is not { IsUploaded: true })
+                return false;
+            Library.Remove(kernel);
+            _coordinator.RemoveKernel(kernel);
+            return true;
+        }
     }
 
     public KernelHash Use(Kernel kernel, byte[]? sample = null)
     {
         var hash = kernel.Manifest.Hash;
-        if (!Library.Holds(hash))
-        {
-            // Another world must not submit before the coordinator has the kernel.
-            lock (_gate)
-            {
-                if (!AddKernel(kernel.Manifest, kernel.Module) && !Library.Holds(hash))
-                    throw new KernelRefusedException("the server has Helpers:Coordinator:KernelsMax kernels already");
-            }
-        }
-
-        if (sample is not null)
-            Library.Expect(hash, sample);
+        if (Library.Find(hash) is null && !AddKernel(kernel.Manifest, kernel.Module))
+            throw new KernelRefusedException($"the server has {WorkCoordinator.KernelsMax} kernels already");
+        Library.Find(hash)?.Sample ??= sample;
         return hash;
     }
 
-    /// <summary>Takes back a kernel that was uploaded: helpers and truth no longer get it.</summary>
-    public bool RemoveKernel(KernelHash kernel) =>
-        Library.IsUploaded(kernel)
-        && Library.Remove(kernel)
-        && With((coordinator, _) => coordinator.RemoveKernel(kernel));
-
-    /// <summary>Submits a task of this server's world.</summary>
-    public SubmitResult Submit(in WorkTask task)
+    public SubmitResult Submit(WorkTask task)
     {
         SubmitResult result;
-        bool waits;
         lock (_gate)
         {
-            result = _coordinator.Submit(task, NowUs);
-            if (result.Taken)
-                _demand.Count(task.Origin, _lastNowUs / 1_000);
-            waits = _coordinator.UnansweredCount > PromptTasksMax;
-            WakeBy(waits ? _lastNowUs + 1_000 : _coordinator.NextTickUs);
+            if ((result = _coordinator.Submit(task, NowUs)).Taken)
+                Demand.Count(task.Origin, NowMs);
         }
 
-        if (!waits)
-            Flush();
+        Flush();
         return result;
     }
 
-    /// <summary>The deadline of a task that is due at this time of the world.</summary>
-    public long DeadlineUs(long atMs) => With((_, nowUs) => nowUs + (Math.Max(1, atMs - NowMs) * 1_000));
-
-    /// <summary>Takes a task back.</summary>
-    public void Cancel(TaskId task)
+    /// <summary>Submits a task, and returns its first settlement. A refusal is returned as a failure.</summary>
+    public async Task<Settlement> RunAsync(WorkTask task, CancellationToken cancel)
     {
-        lock (_gate)
-            _coordinator.Cancel(task, NowUs);
-        Flush();
+        var first = new TaskCompletionSource<Settlement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = Submit(task with { OnSettled = settlement => first.TrySetResult(settlement) });
+        await using var cancellation = cancel.Register(() => Cancel(result.Task));
+        return result.Taken ? await first.Task : Settlement.Of(result.Refusal);
     }
 
-    /// <summary>Keeps a shared block.</summary>
-    public bool AddBlock(ReadOnlySpan<byte> content, out KernelHash hash)
+    public void Cancel(TaskId task) => Update((coordinator, nowUs) => coordinator.Cancel(task, nowUs));
+
+    /// <summary>Handles a helper's message. Call <see cref="Flush"/> afterwards.</summary>
+    public RefusalCode Receive(HelperEntry helper, Kind kind, ReadOnlySpan<byte> payload)
     {
         lock (_gate)
-            return _coordinator.AddBlock(content, out hash);
+            return _coordinator.Receive(helper, kind, payload, NowUs);
     }
 
-    /// <summary>Reads or changes the coordinator, under its lock.</summary>
-    public T With<T>(Func<WorkCoordinator, long, T> action)
+    /// <summary>Call it under the lock.</summary>
+    public void FlushLater(HelperSession session) => _unflushed.Add(session);
+
+    /// <summary>Remembers a refusal for the dashboard. Call it under the lock.</summary>
+    public void NoteRefusal(HelperSession session, KernelHash kernel, string verdict, string reason)
     {
-        lock (_gate)
-            return action(_coordinator, NowUs);
+        if (Refusals.Count == RefusalsMax)
+            Refusals.Dequeue();
+        var name = _coordinator.Kernels.FirstOrDefault(one => one.Manifest.Hash == kernel)?.Manifest.Name ?? "";
+        Refusals.Enqueue(new(NowMs, session.Entry!.Profile.Owner.ToString(), session.Name, name, verdict, reason));
     }
 
-    /// <summary>What the helpers are now, for the dashboard; and what was refused of late.</summary>
-    public (IReadOnlyList<(HelperSession Session, HelperView? View)> Helpers, IReadOnlyList<WorkRefusal> Refusals) Look(
-        int max
-    )
-    {
-        lock (_gate)
-        {
-            var now = NowUs;
-            return (
-                [
-                    .. _helpers
-                        .All.OrderBy(session => session.SinceMs)
-                        .ThenBy(session => session.Id.Slot)
-                        .Take(max)
-                        .Select(session => (session, _coordinator.StandingOf(session.Id, now))),
-                ],
-                _tally.Refusals
-            );
-        }
-    }
-
-    public List<WantedHelp> Wanted(IReadOnlySet<string> publicRooms) =>
-        _options.Enabled ? With((_, nowUs) => _demand.List(publicRooms, nowUs / 1_000)) : [];
-
-    /// <summary>Tasks by kernel, for the dashboard.</summary>
-    public IReadOnlyList<KernelInfo> KernelCounts()
-    {
-        lock (_gate)
-            return _tally.Kernels;
-    }
-
-    /// <summary>Takes a helper in and welcomes it; or says why not, in words for it.</summary>
-    public (RefusalCode Code, string Text)? Join(Connection connection, HelperProfile profile, string name)
-    {
-        lock (_gate)
-        {
-            switch (_coordinator.Join(profile, NowUs, out var id))
-            {
-                case JoinStatus.Banned:
-                    var view = _coordinator.StandingOf(profile.Owner, NowUs);
-                    return (
-                        RefusalCode.Forbidden,
-                        $"banned for {Math.Max(1, (view?.BannedUs ?? 0) / 60_000_000)} minutes: {view?.Reason}"
-                    );
-                case JoinStatus.Overloaded:
-                    return (RefusalCode.Overloaded, "no room for more helpers");
-                case JoinStatus.BadProfile:
-                    return (RefusalCode.Malformed, "slots are 1 to 64");
-            }
-
-            var session = new HelperSession(connection, id, profile.Owner, name, profile.Tier, profile.Slots, NowMs);
-            _helpers.Add(session);
-            connection.HostState = session;
-            _helpers.Send(
-                session,
-                Kind.HelperWelcome,
-                new HelperWelcome
-                {
-                    Peer = session.Owner,
-                    Time = (ulong)NowMs,
-                    CreditsMax = (ushort)Math.Min(ushort.MaxValue, _options.Coordinator.CreditsMax),
-                    TaskBytesMax = TaskBytesMax,
-                    OutputBytesMax = (uint)Math.Max(0, _options.MessageBytesMax - 1_024),
-                    PublicKey = _signer.PublicKey,
-                    Kernels = Library.Expected.SelectMany(kernel => kernel.ToArray()).ToArray(),
-                }.ToArray()
-            );
-            _decisions.TellStanding(session);
-        }
-
-        return null;
-    }
-
-    /// <summary>A helper's socket ended: its leases go on at once.</summary>
-    public void Leave(HelperSession session)
-    {
-        lock (_gate)
-        {
-            _helpers.Remove(session);
-            _coordinator.Leave(session.Id, NowUs);
-        }
-
-        Flush();
-    }
-
-    /// <summary>Takes what a helper says of its work. What is decided leaves with the next flush.</summary>
-    public ReceiveStatus Receive(HelperSession session, Kind kind, ReadOnlySpan<byte> payload)
-    {
-        lock (_gate)
-            return WorkWire.Receive(_coordinator, session.Id, kind, payload, NowUs);
-    }
-
-    /// <summary>Sends what was decided.</summary>
+    /// <summary>Sends queued messages, and wakes the clock if a task is due before its next tick.</summary>
     public void Flush()
     {
+        HelperSession[] sessions;
         lock (_gate)
-            WakeBy(_coordinator.NextTickUs);
-        _helpers.Flush();
+        {
+            sessions = [.. _unflushed];
+            _unflushed.Clear();
+            if (_coordinator.NextTickUs is { } dueUs && dueUs < _wakeAtUs)
+            {
+                _wakeAtUs = dueUs;
+                _wake.Set();
+            }
+        }
+
+        Array.ForEach(sessions, session => session.Flush());
     }
 
-    // Under the lock.
-    private void WakeBy(long atUs)
-    {
-        if (atUs >= _wakesUs || _coordinator.TaskCount == 0)
-            return;
-        _wakesUs = atUs;
-        _tickCameCloser.Set();
-    }
+    private void OnRunEnded(ServerRun run, KernelRun result, long runUs) =>
+        Update((work, nowUs) => work.CompleteRun(run, result.Fault, result.Output, result.Fuel, runUs, nowUs));
 
     private async Task StoreEarningsAsync(EarningsBatches earnings)
     {
-        var stoppedMs = 0L;
+        var stoppedMs = 0;
         for (var isLast = false; !isLast; )
         {
-            await Task.Delay(_options.EarningsBatchMs);
-            stoppedMs += _stopped ? _options.EarningsBatchMs : 0;
-            isLast = _stopped && (stoppedMs > LastAuditsMs || With((work, nowUs) => work.FinishPayAudits(nowUs)));
-            var receipts = await earnings.StoreAsync(NowMs);
-            lock (_gate)
-            {
-                foreach (var (session, receipt) in receipts.Where(one => _helpers.Find(one.Session.Id) == one.Session))
-                    _decisions.SendReceipt(session, receipt);
-            }
-            _helpers.Flush();
+            await Task.Delay(EarningsEveryMs);
+            stoppedMs += _isStopped ? EarningsEveryMs : 0;
+            isLast = _isStopped && (stoppedMs > LastAuditsMs || Read((work, nowUs) => work.FinishPayAudits(nowUs)));
+            var receipts = await earnings.StoreAsync();
+            Update((_, _) => receipts.ForEach(one => one.Session.SendReceiptNow(one.Receipt)));
         }
     }
 
-    private void Run()
+    private void RunClock()
     {
-        var toldMs = 0L;
         try
         {
-            while (!_stopped)
+            for (var refreshAtUs = 0L; !_isStopped; )
             {
                 long waitUs;
                 lock (_gate)
                 {
                     var nowUs = NowUs;
                     _coordinator.Tick(nowUs);
-                    if (NowMs - toldMs >= StandingEveryMs / 4)
-                        TellStandings(toldMs = NowMs);
-                    waitUs =
-                        _coordinator.TaskCount > 0 ? _coordinator.NextTickUs - nowUs
-                        : _coordinator.HelperCount > 0 ? IdleWaitMs * 1_000L
-                        : AloneWaitMs * 1_000L;
-                    _wakesUs = nowUs + waitUs;
+                    if (nowUs >= refreshAtUs)
+                    {
+                        refreshAtUs = nowUs + (Sessions.Count > 0 ? IdleUs : AloneUs);
+                        foreach (var session in Sessions)
+                            session.RefreshStanding(NowMs);
+                    }
+
+                    _wakeAtUs = Math.Min(refreshAtUs, _coordinator.NextTickUs ?? long.MaxValue);
+                    waitUs = _wakeAtUs - nowUs;
                 }
 
-                _helpers.Flush();
+                Flush();
                 // Under load it ticks once a millisecond, however often it is woken.
                 Thread.Sleep(1);
-                if (waitUs > 1_000)
-                    _tickCameCloser.WaitOne((int)((waitUs - 1) / 1_000));
+                _wake.WaitOne((int)Math.Max(0, waitUs / 1_000));
             }
         }
         catch (Exception e)
         {
-            // A bug of ours. Tasks are still settled by the messages that come, but nothing is timed any more: the
-            // process ends, and comes back with its journal.
+            // This is a bug. Without a clock no lease expires, so the process ends, and restarts from its journal.
             LogFault(_log, e);
             Environment.ExitCode = 70;
             _lifetime.StopApplication();
         }
     }
 
-    /// <summary>Helpers see how they stand, without asking, once a second at most.</summary>
-    private void TellStandings(long nowMs)
-    {
-        foreach (var session in _helpers.All)
-        {
-            if (nowMs - session.ToldMs < StandingEveryMs || !session.Worked)
-                continue;
-            session.Worked = false;
-            _decisions.TellStanding(session);
-        }
-    }
-
-    private void LocalDone(ulong token, KernelRun run, long runUs)
-    {
-        lock (_gate)
-        {
-            if (run.Fault == WorkFault.None)
-                _coordinator.CompleteLocal(token, run.Output, run.Fuel, runUs, NowUs);
-            else
-                _coordinator.FailLocal(token, run.Fault, NowUs);
-        }
-
-        Flush();
-    }
-
-    [LoggerMessage(Level = LogLevel.Critical, Message = "the work clock ended")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "the clock of the work coordinator has failed")]
     private static partial void LogFault(ILogger log, Exception exception);
+
+    /// <summary>The system's cryptographic generator, which is read in blocks to save calls.</summary>
+    private sealed class SecureRandom : Random
+    {
+        private readonly byte[] _block = new byte[4_096];
+        private int _left;
+
+        public override int Next(int maxValue) => (int)NextInt64(maxValue);
+
+        public override double NextDouble() => NextInt64(1L << 53) / (double)(1L << 53);
+
+        public override long NextInt64(long maxValue)
+        {
+            if (_left == 0)
+            {
+                RandomNumberGenerator.Fill(_block);
+                _left = _block.Length;
+            }
+
+            return (long)Math.BigMul(BitConverter.ToUInt64(_block, _left -= sizeof(ulong)), (ulong)maxValue, out _);
+        }
+    }
 }

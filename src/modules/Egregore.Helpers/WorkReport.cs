@@ -1,11 +1,11 @@
 namespace Egregore.Helpers;
 
-/// <summary>Helpers and their work, as the dashboard shows it. Holds no address, ticket or key.</summary>
+/// <summary>Helpers and their work, as the dashboard shows them. It contains no address, ticket or key.</summary>
 /// <param name="Enabled">Whether helpers may connect.</param>
-/// <param name="Stats">Counts since the server began, and rates over the last second.</param>
-/// <param name="Kernels">Tasks by kernel and level of failover.</param>
+/// <param name="Stats">Totals since the server's start, and current rates.</param>
+/// <param name="Kernels">The tasks of each kernel.</param>
 /// <param name="Helpers">At most 200, the oldest first.</param>
-/// <param name="Refused">What was not taken of late, and why; at most 64, the newest last.</param>
+/// <param name="Refused">The latest 64 refusals, the newest last.</param>
 public sealed record WorkReport(
     bool Enabled,
     WorkStats Stats,
@@ -14,29 +14,27 @@ public sealed record WorkReport(
     IReadOnlyList<WorkRefusal> Refused
 );
 
-/// <summary>Counts of the coordinator.</summary>
-/// <param name="Helpers">Helpers connected.</param>
-/// <param name="Parked">Of them, those that could be sent a task now.</param>
-/// <param name="Tasks">Tasks known: waiting, running, provisional.</param>
-/// <param name="Submitted">Tasks taken.</param>
-/// <param name="SubmittedPerSecond">Over the last second.</param>
-/// <param name="ByPeers">Tasks answered by the first peer asked.</param>
-/// <param name="ByOtherPeers">By another peer.</param>
-/// <param name="ByCloud">By cloud workers.</param>
-/// <param name="ByTruth">By truth itself.</param>
-/// <param name="DeadlinesKept">Share of tasks that were answered in time, 0 to 1.</param>
-/// <param name="Hedges">Second leases for a late answer.</param>
-/// <param name="Audits">Leases and runs of truth to check an answer.</param>
-/// <param name="Redundant">Share of leases that computed again what another one did, 0 to 1.</param>
-/// <param name="Late">Leases that ran out.</param>
-/// <param name="Wrong">Answers found wrong.</param>
-/// <param name="Forged">Forgeries.</param>
+/// <summary>The coordinator's metrics.</summary>
+/// <param name="Helpers">Connected helpers.</param>
+/// <param name="Parked">Helpers with a free slot.</param>
+/// <param name="Tasks">Unsettled tasks.</param>
+/// <param name="Submitted">Accepted tasks.</param>
+/// <param name="SubmittedPerSecond">Their rate since the previous report.</param>
+/// <param name="ByPeers">Tasks that the first helper has answered.</param>
+/// <param name="ByOtherPeers">Tasks that a later helper has answered.</param>
+/// <param name="ByCloud">Tasks that cloud workers have answered.</param>
+/// <param name="ByServer">Tasks that the server has answered.</param>
+/// <param name="Hedges">Leases for a second copy of a slow task.</param>
+/// <param name="Audits">Runs that verify a result, on helpers and on the server.</param>
+/// <param name="Redundant">The share of leases that are hedges or audits, 0 to 1.</param>
+/// <param name="Late">Expired leases.</param>
+/// <param name="Wrong">Wrong results.</param>
+/// <param name="Forged">Forged results and forbidden messages.</param>
 /// <param name="Bans">Bans.</param>
-/// <param name="RolledBack">Results taken back for the right one.</param>
+/// <param name="RolledBack">Provisional results that were replaced.</param>
 /// <param name="Failed">Tasks without a result.</param>
-/// <param name="PaidPerHour">What helpers were paid over the last minute, for an hour; credits.</param>
-/// <param name="TruthPerHour">What the same work would cost an hour on truth's own cores; credits.</param>
-/// <param name="CostPerPlayerHour">Credits.</param>
+/// <param name="PaidPerHour">Helpers' pay in credits, at the rate of the last minute.</param>
+/// <param name="ServerPerHour">What the same work would cost on the server's own cores, in credits.</param>
 public sealed record WorkStats(
     int Helpers,
     int Parked,
@@ -46,8 +44,7 @@ public sealed record WorkStats(
     long ByPeers,
     long ByOtherPeers,
     long ByCloud,
-    long ByTruth,
-    double DeadlinesKept,
+    long ByServer,
     long Hedges,
     long Audits,
     double Redundant,
@@ -58,17 +55,16 @@ public sealed record WorkStats(
     long RolledBack,
     long Failed,
     double PaidPerHour,
-    double TruthPerHour,
-    double CostPerPlayerHour
+    double ServerPerHour
 );
 
-/// <summary>Tasks of a kernel.</summary>
+/// <summary>The tasks of one kernel.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Hash">SHA-256 of its metered module, hexadecimal.</param>
+/// <param name="Hash">The SHA-256 of its metered module, in hexadecimal.</param>
 /// <param name="Class"><c>critical</c>, <c>simulated</c> or <c>cosmetic</c>.</param>
-/// <param name="ByLevel">Tasks answered by the first peer, another peer, cloud, truth.</param>
-/// <param name="Failed">Tasks without an answer.</param>
-/// <param name="MeanMs">From submit to the first answer, milliseconds.</param>
+/// <param name="ByLevel">Tasks answered by the first helper, a later one, a cloud worker and the server.</param>
+/// <param name="Failed">Tasks without a result.</param>
+/// <param name="MeanMs">The mean time from submit to first result.</param>
 public sealed record KernelInfo(
     string Name,
     string Hash,
@@ -78,22 +74,22 @@ public sealed record KernelInfo(
     double MeanMs
 );
 
-/// <summary>A helper.</summary>
+/// <summary>A connected helper. Trust, speed, latency and jitter are means over its kernels.</summary>
 /// <param name="Peer">Its peer id.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Tier"><c>peer</c> or <c>cloud</c>.</param>
-/// <param name="Slots">Tasks at the same time.</param>
-/// <param name="SinceMs">Since when, truth's clock.</param>
-/// <param name="Trust">Mean over its kernels, 0 to 1.</param>
-/// <param name="FuelPerUs">Throughput, mean over its kernels.</param>
-/// <param name="LatencyMs">Mean over its kernels.</param>
-/// <param name="JitterMs">Mean over its kernels.</param>
-/// <param name="Accepted">Answers accepted.</param>
-/// <param name="Late">Leases that ran out.</param>
-/// <param name="Wrong">Answers found wrong.</param>
+/// <param name="Slots">How many tasks it runs at once.</param>
+/// <param name="SinceMs">The Unix time at which it connected.</param>
+/// <param name="Trust">0 to 1.</param>
+/// <param name="FuelPerUs">Its speed.</param>
+/// <param name="LatencyMs">The time from a lease to its result, without the run.</param>
+/// <param name="JitterMs">The mean error of the predicted time.</param>
+/// <param name="Accepted">Accepted results.</param>
+/// <param name="Late">Expired leases.</param>
+/// <param name="Wrong">Wrong results.</param>
 /// <param name="Credits">Its balance.</param>
-/// <param name="BannedSeconds">0: not banned.</param>
-/// <param name="Reason">Of the last change for the worse.</param>
+/// <param name="BannedSeconds">The rest of its ban, or 0.</param>
+/// <param name="Reason">The reason for its last penalty.</param>
 public sealed record HelperInfo(
     string Peer,
     string Name,
@@ -111,3 +107,12 @@ public sealed record HelperInfo(
     double BannedSeconds,
     string Reason
 );
+
+/// <summary>A refused result, or a ban.</summary>
+/// <param name="TimeMs">Its Unix time.</param>
+/// <param name="Peer">The helper's peer id.</param>
+/// <param name="Name">The helper's name.</param>
+/// <param name="Kernel">The kernel's name; may be empty.</param>
+/// <param name="Verdict"><c>Late</c>, <c>Wrong</c>, <c>Refused</c> or <c>Banned</c>.</param>
+/// <param name="Reason">Why.</param>
+public sealed record WorkRefusal(long TimeMs, string Peer, string Name, string Kernel, string Verdict, string Reason);

@@ -1,102 +1,110 @@
+using Egregore.Wire;
 using Egregore.Work;
 
 namespace Egregore.Helpers;
 
-/// <summary>Makes a <see cref="WorkReport"/>, once a second.</summary>
-internal sealed class WorkReporter(WorkHost work, HelpersOptions options)
+/// <summary>Makes a <see cref="WorkReport"/>. Thread-safe.</summary>
+internal sealed class WorkReporter(WorkHost host, HelpersOptions options)
 {
-    private const int HelpersMax = 200,
-        RateSeconds = 60;
-    private readonly Queue<(long TimeMs, ulong Fuel, long Paid)> _minute = new();
-    private long _submitted;
-    private long _atMs;
+    private const int HelpersMax = 200;
 
-    public WorkReport Take(int players, long nowMs)
-    {
-        var (helpers, refusals) = work.Look(HelpersMax);
-        var kernels = work.KernelCounts();
-        var stats = work.With(
+    // Rates are computed from so many samples, which are at least half a second apart.
+    private const int SamplesMax = 60;
+    private const long SampleEveryUs = 500_000;
+
+    // The assumed price of a server core for an hour, in credits. As a helper, such a core earns about 21,600.
+    private const double CoreHourCredits = 40_000;
+    private const double HourUs = 3_600e6;
+
+    private readonly List<(long AtUs, long Submitted, ulong FuelPaid, long Paid)> _samples = [default];
+    private double _submittedPerSecond;
+
+    public WorkReport Report() =>
+        host.Read(
             (coordinator, nowUs) =>
-            {
-                coordinator.SetPlayers(WorkHost.World, players, nowUs);
-                return Stats(coordinator, nowMs, nowUs);
-            }
+                new WorkReport(
+                    options.Enabled,
+                    Stats(coordinator, nowUs),
+                    [.. coordinator.Kernels.Select(Describe).OrderBy(kernel => kernel.Name, StringComparer.Ordinal)],
+                    [
+                        .. host
+                            .Sessions.OrderBy(session => session.SinceMs)
+                            .Take(HelpersMax)
+                            .Select(one => Describe(one, coordinator.StandingOf(one.Entry!.Profile.Owner, nowUs)!)),
+                    ],
+                    [.. host.Refusals]
+                )
         );
-        return new WorkReport(
-            options.Enabled,
-            stats,
-            kernels,
-            [.. helpers.Select(helper => Describe(helper.Session, helper.View))],
-            refusals
-        );
-    }
 
-    private WorkStats Stats(WorkCoordinator coordinator, long nowMs, long nowUs)
+    private WorkStats Stats(WorkCoordinator coordinator, long nowUs)
     {
         var counters = coordinator.Counters;
-        var seconds = Math.Max(0.001, (nowMs - _atMs) / 1000.0);
-        var perSecond = (counters.Submitted - _submitted) / seconds;
-        (_submitted, _atMs) = (counters.Submitted, nowMs);
-        var paid = -coordinator.Ledger.BalanceOf(Egregore.Work.Credits.AccountId.Of(WorkHost.World));
-        _minute.Enqueue((nowMs, counters.FuelPaid, paid));
-        while (_minute.Count > RateSeconds)
-            _minute.Dequeue();
-        var oldest = _minute.Peek();
-        var hours = Math.Max(0.001, nowMs - oldest.TimeMs) / 3_600_000.0;
-        var answered = counters.ByLevel.Sum();
+        if (nowUs - _samples[^1].AtUs >= SampleEveryUs)
+        {
+            _submittedPerSecond = (counters.Submitted - _samples[^1].Submitted) * 1e6 / (nowUs - _samples[^1].AtUs);
+            _samples.Add((nowUs, counters.Submitted, counters.FuelPaid, counters.Paid));
+            if (_samples.Count > SamplesMax)
+                _samples.RemoveAt(0);
+        }
+
+        var hours = Math.Max(1, nowUs - _samples[0].AtUs) / HourUs;
+        // Until it has run a task, the server is assumed to compute 6,000 fuel a microsecond.
+        var serverUsPerFuel = counters.ServerFuel == 0 ? 1 / 6_000.0 : counters.ServerUs / (double)counters.ServerFuel;
         return new WorkStats(
             coordinator.HelperCount,
             coordinator.ParkedCount,
             coordinator.TaskCount,
             counters.Submitted,
-            perSecond,
-            counters.ByLevel[0],
-            counters.ByLevel[1],
-            counters.ByLevel[2],
-            counters.ByLevel[3],
-            answered + counters.Failed == 0 ? 1 : answered / (double)(answered + counters.Failed),
+            _submittedPerSecond,
+            counters.ByLevel[(int)FailoverLevel.Peer],
+            counters.ByLevel[(int)FailoverLevel.AnotherPeer],
+            counters.ByLevel[(int)FailoverLevel.Cloud],
+            counters.ByLevel[(int)FailoverLevel.Server],
             counters.Hedges,
-            counters.Audits + counters.LocalAudits,
-            counters.Leases == 0 ? 0 : (counters.Hedges + counters.Audits) / (double)counters.Leases,
+            counters.HelperAudits + counters.ServerAudits,
+            (counters.Hedges + counters.HelperAudits) / Math.Max(1.0, counters.Leases),
             counters.Late,
             counters.Wrong,
             counters.Forged,
             counters.Bans,
             counters.RolledBack,
             counters.Failed,
-            (paid - oldest.Paid) / hours / 1e6,
-            (counters.FuelPaid - oldest.Fuel)
-                / hours
-                / coordinator.LocalFuelPerUs
-                / 3_600e6
-                * options.CoreHourCost
-                / 1e6,
-            coordinator.CostPerPlayerHour(WorkHost.World, nowUs) / 1e6
+            (counters.Paid - _samples[0].Paid) / 1e6 / hours,
+            (counters.FuelPaid - _samples[0].FuelPaid) * serverUsPerFuel / HourUs * CoreHourCredits / hours
         );
     }
 
-    private static HelperInfo Describe(HelperSession session, HelperView? view)
+    private static KernelInfo Describe(KernelEntry kernel) =>
+        new(
+            kernel.Manifest.Name,
+            kernel.Manifest.Hash.ToString(),
+            kernel.Manifest.Class.ToString().ToLowerInvariant(),
+            [.. kernel.ByLevel],
+            kernel.Failed,
+            Math.Round(kernel.ElapsedUs / 1_000.0 / Math.Max(1, kernel.ByLevel.Sum()), 3)
+        );
+
+    private static HelperInfo Describe(HelperSession session, WorkStanding standing)
     {
-        var kernels = view?.Kernels ?? [];
+        var (profile, speeds) = (session.Entry!.Profile, session.Entry.Speeds.ToList());
         return new HelperInfo(
-            session.Owner.ToString(),
+            profile.Owner.ToString(),
             session.Name,
-            session.Tier == Wire.HelperTier.Cloud ? "cloud" : "peer",
-            session.Slots,
+            profile.Tier == HelperTier.Cloud ? "cloud" : "peer",
+            profile.Slots,
             session.SinceMs,
-            Mean(kernels, kernel => kernel.TrustPermille / 1000.0),
-            Mean(kernels, kernel => kernel.FuelPerUs),
-            Mean(kernels, kernel => kernel.LatencyUs / 1000),
-            Mean(kernels, kernel => kernel.JitterUs / 1000),
-            kernels.Sum(kernel => kernel.Accepted),
-            kernels.Sum(kernel => kernel.Late),
-            kernels.Sum(kernel => kernel.Wrong),
-            (view?.Balance ?? 0) / 1e6,
-            (view?.BannedUs ?? 0) / 1e6,
-            view?.Reason ?? ""
+            Mean(standing.Kernels.Select(kernel => kernel.Trust / 1_000.0)),
+            Mean(speeds.Select(speed => speed.FuelPerUs ?? 0)),
+            Mean(speeds.Select(speed => speed.LatencyUs / 1_000)),
+            Mean(speeds.Select(speed => speed.JitterUs / 1_000)),
+            standing.Kernels.Sum(kernel => kernel.Accepted),
+            standing.Kernels.Sum(kernel => kernel.Late),
+            standing.Kernels.Sum(kernel => kernel.Wrong),
+            standing.Balance / 1e6,
+            standing.BannedMs / 1e3,
+            standing.Reason
         );
-    }
 
-    private static double Mean(IReadOnlyList<KernelView> kernels, Func<KernelView, double> value) =>
-        kernels.Count == 0 ? 0 : Math.Round(kernels.Average(value), 3);
+        static double Mean(IEnumerable<double> values) => Math.Round(values.DefaultIfEmpty().Average(), 3);
+    }
 }

@@ -36,7 +36,7 @@ internal sealed class Photo
     public required TilePace Pace { get; init; }
 
     /// <summary>What its tiles have in common, and its hash.</summary>
-    public ReadOnlySpan<byte> Shared => _scene.Shared;
+    public ReadOnlyMemory<byte> Shared => _scene.Shared;
 
     public KernelHash Block { get; }
 

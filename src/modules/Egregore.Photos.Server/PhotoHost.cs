@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Egregore.Helpers;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 using Egregore.Modules;
@@ -15,7 +14,7 @@ namespace Egregore.Photos.Server;
 /// Pictures that players ask for, on truth's thread: the scene is cut once, its tiles go to helpers as cosmetic tasks
 /// of the world's, and each is sent to the asker when it is answered. Truth traces none.
 /// </summary>
-internal sealed class PhotoHost : WorldModule, ISettlements
+internal sealed class PhotoHost : WorldModule
 {
     private const byte TileMessage = 1,
         StateMessage = 2;
@@ -36,13 +35,11 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     private readonly PhotoOptions _options;
     private readonly IPhotoSource _source;
     private readonly IWorldHost _world;
-    private readonly ulong _tag;
     private readonly IWorkHost _work;
     private readonly KernelHash _kernel = KernelModules.HashOf("ray-tile");
     private readonly Dictionary<uint, Photo> _photos = [];
     private readonly Dictionary<PeerId, long> _startedMs = [];
     private readonly ConcurrentQueue<Answer> _answers = new();
-    private readonly byte[] _input = new byte[RayView.Bytes];
     private double _rayFuel = RayFuel;
     private long _forgotMs;
     private uint _serial;
@@ -50,7 +47,6 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     public PhotoHost(PhotoOptions options, IPhotoSource source, IWorkHost work, IWorldHost world)
     {
         (_options, _source, _work, _world) = (options, source, work, world);
-        _tag = work.Listen(this);
     }
 
     public override bool IsIdle => _photos.Count == 0;
@@ -84,16 +80,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         }
 
         _startedMs[player] = nowMs;
-        var photo = new Photo(
-            _serial = (_serial + 1) & (uint)(WorkHost.KeyMask >> TileBits),
-            request.Photo,
-            player,
-            scene,
-            nowMs
-        )
-        {
-            Pace = new TilePace(_options),
-        };
+        var photo = new Photo(++_serial, request.Photo, player, scene, nowMs) { Pace = new TilePace(_options) };
         _photos.Add(photo.Serial, photo);
         Advance(photo, nowMs);
         Tell(photo, PhotoEnd.None, "", nowMs);
@@ -101,7 +88,6 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     public override void Stop()
     {
-        _work.StopListening(_tag);
         foreach (var photo in _photos.Values.ToArray())
             End(photo, PhotoEnd.Cancelled, "");
     }
@@ -149,15 +135,11 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     }
 
     // Under the coordinator's lock.
-    void ISettlements.Settled(in Settlement settlement)
+    private void OnSettled(ulong key, Settlement settlement)
     {
+        var output = settlement.Outcome == TaskOutcome.Confirmed ? [] : settlement.Output.ToArray();
         _answers.Enqueue(
-            new Answer(
-                settlement.Tag & WorkHost.KeyMask,
-                settlement.Outcome,
-                settlement.Output.ToArray(),
-                settlement.By == VerifiedBy.Truth ? settlement.Fuel : null
-            )
+            new Answer(key, settlement.Outcome, output, settlement.By == VerifiedBy.Server ? settlement.Fuel : null)
         );
         _world.Wake();
     }
@@ -308,11 +290,9 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     private bool Submit(Photo photo, int tile, long nowMs)
     {
-        photo.ViewOf(tile).Write(_input);
-        var result = Submit(photo, tile, _input);
-        // A block is kept for as long as a task of it is under way.
-        if (result.Status == SubmitStatus.UnknownBlock && _work.AddBlock(photo.Shared, out _))
-            result = Submit(photo, tile, _input);
+        var input = new byte[RayView.Bytes];
+        photo.ViewOf(tile).Write(input);
+        var result = Submit(photo, tile, input);
         if (result.Taken)
             photo.Asked(tile, result.Task, nowMs);
         return result.Taken;
@@ -325,17 +305,14 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             new WorkTask
             {
                 Kernel = _kernel,
-                World = WorkHost.World,
-                Shared = photo.Block,
+                Shared = (photo.Block, photo.Shared),
                 Input = input,
-                DeadlineUs = _work.DeadlineUs(_work.NowMs + photo.Pace.DeadlineMs),
+                DeadlineMs = photo.Pace.DeadlineMs,
                 Priority = TaskPriority.Background,
-                // Nobody is paid by the world for a picture of their own.
-                Beneficiary = photo.Player,
                 Payer = photo.Player,
                 Origin = _world.Name,
                 FuelExpected = (ulong)(_rayFuel * view.Tile.Width * view.Tile.Height * view.Samples),
-                Tag = _tag | ((ulong)photo.Serial << TileBits) | (uint)tile,
+                OnSettled = settlement => OnSettled(((ulong)photo.Serial << TileBits) | (uint)tile, settlement),
             }
         );
     }

@@ -1,6 +1,6 @@
-using Egregore.Helpers;
 using Egregore.Modules;
 using Egregore.Server;
+using Egregore.Tasks;
 
 namespace Egregore.Photos.Server;
 
@@ -11,7 +11,7 @@ public sealed class PhotosServer : ServerModule
     public override void ConfigureServices(IServiceCollection services) =>
         services.AddModuleOptions<PhotoOptions>("Photos").AddSingleton<IPhotosService, Service>();
 
-    private sealed class Service(PhotoOptions options, WorkHost work) : IPhotosService
+    private sealed class Service(PhotoOptions options, IWorkHost work) : IPhotosService
     {
         public WorldModule Open(IPhotoSource source, IWorldHost world) => new PhotoHost(options, source, work, world);
     }

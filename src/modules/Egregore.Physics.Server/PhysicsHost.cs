@@ -9,7 +9,7 @@ namespace Egregore.Physics.Server;
 /// The cascade on truth's thread: its tasks go to the coordinator, its answers come back through a queue that wakes the
 /// thread, so that the next frame is asked for without waiting for a tick.
 /// </summary>
-internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
+internal sealed class PhysicsHost : WorldModule, IIslandWork
 {
     private const int TriesMax = 5,
         RetryMs = 200,
@@ -28,7 +28,6 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
 
     private readonly IWorkHost _work;
     private readonly IWorldHost _world;
-    private readonly ulong _tag;
     private readonly BodyWorld _bodies;
     private readonly Cascade _cascade;
     private readonly Dictionary<ulong, Pending> _pending = [];
@@ -45,7 +44,6 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         (_world, _work) = (world, work);
         _bodies = new BodyWorld(module, options, world.Transactor, this);
         _cascade = _bodies.Cascade;
-        _tag = work.Listen(this);
     }
 
     // A heap of boxes that falls together on a floor, turned: what most tasks use of the kernel, in their proportions.
@@ -129,7 +127,6 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
 
     public override void Stop()
     {
-        _work.StopListening(_tag);
         foreach (var key in _pending.Keys.ToArray())
             Cancel(key);
     }
@@ -146,7 +143,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
             // A body beyond what the kernel takes: it stands still, and truth goes on.
             _pending.Add(task.Key, new Pending(task, []));
             _answers.Enqueue(
-                new Answer(task.Key, TaskOutcome.Failed, TaskFailure.KernelRefused, FailoverLevel.Truth, [], 0)
+                new Answer(task.Key, TaskOutcome.Failed, TaskFailure.KernelRefused, FailoverLevel.Server, [], 0)
             );
             return;
         }
@@ -162,17 +159,11 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
             _work.Cancel(pending.Id);
     }
 
-    public void Settled(in Settlement settlement)
+    private void OnSettled(ulong key, Settlement settlement)
     {
+        var (outcome, output, fuel, _, level, failure, _) = settlement;
         _answers.Enqueue(
-            new Answer(
-                settlement.Tag & IWorkHost.KeyMask,
-                settlement.Outcome,
-                settlement.Failure,
-                settlement.Level,
-                settlement.Output.ToArray(),
-                settlement.Fuel
-            )
+            new Answer(key, outcome, failure, level, outcome == TaskOutcome.Confirmed ? [] : output.ToArray(), fuel)
         );
         _world.Wake();
     }
@@ -183,13 +174,12 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
             new WorkTask
             {
                 Kernel = RapierIslands.Hash,
-                World = IWorkHost.World,
                 Origin = _world.Name,
                 Input = pending.Input,
-                DeadlineUs = _work.DeadlineUs(deadlineMs),
+                DeadlineMs = deadlineMs - _work.NowMs,
                 // All that follows waits for it: late is better than never, and better than truth computing again what
                 // a helper is about to answer.
-                LateUs = LateMs * 1_000,
+                LateMs = LateMs,
                 Priority = TaskPriority.Urgent,
                 IsLocalIfCheaper = true,
                 IsSecret = pending.Task.Bodies.Any(body => body.IsHidden),
@@ -198,14 +188,14 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 FuelExpected = (ulong)(
                     FixedFuel(pending.Task) + (_bodyStepFuel * pending.Task.Moving * pending.Task.Steps)
                 ),
-                Tag = _tag | pending.Task.Key,
+                OnSettled = settlement => OnSettled(pending.Task.Key, settlement),
             }
         );
         pending.Id = result.Task;
         if (!result.Taken)
         {
             _answers.Enqueue(
-                new Answer(pending.Task.Key, TaskOutcome.Failed, TaskFailure.Overloaded, FailoverLevel.Truth, [], 0)
+                new Answer(pending.Task.Key, TaskOutcome.Failed, TaskFailure.Overloaded, FailoverLevel.Server, [], 0)
             );
         }
     }
@@ -230,7 +220,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 {
                     Complete(pending, bodies);
                     Measure(pending.Task, answer.Fuel);
-                    _ = answer.Level == FailoverLevel.Truth ? _byTruth++ : _byHelpers++;
+                    _ = answer.Level == FailoverLevel.Server ? _byTruth++ : _byHelpers++;
                 }
                 else
                 {

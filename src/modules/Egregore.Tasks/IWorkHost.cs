@@ -4,40 +4,31 @@ using Egregore.Work;
 
 namespace Egregore.Tasks;
 
-/// <summary>The coordinator of a server or of a test, as its worlds use it. On a server, it is thread-safe.</summary>
+/// <summary>
+/// A server's coordinator, for modules that need more control than a <see cref="TaskQueue"/> gives. Get it from
+/// <see cref="IWorldHost.Services"/>. On a server it is thread-safe, and all worlds share it.
+/// </summary>
 [TestService(TestHelpers.TypeName)]
-internal interface IWorkHost
+public interface IWorkHost
 {
-    /// <summary>The bits of a task's tag that its submitter chooses.</summary>
-    const ulong KeyMask = (1UL << 40) - 1;
-
-    /// <summary>Shared block and input of any task.</summary>
+    /// <summary>The size limit of a task's shared block and input together.</summary>
     const int TaskBytesMax = 1 << 20;
 
-    /// <summary>All worlds of a server share one account with the coordinator.</summary>
-    static WorldId World => new(1);
-
+    /// <summary>The server's time, in milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 
+    /// <summary>The number of connected helpers.</summary>
     int HelperCount { get; }
 
-    /// <summary>Makes a kernel known, unless it is, and returns its hash.</summary>
+    /// <summary>Registers a kernel, unless it is known, and returns its hash.</summary>
     /// <param name="kernel">The kernel.</param>
-    /// <param name="sample">A task with which the server and helpers prepare for it, or null.</param>
-    /// <exception cref="KernelRefusedException">It is no kernel, or there is no room for it.</exception>
+    /// <param name="sample">An input with which the server and helpers warm the kernel up, or null.</param>
+    /// <exception cref="KernelRefusedException">It is invalid, or the server has too many kernels.</exception>
     KernelHash Use(Kernel kernel, byte[]? sample = null);
 
-    /// <summary>Registers a receiver of settlements, and returns the upper bits of its tasks' tags.</summary>
-    ulong Listen(ISettlements listener);
+    /// <inheritdoc cref="WorkCoordinator.Submit"/>
+    SubmitResult Submit(WorkTask task);
 
-    void StopListening(ulong tag);
-
-    bool AddBlock(ReadOnlySpan<byte> content, out KernelHash hash);
-
-    /// <summary>The deadline of a task that is due at this time of the world.</summary>
-    long DeadlineUs(long atMs);
-
-    SubmitResult Submit(in WorkTask task);
-
+    /// <inheritdoc cref="WorkCoordinator.Cancel"/>
     void Cancel(TaskId task);
 }

@@ -57,11 +57,12 @@ public sealed class Kernel
                 : throw OutOfRange(nameof(OutputBytesMax), value, $"1 to {OutputBytesMost}");
     } = 256 * 1024;
 
+    /// <summary>Its hash, limits and check. The first use of this or of <see cref="Module"/> loads it.</summary>
     /// <exception cref="KernelRefusedException">The resource is missing, or is no kernel.</exception>
-    internal KernelManifest Manifest => _loaded.Value.Manifest;
+    public KernelManifest Manifest => _loaded.Value.Manifest;
 
     /// <summary>The metered module.</summary>
-    internal ReadOnlyMemory<byte> Module => _loaded.Value.Module;
+    public ReadOnlyMemory<byte> Module => _loaded.Value.Module;
 
     /// <summary>Returns a standard kernel.</summary>
     /// <param name="name">Such as <c>voxel-mesh</c>.</param>

@@ -4,7 +4,7 @@ using Egregore.Modules;
 namespace Egregore.Tasks;
 
 /// <summary>Runs the long searches of NPCs as <see cref="GridPaths"/> tasks.</summary>
-internal sealed class PathHelpers(IServiceProvider services) : IPathHelpers
+public sealed class PathHelpers(IServiceProvider services) : IPathHelpers
 {
     // An NPC stands while it waits.
     private const int DeadlineMs = 500;

@@ -44,7 +44,7 @@ public static class TaskRules
         if ((long)task.SharedBytes.Length + task.Input.Length is > IWorkHost.TaskBytesMax and var bytes)
             throw ctx.Reject($"the task for {done.Reducer} takes {bytes} bytes; the limit is {IWorkHost.TaskBytesMax}");
         var stored = task with { IsSecret = task.IsSecret ?? ctx.HasSeenSecrets };
-        Outbox.Add(ctx, done.Reducer, done.Arguments, TaskCodec.Write(stored));
+        EffectDefinition.StartTask(ctx, done.Reducer, done.Arguments, TaskCodec.Write(stored));
     }
 
     /// <inheritdoc cref="Compute{TResult}(ReducerContext, ComputeTask{TResult}, TaskCallback{TResult})"/>

@@ -2,7 +2,6 @@ using Egregore.Modules;
 using Egregore.Sandbox;
 using Egregore.Wire;
 using Egregore.Work;
-using Egregore.Work.Credits;
 
 namespace Egregore.Tasks;
 
@@ -20,11 +19,21 @@ public enum TestHelperKind
 }
 
 /// <summary>A simulated helper with four slots, 20 ms away from the server.</summary>
-public sealed class TestHelper
+public sealed class TestHelper : IHelperLink
 {
-    private readonly Action<TestHelper> _leave;
+    private const int Slots = 4;
+    private const int RoundTripUs = 40_000;
 
-    internal TestHelper(Action<TestHelper> leave) => _leave = leave;
+    private readonly TestHelpers _host;
+    private readonly HelperEntry _entry;
+    private readonly Dictionary<KernelHash, ReadOnlyMemory<byte>> _blocks = [];
+
+    internal TestHelper(TestHelpers host, PeerId owner, HelperTier tier, TestHelperKind kind)
+    {
+        (_host, Kind) = (host, kind);
+        _entry = host.Coordinator.Join(new HelperProfile(owner, Slots, tier), this, host.NowUs)!;
+        Send(Wire.Kind.WorkPark, new WorkPark { Slots = Slots }.ToArray());
+    }
 
     /// <summary>How it answers from now on.</summary>
     public TestHelperKind Kind { get; set; }
@@ -37,15 +46,55 @@ public sealed class TestHelper
     } = 1;
 
     /// <summary>The number of tasks that it was sent.</summary>
-    public int Tasks { get; internal set; }
+    public int Tasks { get; private set; }
 
     /// <summary>What it has earned, in millionths of a credit.</summary>
-    public long Credits { get; internal set; }
-
-    internal HelperId Id { get; set; }
+    public long Credits { get; private set; }
 
     /// <summary>Disconnects it. Its tasks go to other helpers, or to the server.</summary>
-    public void Leave() => _leave(this);
+    public void Leave() => _host.Coordinator.Leave(_entry, _host.NowUs);
+
+    void IHelperLink.Assign(WorkAssign task)
+    {
+        Tasks++;
+        var block = task.Shared.IsEmpty ? default : KernelHash.Read(task.Shared.Span);
+        if (!task.SharedBytes.IsEmpty)
+            _blocks[block] = task.SharedBytes;
+        if (Kind == TestHelperKind.Silent)
+            return;
+
+        var run = _host.Run(KernelHash.Read(task.Kernel.Span), _blocks.GetValueOrDefault(block), task.Input);
+        if (Kind == TestHelperKind.Lying && run.Output.Length > 0)
+            run.Output[^1] ^= 1;
+        var result = new WorkResult
+        {
+            Lease = task.Lease,
+            Output = run.Output,
+            Hash = KernelHash.Of(run.Output).ToArray(),
+            Fuel = run.Fuel,
+            RunUs = (uint)(run.Fuel * (ulong)Slowdown / TestHelpers.FuelPerUs),
+            Park = 1,
+        };
+        var failure = new WorkFailure
+        {
+            Lease = task.Lease,
+            Code = run.Fault,
+            Park = 1,
+        };
+        var (kind, payload) =
+            run.Fault == WorkFault.None
+                ? (Wire.Kind.WorkResult, result.ToArray())
+                : (Wire.Kind.WorkFailure, failure.ToArray());
+        _host.After(RoundTripUs + result.RunUs, () => Send(kind, payload));
+    }
+
+    void IHelperLink.SendReceipt(Receipt receipt) => Credits += receipt.Credits;
+
+    void IHelperLink.Cancel(ulong lease) { }
+
+    void IHelperLink.SendStanding() { }
+
+    private void Send(Kind kind, byte[] payload) => _host.Coordinator.Receive(_entry, kind, payload, _host.NowUs);
 }
 
 /// <summary>
@@ -58,25 +107,18 @@ public sealed class TestHelper
 /// <c>TestWorldOptions.Services</c>.
 /// </remarks>
 [TestService(TypeName)]
-public sealed class TestHelpers : IWorkHost, IWorkSink
+public sealed class TestHelpers : IWorkHost
 {
     internal const string TypeName = "Egregore.Tasks.TestHelpers, Egregore.Tasks";
+    internal const int FuelPerUs = 2_000;
 
-    private const int FuelPerUs = 2_000;
-    private const int RoundTripUs = 40_000;
     private const int TickUs = 2_000;
-    private const int Slots = 4;
 
     // All tests of a process share the compiled kernels.
     private static readonly KernelSandbox Sandbox = new(null, TimeProvider.System);
 
     private readonly TimeProvider _time;
-    private readonly WorkCoordinator _coordinator;
     private readonly Dictionary<KernelHash, Kernel> _kernels = [];
-    private readonly Dictionary<KernelHash, byte[]> _blocks = [];
-    private readonly Dictionary<ulong, ISettlements> _listeners = [];
-    private readonly Dictionary<HelperId, TestHelper> _helpers = [];
-    private ulong _lastTag;
     private ulong _lastOwner;
     private bool _isTicking;
 
@@ -84,8 +126,7 @@ public sealed class TestHelpers : IWorkHost, IWorkSink
     {
         _time = (TimeProvider)services.GetService(typeof(TimeProvider))!;
         var options = services.GetService(typeof(WorkOptions)) as WorkOptions ?? new();
-        _coordinator = new WorkCoordinator(options with { LocalFuelPerUs = FuelPerUs }, this, seed: 1);
-        _coordinator.AddWorld(IWorkHost.World, new WorldTerms());
+        Coordinator = new WorkCoordinator(options, new WorkCredits(), new Random(1), RunOnServer);
     }
 
     /// <summary>The number of tasks that the server has run itself, to answer them or to verify a helper.</summary>
@@ -93,122 +134,61 @@ public sealed class TestHelpers : IWorkHost, IWorkSink
 
     long IWorkHost.NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    int IWorkHost.HelperCount => _coordinator.HelperCount;
+    int IWorkHost.HelperCount => Coordinator.HelperCount;
 
-    private long NowUs => (long)_time.GetElapsedTime(0).TotalMicroseconds;
+    internal WorkCoordinator Coordinator { get; }
+
+    internal long NowUs => (long)_time.GetElapsedTime(0).TotalMicroseconds;
 
     /// <summary>Connects a helper.</summary>
     /// <param name="kind">How it answers.</param>
     /// <param name="isCloud">
     /// Whether it is one of the operator's workers, which are asked after players' machines.
     /// </param>
-    public TestHelper Add(TestHelperKind kind = TestHelperKind.Honest, bool isCloud = false)
-    {
-        var profile = new HelperProfile
-        {
-            Owner = new PeerId(1, ++_lastOwner),
-            Tier = isCloud ? HelperTier.Cloud : HelperTier.Peer,
-            Slots = Slots,
-        };
-        if (_coordinator.Join(profile, NowUs, out var id) is not JoinStatus.Joined and var status)
-            throw new InvalidOperationException($"The coordinator has refused the helper: {status}.");
-        var helper = _helpers[id] = new TestHelper(gone => _coordinator.Leave(gone.Id, NowUs)) { Id = id, Kind = kind };
-        _coordinator.Park(id, Slots, NowUs);
-        return helper;
-    }
+    public TestHelper Add(TestHelperKind kind = TestHelperKind.Honest, bool isCloud = false) =>
+        new(this, new PeerId(1, ++_lastOwner), isCloud ? HelperTier.Cloud : HelperTier.Peer, kind);
 
     KernelHash IWorkHost.Use(Kernel kernel, byte[]? sample)
     {
         if (_kernels.TryAdd(kernel.Manifest.Hash, kernel))
-            _coordinator.AddKernel(kernel.Manifest);
+            Coordinator.AddKernel(kernel.Manifest);
         return kernel.Manifest.Hash;
     }
 
-    ulong IWorkHost.Listen(ISettlements listener)
-    {
-        _listeners[_lastTag += IWorkHost.KeyMask + 1] = listener;
-        return _lastTag;
-    }
-
-    void IWorkHost.StopListening(ulong tag) => _listeners.Remove(tag);
-
-    bool IWorkHost.AddBlock(ReadOnlySpan<byte> content, out KernelHash hash) =>
-        _coordinator.AddBlock(content, out hash);
-
-    long IWorkHost.DeadlineUs(long atMs) => NowUs + (Math.Max(1, atMs - ((IWorkHost)this).NowMs) * 1_000);
-
-    SubmitResult IWorkHost.Submit(in WorkTask task)
+    SubmitResult IWorkHost.Submit(WorkTask task)
     {
         if (!_isTicking)
             After(TickUs, Tick);
         _isTicking = true;
-        return _coordinator.Submit(task, NowUs);
+        return Coordinator.Submit(task, NowUs);
     }
 
-    void IWorkHost.Cancel(TaskId task) => _coordinator.Cancel(task, NowUs);
+    void IWorkHost.Cancel(TaskId task) => Coordinator.Cancel(task, NowUs);
 
-    void IWorkSink.Assign(HelperId helper, in Assignment assignment)
+    internal KernelRun Run(KernelHash hash, ReadOnlyMemory<byte> shared, ReadOnlyMemory<byte> input)
     {
-        var target = _helpers[helper];
-        target.Tasks++;
-        if (!assignment.SharedBytes.IsEmpty)
-            _blocks[assignment.Shared] = assignment.SharedBytes.ToArray();
-        if (target.Kind == TestHelperKind.Silent)
-            return;
-        var shared = _blocks.GetValueOrDefault(assignment.Shared);
-        var run = Run(assignment.Kernel, shared, assignment.Input, assignment.Fuel, (int)assignment.OutputMax);
-        if (target.Kind == TestHelperKind.Lying && run.Output.Length > 0)
-            run.Output[^1] ^= 1;
-        var (lease, runUs) = (assignment.Lease, (uint)(run.Fuel * (ulong)target.Slowdown / FuelPerUs));
-        After(RoundTripUs + runUs, () =>
-        {
-            if (run.Fault == WorkFault.None)
-                _coordinator.Result(helper, lease, run.Output, KernelHash.Of(run.Output), run.Fuel, runUs, 1, NowUs);
-            else
-                _coordinator.Failure(helper, lease, run.Fault, 1, NowUs);
-        });
+        var kernel = _kernels[hash];
+        Sandbox.Load(hash, kernel.Module.Span);
+        return Sandbox.Run(hash, shared.Span, input.Span, kernel.Manifest.FuelMax, kernel.Manifest.OutputBytesMax);
     }
 
-    void IWorkSink.RunHere(in LocalRun run)
+    // The virtual clock holds the timer until it has fired.
+    internal void After(long delayUs, Action action) =>
+        _time.CreateTimer(_ => action(), null, TimeSpan.FromMicroseconds(delayUs), Timeout.InfiniteTimeSpan);
+
+    private void RunOnServer(ServerRun run)
     {
         ServerRuns++;
-        var (token, done) = (run.Token, Run(run.Kernel, run.Shared, run.Input, run.Fuel, run.OutputMax));
+        var done = Run(run.Kernel.Hash, run.Shared, run.Input);
         var runUs = (long)(done.Fuel / FuelPerUs);
-        After(runUs, () =>
-        {
-            if (done.Fault == WorkFault.None)
-                _coordinator.CompleteLocal(token, done.Output, done.Fuel, runUs, NowUs);
-            else
-                _coordinator.FailLocal(token, done.Fault, NowUs);
-        });
-    }
-
-    void IWorkSink.Settled(in Settlement settlement) =>
-        _listeners.GetValueOrDefault(settlement.Tag & ~IWorkHost.KeyMask)?.Settled(settlement);
-
-    void IWorkSink.Receipt(HelperId helper, in Receipt receipt) => _helpers[helper].Credits += receipt.Credits;
-
-    void IWorkSink.Cancel(HelperId helper, ulong lease) { }
-
-    void IWorkSink.StandingChanged(HelperId helper) { }
-
-    void IWorkSink.Posted(in LedgerLine line) { }
-
-    private KernelRun Run(KernelHash kernel, ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ulong fuel, int max)
-    {
-        Sandbox.Load(kernel, _kernels[kernel].Module.Span);
-        return Sandbox.Run(kernel, shared, input, fuel, max);
+        After(runUs, () => Coordinator.CompleteRun(run, done.Fault, done.Output, done.Fuel, runUs, NowUs));
     }
 
     private void Tick()
     {
-        _coordinator.Tick(NowUs);
-        _isTicking = _coordinator.TaskCount > 0;
+        Coordinator.Tick(NowUs);
+        _isTicking = Coordinator.TaskCount > 0;
         if (_isTicking)
             After(TickUs, Tick);
     }
-
-    // The virtual clock holds the timer until it has fired.
-    private void After(long delayUs, Action action) =>
-        _time.CreateTimer(_ => action(), null, TimeSpan.FromMicroseconds(delayUs), Timeout.InfiniteTimeSpan);
 }

@@ -1,70 +1,63 @@
 namespace Egregore.Work;
 
-/// <summary>A shared block.</summary>
-internal sealed class BlockEntry
+/// <summary>A shared block, with the latest helpers that have received it.</summary>
+internal sealed class Block(KernelHash hash, ReadOnlyMemory<byte> bytes)
 {
-    public required long Key { get; init; }
+    private const int HoldersMax = 8;
 
-    public required KernelHash Hash { get; init; }
+    public KernelHash Hash => hash;
+    public ReadOnlyMemory<byte> Bytes => bytes;
+    public Queue<HelperEntry> Holders { get; } = new();
 
-    public required byte[] Bytes { get; init; }
+    /// <summary>The number of unsettled tasks that use it.</summary>
+    public int Users { get; set; }
+    public long LastUse { get; set; }
 
-    /// <summary>Tasks that refer to it.</summary>
-    public int Users;
+    public void AddHolder(HelperEntry helper)
+    {
+        Remember(helper.Blocks, hash, HelperEntry.BlocksMax);
+        Remember(Holders, helper, HoldersMax);
 
-    /// <summary>The latest few helpers that hold the block: they are asked first.</summary>
-    public readonly HelperEntry?[] Holders = new HelperEntry?[8];
-    public int HolderNext;
-    public LinkedListNode<BlockEntry>? Idle;
+        static void Remember<T>(Queue<T> latest, T item, int max)
+        {
+            if (!latest.Contains(item))
+                latest.Enqueue(item);
+            if (latest.Count > max)
+                latest.Dequeue();
+        }
+    }
 }
 
-/// <summary>Shared blocks by hash; those without a user make room, the one unused for longest first.</summary>
-internal sealed class BlockStore(int blocksMax, long bytesMax)
+/// <summary>Shared blocks by hash. To make room, it evicts the least recently used ones that no task needs.</summary>
+internal sealed class BlockStore
 {
-    private readonly Dictionary<KernelHash, BlockEntry> _blocks = [];
-    private readonly LinkedList<BlockEntry> _idle = [];
+    public const int BlocksMax = 1_024;
+    public const long BytesMax = 64L << 20;
+
+    private readonly Dictionary<KernelHash, Block> _blocks = [];
     private long _bytes;
-    private long _nextKey = 1;
+    private long _uses;
 
-    public BlockEntry? Find(KernelHash hash) => _blocks.GetValueOrDefault(hash);
+    public Block? Find(KernelHash hash) => _blocks.GetValueOrDefault(hash);
 
-    public bool TryAdd(ReadOnlySpan<byte> content, out KernelHash hash)
+    /// <returns>Null if it is new and there is no room.</returns>
+    public Block? Add((KernelHash Hash, ReadOnlyMemory<byte> Bytes) shared)
     {
-        hash = KernelHash.Of(content);
-        if (_blocks.ContainsKey(hash))
-            return true;
-        if (content.Length > bytesMax)
-            return false;
-        while (_blocks.Count >= blocksMax || _bytes + content.Length > bytesMax)
+        if (Find(shared.Hash) is not { } block)
         {
-            if (_idle.First is not { } oldest)
-                return false;
-            _idle.Remove(oldest);
-            _blocks.Remove(oldest.Value.Hash);
-            _bytes -= oldest.Value.Bytes.Length;
+            while (_blocks.Count >= BlocksMax || _bytes + shared.Bytes.Length > BytesMax)
+            {
+                if (_blocks.Values.Where(one => one.Users == 0).MinBy(one => one.LastUse) is not { } oldest)
+                    return null;
+                _blocks.Remove(oldest.Hash);
+                _bytes -= oldest.Bytes.Length;
+            }
+
+            _blocks.Add(shared.Hash, block = new Block(shared.Hash, shared.Bytes));
+            _bytes += shared.Bytes.Length;
         }
 
-        var block = new BlockEntry
-        {
-            Key = _nextKey++,
-            Hash = hash,
-            Bytes = content.ToArray(),
-        };
-        block.Idle = _idle.AddLast(block);
-        _blocks.Add(hash, block);
-        _bytes += content.Length;
-        return true;
-    }
-
-    public void Use(BlockEntry block)
-    {
-        if (block.Users++ == 0)
-            _idle.Remove(block.Idle!);
-    }
-
-    public void Release(BlockEntry block)
-    {
-        if (--block.Users == 0)
-            _idle.AddLast(block.Idle!);
+        block.LastUse = ++_uses;
+        return block;
     }
 }

@@ -1,65 +1,69 @@
-using Egregore.Work.Scheduling;
-using Egregore.Work.Verification;
-
 namespace Egregore.Work;
 
-/// <summary>A kernel and what was measured of it.</summary>
-internal sealed class KernelEntry(KernelManifest manifest, int index, int ringersMax)
+/// <summary>A registered kernel, with what was measured of its tasks.</summary>
+public sealed class KernelEntry
 {
     private const double Weight = 0.05;
-    private const double LargestDecay = 0.999;
 
-    // A run of a quarter of the largest's fuel is as telling as those.
-    private const double Telling = 4;
-
-    private double _largest;
+    private double _largestFuel;
     private long _fuelSamples;
+    private double? _helperSpeed;
 
-    public KernelManifest Manifest { get; } = manifest;
+    internal KernelEntry(KernelManifest manifest) =>
+        (Manifest, FuelMean) = (manifest, Math.Min(1_000_000, manifest.FuelMax));
 
-    public int Index { get; } = index;
+    /// <summary>Its name and limits.</summary>
+    public KernelManifest Manifest { get; }
 
-    public KernelHash Hash { get; } = manifest.Hash;
+    /// <summary>The number of first results, indexed by <see cref="FailoverLevel"/>.</summary>
+    public long[] ByLevel { get; } = new long[4];
 
-    /// <summary>Time of answers by what was predicted.</summary>
-    public QuantileTracker Slowness { get; } = new(0.95);
+    /// <summary>The total time from submit to first result, in microseconds.</summary>
+    public long ElapsedUs { get; internal set; }
 
-    public RingerStore Ringers { get; } = new(ringersMax);
+    /// <summary>The number of its tasks that have failed.</summary>
+    public long Failed { get; internal set; }
 
-    /// <summary>Fuel of a run.</summary>
-    public double FuelMean { get; private set; } = Math.Min(1_000_000, manifest.FuelMax);
+    internal Ringers Ringers { get; } = new();
 
-    /// <summary>Fuel a microsecond over all helpers: what a new one is taken for, at half.</summary>
-    public double SpeedMean { get; private set; } = 50;
+    /// <summary>The estimate for tasks that bring none.</summary>
+    internal double FuelMean { get; private set; }
 
-    /// <summary>Whether a helper has answered it.</summary>
-    public bool IsMeasured { get; private set; }
+    /// <summary>In fuel per microsecond, as all speeds.</summary>
+    internal double ServerSpeed { get; private set; } = 2_000;
+
+    /// <summary>The assumed speed of an unmeasured helper: half of the usual one.</summary>
+    internal double SpeedGuess => (_helperSpeed ?? ServerSpeed) / 2;
+
+    /// <summary>Run times are claims, so no helper gets more tasks by being faster than this.</summary>
+    internal double SpeedMax => (_helperSpeed ?? ServerSpeed) * 4;
+
+    /// <summary>The 95th percentile of a lease's duration divided by its predicted duration.</summary>
+    internal double Slowness { get; private set; } = 2;
+
+    /// <summary>The price of a run, in millionths of a credit.</summary>
+    internal long PriceOf(ulong fuel) => long.CreateSaturating((Int128)fuel * Manifest.PricePerMegafuel / 1_000_000);
+
+    internal void NoteTask(double fuelExpected) => _largestFuel = Math.Max(fuelExpected, _largestFuel * 0.999);
 
     /// <summary>
-    /// How telling of speed a run of so much fuel is: 1 where it is about as large as there were of late, next to
-    /// nothing where most of its time goes into setting up.
+    /// How much a run says about speed, 0 to 1. Small runs are mostly setup, so only those of at least a quarter of the
+    /// largest recent size count fully.
     /// </summary>
-    /// <param name="fuelExpected">What was expected of the run, not what a helper claims.</param>
-    public double Weigh(double fuelExpected)
+    internal double WeightOf(double fuelExpected)
     {
-        var part = Math.Min(1, Telling * fuelExpected / _largest);
-        return part * part;
+        var share = Math.Min(1, 4 * fuelExpected / _largestFuel);
+        return share * share;
     }
 
-    /// <summary>A task was taken.</summary>
-    public void Expect(double fuelExpected) => _largest = Math.Max(fuelExpected, _largest * LargestDecay);
+    internal void MeasureFuel(ulong fuel) => FuelMean += (fuel - FuelMean) * Math.Max(Weight, 1.0 / ++_fuelSamples);
 
-    /// <summary>Adds a run to the estimate for tasks that come without one.</summary>
-    public void MeasureFuel(ulong fuel) => FuelMean += (fuel - FuelMean) * Math.Max(Weight, 1.0 / ++_fuelSamples);
+    internal void MeasureServer(double speed, double weight) => ServerSpeed += (speed - ServerSpeed) * Weight * weight;
 
-    public void MeasureSpeed(double fuelPerUs, double weight)
+    internal void MeasureHelper(double speed, double weight, double slowness)
     {
-        if (!IsMeasured)
-        {
-            (IsMeasured, SpeedMean) = (true, fuelPerUs);
-            return;
-        }
-
-        SpeedMean += (fuelPerUs - SpeedMean) * Weight * weight;
+        _helperSpeed = _helperSpeed is { } mean ? mean + ((speed - mean) * Weight * weight) : speed;
+        // Stochastic approximation of a quantile (Robbins and Monro, 1951): it settles where 5 % of samples exceed it.
+        Slowness = Math.Clamp(Slowness * (1 + (Weight * (slowness > Slowness ? 0.95 : -0.05))), 1, 16);
     }
 }

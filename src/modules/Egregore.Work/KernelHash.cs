@@ -5,8 +5,7 @@ using System.Security.Cryptography;
 namespace Egregore.Work;
 
 /// <summary>
-/// Names a kernel, or a block of data: the SHA-256 of its bytes, kept as four big-endian words. A kernel's bytes are
-/// those of its metered module, which every host runs. The default value is none.
+/// The SHA-256 of a kernel's metered module, of a shared block or of an output. The default value names nothing.
 /// </summary>
 public readonly record struct KernelHash : IComparable<KernelHash>
 {
@@ -65,7 +64,7 @@ public readonly record struct KernelHash : IComparable<KernelHash>
         return bytes;
     }
 
-    /// <summary>Reads what <see cref="ToString"/> writes; upper case is accepted.</summary>
+    /// <summary>Parses 64 hexadecimal digits, in either case.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out KernelHash hash)
     {
         hash = default;
@@ -90,7 +89,7 @@ public readonly record struct KernelHash : IComparable<KernelHash>
         return true;
     }
 
-    /// <summary>By their bytes, the first one most significant.</summary>
+    /// <summary>Orders hashes by their bytes.</summary>
     public int CompareTo(KernelHash other)
     {
         var order = _a.CompareTo(other._a);

@@ -2,15 +2,13 @@ using Egregore.Wire;
 
 namespace Egregore.Work;
 
-/// <summary>
-/// What became of a helper's answer, for the helper. The host signs those with pay (<see cref="ReceiptBytes"/>).
-/// </summary>
-/// <param name="Lease">Its lease.</param>
-/// <param name="Kernel">Its kernel; none where the lease is not known.</param>
-/// <param name="Verdict">What became of it.</param>
-/// <param name="Fuel">Fuel that is paid for.</param>
-/// <param name="Credits">Millionths of a credit.</param>
-/// <param name="Text">Why, where it was not accepted; null otherwise.</param>
+/// <summary>The final verdict on a helper's result. The server signs those with pay.</summary>
+/// <param name="Lease">The result's lease.</param>
+/// <param name="Kernel">Its kernel; none if the lease is unknown.</param>
+/// <param name="Verdict">Whether it was accepted.</param>
+/// <param name="Fuel">The fuel that is paid for.</param>
+/// <param name="Credits">The pay, in millionths of a credit.</param>
+/// <param name="Text">Why it was not accepted, or null.</param>
 public readonly record struct Receipt(
     ulong Lease,
     KernelHash Kernel,

@@ -4,8 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Work;
 
 /// <summary>
-/// The bytes that truth signs for a receipt. Integers little-endian, but for the owner's id, whose 16 bytes are as they
-/// are everywhere:
+/// The bytes that the server signs for a receipt. Integers are little-endian.
 /// <code>
 ///   0  18  "egregore-receipt-1" (ASCII)
 ///  18  16  owner, big-endian
@@ -19,10 +18,10 @@ namespace Egregore.Work;
 /// </summary>
 public static class ReceiptBytes
 {
-    /// <summary>Bytes of a receipt.</summary>
+    /// <summary>The size of the signed bytes.</summary>
     public const int Size = 99;
 
-    /// <summary>Writes them.</summary>
+    /// <summary>Writes the bytes to sign or to verify.</summary>
     /// <exception cref="ArgumentException">The destination is shorter than <see cref="Size"/>.</exception>
     public static void Write(Span<byte> destination, PeerId owner, in Receipt receipt, ulong timeMs)
     {

@@ -1,106 +1,124 @@
 namespace Egregore.Work;
 
-/// <summary>What a task came to.</summary>
+/// <summary>What a settlement reports. All but <see cref="Provisional"/> are final.</summary>
 public enum TaskOutcome : byte
 {
-    /// <summary>
-    /// There is an answer that holds its invariants. Critical: it may be shown, and is not to be kept. Otherwise it is
-    /// committed. One of the others follows.
-    /// </summary>
+    /// <summary>A result that has passed its invariant. Critical tasks never get one.</summary>
     Provisional,
 
-    /// <summary>The answer stands. The last word.</summary>
+    /// <summary>A final result, without a provisional one before it.</summary>
     Verified,
 
-    /// <summary>The provisional answer was wrong; this settlement carries the right one. The last word.</summary>
+    /// <summary>The provisional result stands.</summary>
+    Confirmed,
+
+    /// <summary>The provisional result was wrong, and this one replaces it.</summary>
     RolledBack,
 
-    /// <summary>There is no answer that may be kept; a provisional one is to be taken back. The last word.</summary>
+    /// <summary>There is no result. A provisional one must be discarded.</summary>
     Failed,
 }
 
-/// <summary>Why there is no answer.</summary>
+/// <summary>Why a task was refused or has failed.</summary>
 public enum TaskFailure : byte
 {
-    /// <summary>There is one.</summary>
+    /// <summary>It has not.</summary>
     None,
 
-    /// <summary>Nobody answered in time, and truth had no room.</summary>
-    DeadlineMissed,
+    /// <summary>Its kernel is not registered.</summary>
+    UnknownKernel,
 
-    /// <summary>Shed, to keep what matters more.</summary>
+    /// <summary>Its shared block and input exceed the kernel's limit.</summary>
+    TooLarge,
+
+    /// <summary>The payer's allowance or the world's budget is used up.</summary>
+    NoCredit,
+
+    /// <summary>A limit on tasks or their memory is reached.</summary>
     Overloaded,
 
-    /// <summary>Answers differ and nobody could decide.</summary>
+    /// <summary>No helper answered in time, and the server could not run it.</summary>
+    DeadlineMissed,
+
+    /// <summary>A critical or disputed result could not be verified in time.</summary>
     Undecided,
 
-    /// <summary>Truth's own run of the kernel trapped, or refused the input.</summary>
+    /// <summary>The kernel trapped on the server, or exceeded its fuel or output.</summary>
     KernelRefused,
 
-    /// <summary>The host took it back.</summary>
+    /// <summary>The submitter has cancelled it.</summary>
     Cancelled,
 }
 
-/// <summary>What an answer rests on.</summary>
+/// <summary>The evidence for a result.</summary>
 public enum VerifiedBy : byte
 {
-    /// <summary>Nothing yet but its invariants.</summary>
+    /// <summary>Only its invariant so far.</summary>
     None,
 
-    /// <summary>Truth computed the same.</summary>
-    Truth,
+    /// <summary>The server has computed it.</summary>
+    Server,
 
-    /// <summary>Independent helpers computed the same.</summary>
+    /// <summary>Independent helpers agree.</summary>
     Replication,
 
-    /// <summary>
-    /// Its invariants, and a trusted helper that was not sampled this time nor caught within the window.
-    /// </summary>
+    /// <summary>Its invariant and its helper's reputation.</summary>
     Trust,
 }
 
-/// <summary>What became of a task; its spans are valid during the call alone.</summary>
-public readonly ref struct Settlement
+/// <summary>The source of a result, in the order of failover.</summary>
+public enum FailoverLevel : byte
 {
-    /// <summary>Which task.</summary>
-    public TaskId Task { get; init; }
+    /// <summary>The first helper that got the task.</summary>
+    Peer,
 
-    /// <summary>The host's own, from the submit.</summary>
-    public ulong Tag { get; init; }
+    /// <summary>A later helper.</summary>
+    AnotherPeer,
 
-    /// <summary>Its world.</summary>
-    public WorldId World { get; init; }
+    /// <summary>One of the operator's workers.</summary>
+    Cloud,
 
-    /// <summary>Its kernel.</summary>
-    public KernelHash Kernel { get; init; }
+    /// <summary>The server.</summary>
+    Server,
+}
 
-    /// <summary>Its class.</summary>
-    public VerificationClass Class { get; init; }
-
-    /// <summary>What it came to.</summary>
-    public TaskOutcome Outcome { get; init; }
-
-    /// <summary>What the answer rests on.</summary>
-    public VerifiedBy By { get; init; }
-
-    /// <summary>Why there is none.</summary>
-    public TaskFailure Failure { get; init; }
-
-    /// <summary>Who gave the answer.</summary>
-    public FailoverLevel Level { get; init; }
-
-    /// <summary>
-    /// The kernel's output. Empty where it failed, and where a provisional answer of a simulated or cosmetic task is
-    /// verified: what was given then stands.
-    /// </summary>
-    public ReadOnlySpan<byte> Output { get; init; }
-
-    /// <summary>Fuel of the answer.</summary>
-    public ulong Fuel { get; init; }
-
-    /// <summary>From the submit, microseconds.</summary>
-    public long ElapsedUs { get; init; }
-
-    /// <summary>Whether another settlement of the task follows.</summary>
+/// <summary>A task's result or failure.</summary>
+/// <param name="Outcome">What it reports.</param>
+/// <param name="Output">The kernel's output; empty if the task has failed.</param>
+/// <param name="Fuel">The fuel of the run. It is a helper's claim unless the server has verified it.</param>
+/// <param name="By">The evidence for the result.</param>
+/// <param name="Level">The source of the result.</param>
+/// <param name="Failure">Why the task has failed.</param>
+/// <param name="ElapsedUs">The time since the submit, in microseconds.</param>
+public sealed record Settlement(
+    TaskOutcome Outcome,
+    ReadOnlyMemory<byte> Output,
+    ulong Fuel,
+    VerifiedBy By,
+    FailoverLevel Level,
+    TaskFailure Failure,
+    long ElapsedUs
+)
+{
+    /// <summary>Whether it is the task's last settlement.</summary>
     public bool IsFinal => Outcome != TaskOutcome.Provisional;
+
+    /// <summary>The failure in words, or null if there is a result.</summary>
+    public string? Error =>
+        Failure switch
+        {
+            TaskFailure.None => null,
+            TaskFailure.UnknownKernel => "the server does not have its kernel",
+            TaskFailure.TooLarge => "the input is larger than the kernel accepts",
+            TaskFailure.NoCredit => "the budget for tasks is used up",
+            TaskFailure.DeadlineMissed => "no helper answered in time, and the server could not run it",
+            TaskFailure.Undecided => "the result could not be verified in time",
+            TaskFailure.KernelRefused => "the kernel has refused the input, trapped, or exceeded its fuel or output",
+            TaskFailure.Cancelled => "it was cancelled",
+            _ => "the server has too many tasks",
+        };
+
+    /// <summary>Returns the settlement of a failed task.</summary>
+    public static Settlement Of(TaskFailure failure, long elapsedUs = 0) =>
+        new(TaskOutcome.Failed, default, 0, VerifiedBy.None, FailoverLevel.Server, failure, elapsedUs);
 }

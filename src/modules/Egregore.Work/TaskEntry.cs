@@ -1,119 +1,132 @@
 using Egregore.Wire;
-using Egregore.Work.Verification;
 
 namespace Egregore.Work;
 
-internal enum LocalState : byte
+/// <summary>
+/// <code>
+/// Open ──first result──┬─► Unsampled ──500 ms──────────────────────┐
+///  │                   │       │ its helper is caught              │
+///  │                   │       ▼                                   ▼
+///  │                   └─► Auditing ──server, agreement or 1 s──► Settled
+///  └──the server's result, a trusted cosmetic one, or a failure────▲
+/// </code>
+/// </summary>
+internal enum TaskState : byte
+{
+    /// <summary>It has no usable result. <see cref="Dispatcher"/> looks for a helper, or asks the server.</summary>
+    Open,
+
+    /// <summary>A trusted helper's result is provisional, and is audited only if that helper is caught.</summary>
+    Unsampled,
+
+    /// <summary><see cref="Verifier"/> waits for the server or for other helpers to confirm the first result.</summary>
+    Auditing,
+
+    /// <summary>It tests one helper against a known result, and has no submitter.</summary>
+    Ringer,
+
+    Settled,
+}
+
+/// <summary>The state of the server's own run of a task.</summary>
+internal enum ServerRunState : byte
 {
     None,
-    Waiting,
+    Queued,
     Running,
-    Done,
+
+    /// <summary>It has failed for a reason outside the kernel, and is not repeated.</summary>
     Unavailable,
 }
 
-/// <summary>One answer that holds its invariants, not judged yet.</summary>
-internal struct Answer
+/// <summary>The result of one run. It comes from the server if it has no lease.</summary>
+internal sealed record Answer(byte[] Output, KernelHash Hash, ulong Fuel, Lease? Lease = null)
 {
-    public OwnerEntry Owner;
-    public HelperEntry Helper;
-    public uint HelperGeneration;
-    public ulong Lease;
-    public KernelHash Hash;
-    public ulong Fuel;
-    public FailoverLevel Level;
+    /// <summary>A kernel is deterministic, so a trap is a result too, which can be right or wrong.</summary>
+    public static Answer Trap { get; } = new([], default, 0);
 
-    /// <summary>The helper says that the kernel trapped: no output.</summary>
-    public bool Trapped;
+    public bool HasTrapped => Hash.IsNone;
 
-    /// <summary>
-    /// Which law it breaks that right answers hardly ever break; it is not used before truth has said the same.
-    /// </summary>
-    public string? Doubt;
-    public byte[]? Output;
-    public int OutputLength;
+    /// <summary>The invariant that it violates without being proved wrong.</summary>
+    public string? Doubt { get; init; }
 
-    public readonly bool Same(in Answer other) => Trapped == other.Trapped && Hash == other.Hash && Fuel == other.Fuel;
+    public bool IsUsable => !HasTrapped && Doubt is null;
+
+    public FailoverLevel Level => Lease?.Level ?? FailoverLevel.Server;
+
+    public static bool IsTrap(WorkFault fault) =>
+        fault is WorkFault.Trapped or WorkFault.OutOfFuel or WorkFault.TooLarge;
+
+    public bool Matches(Answer other) => Hash == other.Hash && Fuel == other.Fuel;
 }
 
-/// <summary>One task, pooled. Its timer is the next time at which something is to be decided.</summary>
-internal sealed class TaskEntry(int slot) : Timed
+/// <summary>A task in the coordinator.</summary>
+internal sealed class TaskEntry
 {
-    public const int CopiesMax = 12;
+    /// <summary>The limit of results for one task.</summary>
+    public const int CopiesMax = 6;
 
-    public int Slot { get; } = slot;
+    private const long DeadlineMsMax = 60_000;
 
-    public uint Generation;
-    public bool Live;
-    public KernelEntry Kernel = null!;
-    public WorldEntry? World;
-    public VerificationClass Class;
-    public TaskPriority Priority;
-    public PeerId Beneficiary;
-    public PeerId Payer;
+    // The first share of a task's time is for finding a helper. The last is reserved for checking the result.
+    private const int FindPercent = 15;
+    private const int CheckPercent = 10;
 
-    /// <summary>The server runs it without asking a helper.</summary>
-    public bool IsLocal;
+    public TaskEntry(WorkTask work, KernelEntry kernel, Block? block, int criticalQuorum, long nowUs)
+    {
+        (Work, Kernel, Block, SubmittedUs) = (work, kernel, block, nowUs);
+        Class = work.Class is { } asked && asked < kernel.Manifest.Class ? asked : kernel.Manifest.Class;
+        OnlyServerVerifies = Class == VerificationClass.Critical && criticalQuorum == 0;
+        Quorum = Math.Max(work.IsAlwaysAudited ? 2 : 1, Class == VerificationClass.Critical ? criticalQuorum : 1);
+        FuelExpected = work.FuelExpected > 0 ? Math.Min(work.FuelExpected, kernel.Manifest.FuelMax) : kernel.FuelMean;
+        var timeUs = Math.Clamp(work.DeadlineMs, 1, DeadlineMsMax) * 1_000;
+        DeadlineUs = nowUs + timeUs;
+        FindByUs = nowUs + (timeUs * FindPercent / 100);
+        LeasesEndUs = DeadlineUs - (timeUs * CheckPercent / 100);
+    }
 
-    /// <inheritdoc cref="WorkTask.IsSecret"/>
-    public bool IsSecret;
+    public WorkTask Work { get; }
+    public KernelEntry Kernel { get; }
+    public Block? Block { get; }
+    public VerificationClass Class { get; }
+    public bool OnlyServerVerifies { get; }
 
-    /// <summary>Its submitter has no estimate of its fuel.</summary>
-    public bool IsUnsized;
-    public ulong Tag;
-    public int Quorum;
-    public double FuelExpected;
-    public long LateUs;
-    public long SubmittedUs,
-        ScheduleByUs,
-        RunByUs,
-        DeadlineUs;
+    /// <summary>How many helpers compute it from the start, and must agree.</summary>
+    public int Quorum { get; }
+    public double FuelExpected { get; }
+    public long SubmittedUs { get; }
+    public long FindByUs { get; }
+    public long DeadlineUs { get; }
 
-    public byte[] Input = [];
-    public int InputLength;
-    public BlockEntry? Shared;
-    public Ringer? Ringer;
+    /// <summary>When a lease that is granted now expires.</summary>
+    public long LeasesEndUs { get; set; }
 
-    /// <summary>Everybody who was asked: owner, address range and cluster.</summary>
-    public readonly (PeerId Owner, ulong Range, ulong Cluster)[] AskedWho = new (PeerId, ulong, ulong)[CopiesMax];
-    public int AskedCount;
+    public TaskId Id { get; set; }
+    public TaskState State { get; set; }
+    public ServerRunState ServerRun { get; set; }
+    public bool SkipsHelpers { get; set; }
 
-    public readonly LeaseEntry?[] Leases = new LeaseEntry?[CopiesMax];
-    public int LeaseCount;
-    public int CopiesWanted;
+    /// <summary>Its key in the table's timers. Only <see cref="TaskTable"/> sets it.</summary>
+    public long DueUs { get; set; }
 
-    public readonly Answer[] Answers = new Answer[CopiesMax];
-    public int AnswerCount;
+    /// <summary>Every helper that has had a lease on it.</summary>
+    public List<HelperProfile> Asked { get; } = [];
+    public List<Lease> Leases { get; } = [];
+    public int Hedges { get; set; }
+    public List<Answer> Answers { get; } = [];
 
-    /// <summary>Which answer was given to the host; -1: none.</summary>
-    public int Committed;
-    public bool Audited;
-    public bool Suspect;
-    public bool Disputed;
+    /// <summary>The first usable result of a helper. For a ringer, the known result.</summary>
+    public Answer? First { get; set; }
+    public long AnsweredUs { get; set; }
 
-    /// <summary>Truth is to check it, not another helper.</summary>
-    public bool TruthWanted;
-    public int Hedges;
-    public long AnsweredUs;
+    /// <summary>Whether the audit should run on the server, and not on another helper.</summary>
+    public bool WantsServerAudit { get; set; }
 
-    public LocalState Local;
-    public bool LocalUrgent;
-    public ulong LocalToken;
+    /// <summary>Whether the helper of its first result has been caught since.</summary>
+    public bool IsSuspect { get; set; }
 
-    public bool Waits;
-    public TaskEntry? WaitBefore,
-        WaitAfter;
-    public TaskEntry? CosmeticBefore,
-        CosmeticAfter;
-    public OwnerEntry? OpenOwner;
-    public TaskEntry? OpenBefore,
-        OpenAfter;
-
-    public TaskId Id => new(Slot, Generation);
-
-    public bool HasAnswer => Committed >= 0;
-
-    public ReadOnlySpan<byte> InputBytes => Input.AsSpan(0, InputLength);
-
-    public ReadOnlySpan<byte> SharedBytes => Shared is null ? default : Shared.Bytes;
+    public bool IsDisputed => Answers.Exists(answer => !answer.IsUsable || !answer.Matches(Answers[0]));
+    public bool IsOnServer => ServerRun is ServerRunState.Queued or ServerRunState.Running;
+    public ReadOnlyMemory<byte> Input => Work.Input;
+    public ReadOnlyMemory<byte> Shared => Block?.Bytes ?? default;
 }

@@ -1,14 +1,14 @@
 namespace Egregore.Work;
 
-/// <summary>How sure a result has to be before it counts.</summary>
+/// <summary>How strictly a result is verified.</summary>
 public enum VerificationClass : byte
 {
-    /// <summary>Loot, paths that decide a fight: committed only when verified.</summary>
+    /// <summary>For loot and fights: the result is reported only when it is verified.</summary>
     Critical = 0,
 
-    /// <summary>Bodies, light: committed at once, audited within a second, rolled back if wrong.</summary>
+    /// <summary>For bodies and light: reported at once, sampled, and rolled back within a second if wrong.</summary>
     Simulated = 1,
 
-    /// <summary>Pictures: shown at once, sampled.</summary>
+    /// <summary>For images: reported at once, and sampled. The server never computes it in a helper's place.</summary>
     Cosmetic = 2,
 }

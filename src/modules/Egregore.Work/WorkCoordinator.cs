@@ -1,187 +1,366 @@
+using System.Buffers.Binary;
 using Egregore.Wire;
-using Egregore.Work.Credits;
-using Egregore.Work.Scheduling;
 
 namespace Egregore.Work;
 
-/// <summary>
-/// Hands tasks to helpers that nobody trusts and decides what of their answers counts: leases, deadlines, hedging,
-/// failover, verification, trust, pay. See docs/concepts/work.md.
-/// </summary>
+/// <summary>Leases tasks to untrusted helpers, verifies their results, and pays for them.</summary>
 /// <remarks>
-/// A core: it has no clock and no threads; times are microseconds of the host's clock and must not fall. One thread at
-/// a time. Everything it wants done goes to its <see cref="IWorkSink"/>. Call <see cref="Tick"/> at least every few
-/// milliseconds. The same calls in the same order give the same decisions.
+/// <para>
+/// Each task is a state machine (<see cref="TaskState"/>). An event, such as a result, a disconnect or a timer, only
+/// records what has happened and wakes the tasks that it concerns. <see cref="Tick"/>, with which every call ends, then
+/// takes each woken task's next step, and afterwards runs the submitters' callbacks, which may submit and cancel.
+/// </para>
+/// <para>
+/// It does no I/O, and is for one thread at a time. Times are microseconds of the host's clock, and must not decrease.
+/// The same calls with the same random numbers lead to the same decisions.
+/// </para>
 /// </remarks>
-public sealed partial class WorkCoordinator
+public sealed class WorkCoordinator
 {
-    private readonly WorkOptions _options;
-    private readonly IWorkSink _sink;
-    private readonly TimerWheel _timers = new();
-    private readonly HelperPool _pool = new();
-    private readonly BlockStore _blocks;
-    private readonly List<KernelEntry> _kernels = [];
-    private readonly Dictionary<KernelHash, KernelEntry> _kernelsByHash = [];
-    private readonly List<WorldEntry> _worlds = [];
-    private readonly Dictionary<WorldId, WorldEntry> _worldsById = [];
-    private readonly Queue<TaskEntry> _fresh = new();
-    private readonly ulong _leaseSecret;
-    private WorkRandom _random;
-    private int _depth;
-    private int _answeredCount;
+    /// <summary>The limit of registered kernels.</summary>
+    public const int KernelsMax = 64;
 
-    /// <summary>A coordinator without kernels, worlds or helpers.</summary>
-    /// <param name="options">Bounds and times.</param>
-    /// <param name="sink">Carries decisions out.</param>
-    /// <param name="seed">Seeds every choice in a simulation. A lease's token reveals it.</param>
-    /// <param name="random">Cryptographic random bits, used instead of the seed. A server must pass them, or helpers
-    /// can predict which answers are checked.</param>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
-    public WorkCoordinator(WorkOptions options, IWorkSink sink, ulong seed, Func<ulong>? random = null)
+    /// <summary>The limit of free slots that one helper may offer.</summary>
+    public const int FreeSlotsMax = 64;
+
+    private const int SampleRunBytes = KernelHash.Size + sizeof(uint);
+    private const int SampleRunsMax = 8;
+
+    // What each byte of input adds to WorkOptions.SendFuel.
+    private const int SendFuelPerByte = 10;
+
+    private readonly WorkOptions _options;
+    private readonly IWorkLedger _ledger;
+    private readonly Dictionary<KernelHash, KernelEntry> _kernels = [];
+    private readonly BlockStore _blocks = new();
+    private readonly TaskTable _tasks;
+    private readonly HelperPool _pool;
+    private readonly Leases _leases;
+    private readonly Budgets _budgets;
+    private readonly Payouts _payouts;
+    private readonly ServerRuns _server;
+    private readonly Dispatcher _dispatcher;
+    private readonly Verifier _verifier;
+    private bool _isTicking;
+
+    /// <param name="options">The operator's settings.</param>
+    /// <param name="ledger">Receives the helpers' pay.</param>
+    /// <param name="random">
+    /// On a server, <see cref="Random.Next(int)"/>, <see cref="Random.NextInt64(long)"/> and
+    /// <see cref="Random.NextDouble"/> must be unpredictable, or helpers can guess leases and foresee audits.
+    /// </param>
+    /// <param name="startRun">Starts a kernel on the server. Call <see cref="CompleteRun"/> after it returns.</param>
+    public WorkCoordinator(WorkOptions options, IWorkLedger ledger, Random random, Action<ServerRun> startRun)
     {
-        options.Check();
-        _options = options;
-        _sink = sink;
-        _random = new WorkRandom(WorkRandom.Mix(seed), random);
-        _leaseSecret = _random.Next();
-        _blocks = new BlockStore(options.BlocksMax, options.BlockBytesMax);
-        Ledger = new Ledger(options.LedgerLinesMax, options.AccountsMax);
-        _localFuelPerUs = options.LocalFuelPerUs;
+        (_options, _ledger) = (options, ledger);
+        Reputations = new(Counters, OnCaught);
+        _tasks = new();
+        _pool = new(random, isPaid: ledger.HasValue);
+        _leases = new(_tasks, Reputations, random);
+        _budgets = new(options, ledger);
+        _payouts = new(options, ledger, _budgets, Reputations, Counters, random);
+        _server = new(options.LocalRunsMax, _payouts, Counters, startRun);
+        _dispatcher = new(_tasks, _pool, _leases, _server, _blocks, Counters, random);
+        _verifier = new(_tasks, _leases, _dispatcher, _server, Reputations, _budgets, _payouts, Counters, random);
     }
 
-    /// <summary>Who has how many credits, and why.</summary>
-    public Ledger Ledger { get; }
-
-    /// <summary>What was done so far.</summary>
+    /// <summary>Totals since the start.</summary>
     public WorkCounters Counters { get; } = new();
 
-    /// <summary>Tasks known: waiting, running, provisional.</summary>
-    public int TaskCount { get; private set; }
+    /// <summary>The registered kernels.</summary>
+    public IReadOnlyCollection<KernelEntry> Kernels => _kernels.Values;
 
-    /// <summary>Tasks without any answer yet.</summary>
-    public int UnansweredCount => TaskCount - _answeredCount;
+    /// <summary>The number of tasks that are not settled.</summary>
+    public int TaskCount => _tasks.Count;
 
-    /// <summary>Tasks that wait for a helper.</summary>
-    public int WaitingCount { get; private set; }
-
-    /// <summary>Helpers connected.</summary>
+    /// <summary>The number of connected helpers.</summary>
     public int HelperCount { get; private set; }
 
-    /// <summary>Helpers that could be sent a task now.</summary>
+    /// <summary>The number of helpers that have offered a free slot.</summary>
     public int ParkedCount => _pool.Count;
 
-    /// <summary>Makes a kernel known.</summary>
-    /// <returns>False where it is known already, or there is no room.</returns>
-    /// <exception cref="ArgumentException">A bound or price of the manifest is out of range.</exception>
-    public bool AddKernel(KernelManifest manifest)
-    {
-        Guard();
-        if (
-            manifest.Hash.IsNone
-            || manifest.FuelMax is 0 or > 1UL << 50
-            || manifest.InputBytesMax < 0
-            || manifest.OutputBytesMax < 0
-            || manifest.PricePerMegafuel is < 0 or > 1_000_000_000_000
-        )
-        {
-            throw new ArgumentException("A bound or the price of the kernel is out of range", nameof(manifest));
-        }
+    /// <summary>When the next task is due, if any. Pay audits need a <see cref="Tick"/> every few seconds.</summary>
+    public long? NextTickUs => _tasks.NextDueUs;
 
-        if (_kernels.Count == _options.KernelsMax || _kernelsByHash.ContainsKey(manifest.Hash))
-            return false;
-        var kernel = new KernelEntry(manifest, _kernels.Count, _options.RingersMax);
-        _kernels.Add(kernel);
-        _kernelsByHash.Add(manifest.Hash, kernel);
-        Adopt(kernel);
-        return true;
+    /// <summary>Increases whenever a reputation changes.</summary>
+    public ulong ReputationVersion => Reputations.Version;
+
+    internal Reputations Reputations { get; }
+
+    /// <summary>Registers a kernel, unless it is known.</summary>
+    /// <returns>False if there are <see cref="KernelsMax"/> others.</returns>
+    public bool AddKernel(KernelManifest manifest) =>
+        _kernels.ContainsKey(manifest.Hash)
+        || (_kernels.Count < KernelsMax && _kernels.TryAdd(manifest.Hash, new KernelEntry(manifest)));
+
+    /// <summary>Refuses further tasks of a kernel. Those in progress continue.</summary>
+    public void RemoveKernel(KernelHash kernel) => _kernels.Remove(kernel);
+
+    /// <summary>Accepts or refuses a task. An accepted one gets exactly one final settlement.</summary>
+    public SubmitResult Submit(WorkTask work, long nowUs)
+    {
+        if (!_kernels.TryGetValue(work.Kernel, out var kernel))
+            return new(default, TaskFailure.UnknownKernel);
+        if (work.Input.Length + (long)work.Shared.Bytes.Length > kernel.Manifest.InputBytesMax)
+            return new(default, TaskFailure.TooLarge);
+
+        // The store keeps one copy of each block, so the task does not keep the submitter's.
+        var block = work.Shared.Hash.IsNone ? null : _blocks.Add(work.Shared);
+        var task = new TaskEntry(work with { Shared = default }, kernel, block, _options.CriticalQuorum, nowUs);
+        if ((block is null && !work.Shared.Hash.IsNone) || !MakeRoom(task, nowUs))
+            return new(default, TaskFailure.Overloaded);
+        var isOverBudget = _budgets.IsWorldOverBudget(work.Payer, nowUs);
+        if ((isOverBudget && !_server.HasRoomFor(task)) || !_budgets.TryCharge(task, nowUs))
+            return new(default, TaskFailure.NoCredit);
+
+        task.SkipsHelpers = isOverBudget || work.IsSecret || (work.IsLocalIfCheaper && IsCheaperOnServer(task));
+        Counters.Submitted++;
+        kernel.NoteTask(task.FuelExpected);
+        _tasks.Add(task);
+        Tick(nowUs);
+        return new(task.Id, TaskFailure.None);
     }
 
-    /// <summary>Takes a kernel back: no task of it is taken from now on; what is under way ends as it would.</summary>
-    /// <returns>False where it is not known.</returns>
-    public bool RemoveKernel(in KernelHash kernel)
+    /// <summary>Settles a task as failed, unless it is settled.</summary>
+    public void Cancel(TaskId id, long nowUs)
     {
-        Guard();
-        return _kernelsByHash.Remove(kernel);
+        if (_tasks.Find(id) is { } task)
+            _verifier.Fail(task, TaskFailure.Cancelled, nowUs);
+        Tick(nowUs);
     }
 
-    /// <summary>Makes a world known, or changes its terms.</summary>
-    /// <returns>False where there is no room.</returns>
-    /// <exception cref="ArgumentException">The terms are out of range.</exception>
-    public bool AddWorld(WorldId id, WorldTerms terms)
+    /// <summary>Connects a helper. It gets no task until it parks. The host bounds the number of helpers.</summary>
+    /// <returns>Null if its owner is banned, or if there is no room for another owner.</returns>
+    public HelperEntry? Join(HelperProfile profile, IHelperLink link, long nowUs)
     {
-        Guard();
-        if (terms.Weight is < 1 or > 1_000 || terms.PricePermille is < 0 or > 1_000_000 || terms.OverdraftMax < 0)
-            throw new ArgumentException("The terms are out of range", nameof(terms));
-        if (_worldsById.TryGetValue(id, out var known))
-        {
-            known.Terms = terms;
-            return true;
-        }
-
-        if (_worlds.Count == _options.WorldsMax || !Ledger.TryOpen(AccountId.Of(id), out var account))
-            return false;
-        var world = new WorldEntry(id, terms, account);
-        _worlds.Add(world);
-        _worldsById.Add(id, world);
-        return true;
+        if (Reputations.FindOrAdd(profile.Owner, nowUs) is not { } owner || owner.IsBanned(nowUs))
+            return null;
+        var helper = new HelperEntry(profile, owner, link) { Load = _pool.UsualLoad };
+        Reputations.Connect(helper);
+        HelperCount++;
+        return helper;
     }
 
-    /// <summary>Keeps a shared block, by its hash, at least while a task uses it.</summary>
-    /// <returns>False where there is no room: all blocks are in use.</returns>
-    public bool AddBlock(ReadOnlySpan<byte> content, out KernelHash hash) => _blocks.TryAdd(content, out hash);
-
-    /// <summary>Gives a world credits.</summary>
-    /// <returns>False where the balance would not fit.</returns>
-    public bool Fund(WorldId world, long credits, long nowUs)
+    /// <summary>Disconnects a helper, and reassigns its tasks. Its owner's reputation and balance remain.</summary>
+    public void Leave(HelperEntry helper, long nowUs)
     {
-        Guard();
-        if (!Ledger.TryTransfer(AccountId.Mint, AccountId.Of(world), credits, nowUs, out var line))
-            return false;
-        StandingVersion++;
-        Enter();
-        _sink.Posted(line);
-        Exit(nowUs);
-        return true;
-    }
-
-    /// <summary>Says how many players a world has from now on.</summary>
-    public void SetPlayers(WorldId world, int players, long nowUs)
-    {
-        if (!_worldsById.TryGetValue(world, out var entry))
+        if (helper.Link is null)
             return;
-        entry.CountPlayers(nowUs);
-        entry.Players = Math.Max(0, players);
+        helper.Link = null;
+        HelperCount--;
+        Withdraw(helper, nowUs);
+        Reputations.Disconnect(helper);
+        Tick(nowUs);
     }
 
-    /// <summary>
-    /// What the world paid for an hour of one player, in millionths of a credit; 0 where nobody played.
-    /// </summary>
-    public double CostPerPlayerHour(WorldId world, long nowUs)
+    /// <summary>Handles an untrusted message of a helper.</summary>
+    /// <returns>None; or Forbidden or Malformed, both of which count as a forgery.</returns>
+    public RefusalCode Receive(HelperEntry helper, Kind kind, ReadOnlySpan<byte> payload, long nowUs)
     {
-        if (!_worldsById.TryGetValue(world, out var entry))
-            return 0;
-        entry.CountPlayers(nowUs);
-        return entry.PlayerUs <= 0 ? 0 : entry.Paid * 3_600e6 / entry.PlayerUs;
-    }
-
-    /// <summary>The sink called back into what may not be called from it: the host's bug.</summary>
-    private void Guard()
-    {
-        if (_depth > 0)
-            throw new InvalidOperationException("Not from within a decision: only Submit, AddBlock and what reads");
-    }
-
-    private void Enter() => _depth++;
-
-    /// <summary>Ends a call: tasks that were submitted from within decisions are started.</summary>
-    private void Exit(long nowUs)
-    {
-        while (_depth == 1 && _fresh.TryDequeue(out var task))
+        if (helper.Link is null)
+            return RefusalCode.None;
+        // Expires leases first, so that a late result finds none.
+        Tick(nowUs);
+        var isValid = kind switch
         {
-            if (task.Live)
-                Advance(task, nowUs);
+            Kind.WorkPark => OnPark(helper, payload, nowUs),
+            Kind.WorkResult => OnResult(helper, payload, nowUs),
+            Kind.WorkFailure => OnFailure(helper, payload, nowUs),
+            _ => false,
+        };
+        var code =
+            isValid ? RefusalCode.None
+            : kind is Kind.WorkPark or Kind.WorkResult or Kind.WorkFailure ? RefusalCode.Malformed
+            : RefusalCode.Forbidden;
+        if (!isValid)
+        {
+            var reason = code == RefusalCode.Malformed ? "a malformed message" : "a message that helpers may not send";
+            Reputations.Forged(helper, new Receipt(0, default, WorkVerdict.Refused, 0, 0, reason), nowUs);
         }
 
-        _depth--;
+        Tick(nowUs);
+        return code;
+    }
+
+    /// <summary>Reports the end of a run on the server.</summary>
+    /// <param name="run">A second report of it is ignored.</param>
+    /// <param name="fault">None if there is an output.</param>
+    /// <param name="output">The kernel's output, which must not change afterwards.</param>
+    /// <param name="fuel">The fuel that it has used.</param>
+    /// <param name="runUs">Its duration.</param>
+    /// <param name="nowUs">The host's time.</param>
+    public void CompleteRun(ServerRun run, WorkFault fault, byte[] output, ulong fuel, long runUs, long nowUs)
+    {
+        if (!_server.End(run))
+            return;
+        var result =
+            fault == WorkFault.None ? new Answer(output, KernelHash.Of(output), fuel)
+            : Answer.IsTrap(fault) ? Answer.Trap
+            : null;
+        if (fault == WorkFault.None)
+            (Counters.ServerFuel, Counters.ServerUs) = (Counters.ServerFuel + fuel, Counters.ServerUs + runUs);
+        if (run.Batch is { } batch)
+            _payouts.EndAudit(batch, result, nowUs);
+        else if (run.Task is { State: not TaskState.Settled } task)
+            _verifier.OnServerResult(task, result, runUs, nowUs);
+        Tick(nowUs);
+    }
+
+    /// <summary>Advances the tasks that are due, runs callbacks, and starts runs on the server.</summary>
+    public void Tick(long nowUs)
+    {
+        if (_isTicking)
+            return;
+        _isTicking = true;
+        try
+        {
+            do
+            {
+                while (_tasks.TakeDue(nowUs) is { } task)
+                    Advance(task, nowUs);
+            } while (_tasks.RunNextCallback());
+            _server.StartQueued(nowUs);
+        }
+        finally
+        {
+            _isTicking = false;
+        }
+    }
+
+    /// <summary>Starts the pay audits without waiting for more results. Call it before the host stops.</summary>
+    /// <returns>Whether all of them have ended.</returns>
+    public bool FinishPayAudits(long nowUs)
+    {
+        _payouts.MakeAllDue(nowUs);
+        Tick(nowUs);
+        return _payouts.IsEmpty && !_server.IsAuditingPay;
+    }
+
+    /// <summary>An owner's balance, ban and reputation; null if the owner is unknown.</summary>
+    public WorkStanding? StandingOf(PeerId owner, long nowUs) =>
+        Reputations.Find(owner)?.Describe(_kernels.Values, _ledger.BalanceOf(owner), nowUs);
+
+    private void Advance(TaskEntry task, long nowUs)
+    {
+        _leases.ExpireOverdue(task, nowUs);
+        switch (task.State)
+        {
+            case TaskState.Open:
+                if (!_dispatcher.Advance(task, nowUs))
+                    _verifier.Fail(task, TaskFailure.DeadlineMissed, nowUs);
+                break;
+            case TaskState.Unsampled:
+                _verifier.AdvanceUnsampled(task, nowUs);
+                break;
+            case TaskState.Auditing:
+                _verifier.AdvanceAudit(task, nowUs);
+                break;
+            case TaskState.Ringer when task.Leases.Count == 0:
+                _tasks.Remove(task);
+                break;
+            case TaskState.Ringer:
+                _tasks.WakeBy(task, long.MaxValue);
+                break;
+        }
+    }
+
+    private bool OnPark(HelperEntry helper, ReadOnlySpan<byte> payload, long nowUs)
+    {
+        if (WorkParkView.TryRead(payload, out var park) != VerifyError.None)
+            return false;
+        if (park.Held.Length % KernelHash.Size != 0 || park.Tried.Length % SampleRunBytes != 0)
+            return false;
+
+        if (park.HasHeld)
+            helper.Blocks.Clear();
+        for (var i = 0; i < Math.Min(park.Held.Length / KernelHash.Size, HelperEntry.BlocksMax); i++)
+            _blocks.Find(KernelHash.Read(park.Held.Slice(i * KernelHash.Size, KernelHash.Size)))?.AddHolder(helper);
+        for (var i = 0; i < Math.Min(park.Tried.Length / SampleRunBytes, SampleRunsMax); i++)
+        {
+            var run = park.Tried[(i * SampleRunBytes)..];
+            var fuelPerMs = BinaryPrimitives.ReadUInt32LittleEndian(run[KernelHash.Size..]);
+            if (_kernels.TryGetValue(KernelHash.Read(run[..KernelHash.Size]), out var kernel))
+                helper.Owner.RecordOf(kernel).Speed.Claim(Math.Min(fuelPerMs / 1_000.0, kernel.SpeedMax));
+        }
+
+        helper.IsPaused = park.Paused;
+        if (park.Paused)
+            _pool.SetFreeSlots(helper, 0);
+        Park(helper, park.Slots, nowUs);
+        return true;
+    }
+
+    private bool OnResult(HelperEntry helper, ReadOnlySpan<byte> payload, long nowUs)
+    {
+        // The socket bounds the message, and the kernel's manifest bounds the output.
+        var error = WorkResultView.TryRead(payload, VerifyLimits.OfSize(payload.Length), out var result);
+        if (error != VerifyError.None || result.Hash.Length != KernelHash.Size)
+            return false;
+        if (_leases.Redeem(helper, result.Lease, nowUs) is { } lease)
+        {
+            var answer = new Answer(result.Output.ToArray(), KernelHash.Read(result.Hash), result.Fuel, lease);
+            _verifier.OnResult(answer, result.RunUs, nowUs);
+        }
+
+        Park(helper, result.Park, nowUs);
+        return true;
+    }
+
+    private bool OnFailure(HelperEntry helper, ReadOnlySpan<byte> payload, long nowUs)
+    {
+        if (WorkFailureView.TryRead(payload, out var failure) != VerifyError.None)
+            return false;
+        if (_leases.Redeem(helper, failure.Lease, nowUs) is { } lease)
+        {
+            if (Answer.IsTrap(failure.Code))
+                _verifier.OnTrap(lease, nowUs);
+            else if (failure.Code == WorkFault.Missing)
+                helper.Blocks.Clear();
+            else if (failure.Code == WorkFault.TooLate)
+                Reputations.Late(lease, nowUs);
+        }
+
+        Park(helper, failure.Park, nowUs);
+        return true;
+    }
+
+    private void Park(HelperEntry helper, int slots, long nowUs)
+    {
+        if (slots == 0 || helper.IsPaused || helper.Owner.IsBanned(nowUs))
+            return;
+        _pool.SetFreeSlots(helper, Math.Min(FreeSlotsMax, helper.FreeSlots + slots));
+        _dispatcher.AssignWaiting(helper, nowUs);
+    }
+
+    private void Withdraw(HelperEntry helper, long nowUs)
+    {
+        _pool.SetFreeSlots(helper, 0);
+        foreach (var lease in helper.Leases.ToArray())
+            _leases.Cancel(lease, nowUs);
+    }
+
+    private void OnCaught(OwnerEntry owner, long nowUs)
+    {
+        _verifier.AuditUnsampled(owner);
+        if (owner.IsBanned(nowUs))
+            owner.Helpers.ForEach(helper => Withdraw(helper, nowUs));
+    }
+
+    private bool IsCheaperOnServer(TaskEntry task) =>
+        HelperCount == 0
+        || task.OnlyServerVerifies
+        || task.FuelExpected <= _options.SendFuel + ((double)task.Input.Length * SendFuelPerByte);
+
+    /// <summary>Sheds waiting cosmetic tasks until a more important one fits.</summary>
+    private bool MakeRoom(TaskEntry task, long nowUs)
+    {
+        while (!_tasks.HasRoomFor(task, _payouts.Bytes))
+        {
+            if (task.Class == VerificationClass.Cosmetic || _tasks.FirstSheddable is not { } shed)
+                return false;
+            _verifier.Fail(shed, TaskFailure.Overloaded, nowUs);
+        }
+
+        return true;
     }
 }

@@ -1,86 +1,53 @@
 namespace Egregore.Work;
 
-/// <summary>What a coordinator has done so far; all of them rise only.</summary>
+/// <summary>A coordinator's totals since its start.</summary>
 public sealed class WorkCounters
 {
-    /// <summary>Tasks taken.</summary>
+    /// <summary>Accepted tasks.</summary>
     public long Submitted { get; internal set; }
 
-    /// <summary>Repeats of remembered keys.</summary>
-    public long Repeated { get; internal set; }
+    /// <summary>First results, indexed by <see cref="FailoverLevel"/>.</summary>
+    public long[] ByLevel { get; } = new long[4];
 
-    /// <summary>Submits refused for a bound.</summary>
-    public long Refused { get; internal set; }
+    /// <summary>Tasks that have failed.</summary>
+    public long Failed { get; internal set; }
 
-    /// <summary>Waiting cosmetic tasks shed.</summary>
-    public long Shed { get; internal set; }
+    /// <summary>Provisional results that were replaced.</summary>
+    public long RolledBack { get; internal set; }
 
-    /// <summary>Leases given out.</summary>
+    /// <summary>All leases.</summary>
     public long Leases { get; internal set; }
 
-    /// <summary>Of them to hedge.</summary>
+    /// <summary>Leases for a second copy of a slow task.</summary>
     public long Hedges { get; internal set; }
 
-    /// <summary>Of them to verify.</summary>
-    public long Audits { get; internal set; }
+    /// <summary>Leases that verify another helper's result, and ringers.</summary>
+    public long HelperAudits { get; internal set; }
 
-    /// <summary>Of them ringers.</summary>
-    public long Ringers { get; internal set; }
+    /// <summary>Runs on the server that verify a result.</summary>
+    public long ServerAudits { get; internal set; }
 
-    /// <summary>Truth's own runs because nobody else would be in time.</summary>
-    public long LocalAnswers { get; internal set; }
-
-    /// <summary>Truth's own runs to verify.</summary>
-    public long LocalAudits { get; internal set; }
-
-    /// <summary>Answers that hold their invariants.</summary>
-    public long Answers { get; internal set; }
-
-    /// <summary>Answers under leases that ran out, were taken back, or never were.</summary>
-    public long AnswersRefused { get; internal set; }
-
-    /// <summary>Leases that ran out.</summary>
+    /// <summary>Leases that have expired.</summary>
     public long Late { get; internal set; }
 
-    /// <summary>Leases taken back.</summary>
-    public long Cancelled { get; internal set; }
-
-    /// <summary>Answers found wrong.</summary>
+    /// <summary>Wrong results.</summary>
     public long Wrong { get; internal set; }
 
-    /// <summary>Forgeries.</summary>
+    /// <summary>Forged results and forbidden messages.</summary>
     public long Forged { get; internal set; }
 
     /// <summary>Bans.</summary>
     public long Bans { get; internal set; }
 
-    /// <summary>Tasks verified, by truth.</summary>
-    public long VerifiedByTruth { get; internal set; }
+    /// <summary>Helpers' pay, in millionths of a credit.</summary>
+    public long Paid { get; internal set; }
 
-    /// <summary>Tasks verified, by replication.</summary>
-    public long VerifiedByReplication { get; internal set; }
-
-    /// <summary>Tasks verified, by trust.</summary>
-    public long VerifiedByTrust { get; internal set; }
-
-    /// <summary>Provisional results taken back for the right one.</summary>
-    public long RolledBack { get; internal set; }
-
-    /// <summary>Tasks without a result.</summary>
-    public long Failed { get; internal set; }
-
-    /// <summary>
-    /// Audits for which there was nobody within <see cref="WorkOptions.AuditUs"/>; the answer was believed as one that
-    /// was not sampled.
-    /// </summary>
-    public long AuditsMissed { get; internal set; }
-
-    /// <summary>Fuel that was paid.</summary>
+    /// <summary>The fuel that helpers were paid for.</summary>
     public ulong FuelPaid { get; internal set; }
 
-    /// <summary>Answers by level of failover.</summary>
-    public long[] ByLevel { get; } = new long[4];
+    /// <summary>The fuel of the server's own runs.</summary>
+    public ulong ServerFuel { get; internal set; }
 
-    /// <summary>Parked credits over a helper's bound, not counted.</summary>
-    public long CreditsRefused { get; internal set; }
+    /// <summary>The duration of the server's own runs, in microseconds.</summary>
+    public long ServerUs { get; internal set; }
 }

@@ -2,88 +2,93 @@ using Egregore.Wire;
 
 namespace Egregore.Work;
 
-/// <summary>
-/// What a host submits. Only <see cref="Kernel"/>, <see cref="Shared"/> and <see cref="Input"/> reach a helper; the
-/// rest stays in the coordinator.
-/// </summary>
-/// <remarks>
-/// The input is copied. It has to be rebuilt relative and nameless by the kernel's bindings before it comes here.
-/// </remarks>
-public readonly ref struct WorkTask
+/// <summary>The order in which waiting tasks get a helper.</summary>
+public enum TaskPriority : byte
 {
-    /// <summary>Which kernel; one that <see cref="WorkCoordinator.AddKernel"/> knows.</summary>
+    /// <summary>First.</summary>
+    Urgent,
+
+    /// <summary>The default.</summary>
+    Normal,
+
+    /// <summary>Last.</summary>
+    Background,
+}
+
+/// <summary>Identifies a task within its coordinator. Helpers never see it.</summary>
+/// <param name="Number">Counts from 1.</param>
+public readonly record struct TaskId(long Number)
+{
+    /// <summary>Whether it is the default value, which names no task.</summary>
+    public bool IsNone => Number == 0;
+}
+
+/// <summary>Whether a task was accepted.</summary>
+/// <param name="Task">Its id; none if it was refused.</param>
+/// <param name="Refusal">Why it was refused.</param>
+public readonly record struct SubmitResult(TaskId Task, TaskFailure Refusal)
+{
+    /// <summary>Whether it was accepted, and so will be settled.</summary>
+    public bool Taken => Refusal == TaskFailure.None;
+}
+
+/// <summary>
+/// A task for the coordinator. A helper sees only its kernel, shared block and input, which should therefore contain no
+/// names and no absolute coordinates. The bytes are not copied, and must not change afterwards.
+/// </summary>
+public sealed record WorkTask
+{
+    /// <summary>A registered kernel.</summary>
     public required KernelHash Kernel { get; init; }
 
-    /// <summary>For which world; one that <see cref="WorkCoordinator.AddWorld"/> knows.</summary>
-    public required WorldId World { get; init; }
-
     /// <summary>The kernel's input, without the shared block.</summary>
-    public required ReadOnlySpan<byte> Input { get; init; }
+    public required ReadOnlyMemory<byte> Input { get; init; }
+
+    /// <summary>Bytes that go before the input and that helpers cache, with their hash. Default: none.</summary>
+    public (KernelHash Hash, ReadOnlyMemory<byte> Bytes) Shared { get; init; }
 
     /// <summary>
-    /// A block given to <see cref="WorkCoordinator.AddBlock"/>, which goes before the input; none: nothing does.
+    /// Gets each settlement, on any thread and possibly before the submit returns. It runs under the host's lock, so it
+    /// must be short, and must not throw.
     /// </summary>
-    public KernelHash Shared { get; init; }
+    public Action<Settlement>? OnSettled { get; init; }
 
     /// <summary>
-    /// When an answer has to be there, in microseconds of the host's clock; 0: <see cref="WorkOptions.DeadlineUs"/>
-    /// from now.
+    /// The time that helpers have, clamped to 1 to 60,000 milliseconds. After it, the task waits for the server's own
+    /// run, or fails if the server cannot run it. Default 200.
     /// </summary>
-    public long DeadlineUs { get; init; }
+    public long DeadlineMs { get; init; } = 200;
 
     /// <summary>
-    /// How long after <see cref="DeadlineUs"/> an answer is still worth having, microseconds; 0: not at all. Truth
-    /// begins so much later, when helpers' leases have run out at the latest, and instead of failing at the deadline
-    /// the task waits for truth's run, as long as truth has room for it and the class is not cosmetic. Helpers' leases
-    /// end as always.
+    /// A delay that is acceptable, in milliseconds. While proven helpers work on the task, the server starts its own
+    /// run up to so much later. Default 0.
     /// </summary>
-    public long LateUs { get; init; }
+    public int LateMs { get; init; }
 
-    /// <summary>Which goes first among waiting tasks of its world.</summary>
-    public TaskPriority Priority { get; init; }
+    /// <summary>Its rank among waiting tasks.</summary>
+    public TaskPriority Priority { get; init; } = TaskPriority.Normal;
 
-    /// <summary>
-    /// How sure the result has to be; null: as the kernel's manifest says. The stricter of the two counts.
-    /// </summary>
+    /// <summary>Overrides the kernel's class if it is stricter.</summary>
     public VerificationClass? Class { get; init; }
 
-    /// <summary>
-    /// Independent helpers whose answers have to agree, 1 to <see cref="WorkOptions.ReplicasMax"/>; 0 and 1:
-    /// verification by trust decides alone.
-    /// </summary>
-    public int Replicas { get; init; }
+    /// <summary>Whether a second helper or the server must agree even with a trusted helper.</summary>
+    public bool IsAlwaysAudited { get; init; }
 
-    /// <summary>
-    /// A repeat of a remembered (world, key) is answered with the same task and runs nothing; 0: no key.
-    /// </summary>
-    public UInt128 Key { get; init; }
-
-    /// <summary>Who gains by the result: helpers of that owner are not asked. None: nobody in particular.</summary>
-    public PeerId Beneficiary { get; init; }
-
-    /// <summary>
-    /// The player who asks for it. The task uses up that player's allowance, and beyond that its credits. None: the
-    /// world itself asks.
-    /// </summary>
+    /// <summary>The player whose allowance pays for it, and whose helpers never get it. Default: the world.</summary>
     public PeerId Payer { get; init; }
 
-    /// <summary>The name of the room or world that asks, for the host's statistics; null if it is unknown.</summary>
+    /// <summary>The name of the room that submits it, for statistics.</summary>
     public string? Origin { get; init; }
 
     /// <summary>
     /// Whether the server runs it at once if a helper would save nothing: none is connected, the task is cheaper to run
-    /// than to send, or it is critical and the server would run it anyway. Cosmetic tasks never run on the server.
+    /// than to send, or only the server can verify it. The server never answers cosmetic tasks.
     /// </summary>
     public bool IsLocalIfCheaper { get; init; }
 
-    /// <summary>
-    /// Whether players' machines must not get it. The server runs it, or a cloud worker if the server has no room.
-    /// </summary>
+    /// <summary>Whether only the server may run it or, if the server's queue is full, a cloud worker.</summary>
     public bool IsSecret { get; init; }
 
-    /// <summary>The host's own, given back with each settlement.</summary>
-    public ulong Tag { get; init; }
-
-    /// <summary>Fuel that the binding expects, for scheduling; 0: the measured mean of the kernel.</summary>
+    /// <summary>An estimate of its fuel. Default 0: the mean of the kernel's earlier tasks.</summary>
     public ulong FuelExpected { get; init; }
 }

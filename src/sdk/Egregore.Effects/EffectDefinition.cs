@@ -4,7 +4,7 @@ using Egregore.World;
 
 namespace Egregore.Effects;
 
-/// <summary>What a game has registered of an effect. For generated code.</summary>
+/// <summary>A registered effect. For generated code, and for modules that add a kind of task.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EffectDefinition
 {
@@ -14,7 +14,7 @@ public sealed class EffectDefinition
     private EffectDefinition() { }
 
     /// <summary>Takes a task's input, and its encoded result or, if there is none, the error.</summary>
-    internal delegate void TaskHandler<in TArgs>(
+    public delegate void TaskHandler<in TArgs>(
         ReducerContext ctx,
         TArgs arguments,
         ReadOnlyMemory<byte> data,
@@ -82,7 +82,7 @@ public sealed class EffectDefinition
     /// Registers a reducer that takes the outcome of a task. A task is an effect with one attempt, which starts on the
     /// world's thread, and whose input is stored beside its arguments.
     /// </summary>
-    internal static void RegisterTask<TArgs>(
+    public static void RegisterTask<TArgs>(
         WorldBuilder world,
         string name,
         Func<EffectContext, ReadOnlyMemory<byte>, Task<byte[]?>> run,
@@ -101,6 +101,14 @@ public sealed class EffectDefinition
             OnTask = (ctx, bytes, data, result, error) => onTask(ctx, Read<TArgs>(bytes), data, result, error),
         };
     }
+
+    /// <summary>Stores a task of <see cref="RegisterTask"/>, which starts when the transaction is durable.</summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="name">The reducer that takes the outcome.</param>
+    /// <param name="arguments">That reducer's encoded arguments, at most 12 KiB.</param>
+    /// <param name="data">The task's input. Each 12 KiB of it counts as a scheduled call.</param>
+    public static void StartTask(ReducerContext ctx, string name, byte[] arguments, ReadOnlyMemory<byte> data) =>
+        Outbox.Add(ctx, name, arguments, data);
 
     internal static EffectDefinition? Find(WorldDefinition world, string name) =>
         world.FindReducer(name)?.Effect as EffectDefinition;

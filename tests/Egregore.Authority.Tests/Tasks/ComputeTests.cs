@@ -132,10 +132,7 @@ public sealed class ComputeTests
     public void A_player_beyond_its_allowance_gets_an_error_and_others_do_not()
     {
         var services = new ServiceContainer();
-        services.AddService(
-            typeof(WorkOptions),
-            new WorkOptions { PlayerFuelMax = 1_000_000, PlayerFuelPerSecond = 1_000_000 }
-        );
+        services.AddService(typeof(WorkOptions), new WorkOptions { PlayerFuelPerSecond = 100_000 });
         _world = new TestWorld<Maze>(options: new() { Services = services });
         var (mallory, ada) = (_world.Join("Mallory"), _world.Join("Ada"));
 
@@ -143,7 +140,7 @@ public sealed class ComputeTests
         mallory.Call(Maze.Calls.Route(2));
         ada.Call(Maze.Calls.Route(3));
         _world.Call(Maze.Calls.Route(4));
-        _world.Advance(seconds: 20);
+        _world.Advance(seconds: 150);
         mallory.Call(Maze.Calls.Route(5));
         _world.Advance(seconds: 1);
 

@@ -67,16 +67,6 @@ public sealed class SecretTaskTests
     }
 
     [Fact]
-    public void A_secret_task_is_never_reused_to_test_a_helper()
-    {
-        Start(new WorkOptions { RingerPermille = 1_000 });
-        Solve("private", results: 1);
-        var helper = Helpers.Add();
-        Solve("public", results: 2);
-        Assert.Equal(1, helper.Tasks);
-    }
-
-    [Fact]
     public void If_the_server_cannot_run_a_secret_task_only_a_cloud_worker_gets_it()
     {
         Start(new WorkOptions { LocalRunsMax = 0 });

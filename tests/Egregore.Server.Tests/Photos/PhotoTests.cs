@@ -113,7 +113,7 @@ public sealed class PhotoTests
         );
         // Truth computes none of it.
         var report = await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
-        Assert.Equal(0, report.Work().Stats.ByTruth);
+        Assert.Equal(0, report.Work().Stats.ByServer);
     }
 
     [Fact]

@@ -117,7 +117,7 @@ public sealed class SceneryTests
     {
         var device = new Device(
             new SceneryOptions { PlayerWorkMax = 60, PlayerWorkPerSecond = 2 },
-            new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 }
+            new WorkOptions { PlayerCosmeticFuelPerSecond = 0 }
         );
         for (var i = 0; i < 8; i++)
             device.Ask(Chunk);
@@ -139,7 +139,7 @@ public sealed class SceneryTests
         device.Helper.Leave();
         Assert.Equal("there is no helper", device.Ask(Chunk).Last.Problem);
 
-        var poor = new Device(work: new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 });
+        var poor = new Device(work: new WorkOptions { PlayerCosmeticFuelPerSecond = 0 });
         Assert.Contains("budget", poor.Ask(Panorama).Last.Problem, StringComparison.Ordinal);
     }
 

@@ -14,7 +14,7 @@ public sealed class HelperTests
 {
     private const string Secret = "a-secret-of-the-tests-000001";
 
-    // Helpers have three seconds of it and truth two, so a pause of the machine decides nothing.
+    // Long enough that a pause of the machine decides nothing.
     private const int DeadlineMs = 5_000;
 
     [Fact]
@@ -83,12 +83,12 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task Without_helpers_truth_computes()
+    public async Task Without_helpers_the_server_computes()
     {
         await using var server = await StartAsync();
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
         var answer = await RunAsync(server, kernel, [9]);
-        Assert.Equal(("verified", "truth", "truth"), (answer.Outcome, answer.By, answer.Level));
+        Assert.Equal(("verified", "server", "server"), (answer.Outcome, answer.By, answer.Level));
         Assert.Equal([9], Convert.FromBase64String(answer.Output!));
     }
 
@@ -211,7 +211,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task Whoever_asks_for_more_than_a_task_is_told_no_and_it_counts()
+    public async Task A_request_for_world_data_is_refused_and_penalized()
     {
         await using var server = await StartAsync();
         await using var curious = await TestHelper.JoinAsync(server);
@@ -343,9 +343,8 @@ public sealed class HelperTests
                 new WorkTask
                 {
                     Kernel = KernelHash.Read(Convert.FromHexString(kernel)),
-                    World = WorkHost.World,
                     Class = VerificationClass.Simulated,
-                    Input = [(byte)i],
+                    Input = new[] { (byte)i },
                 }
             );
             Assert.True(submitted.Taken);
@@ -355,7 +354,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task The_ledger_adds_up_to_zero()
+    public async Task The_balances_add_up_to_the_pay_and_auditors_can_export_it()
     {
         await using var server = await StartAsync();
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
@@ -363,10 +362,11 @@ public sealed class HelperTests
         await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         for (var i = 0; i < 20; i++)
             await RunAsync(server, kernel, [(byte)i]);
-        var balances = server
-            .Server.Services.GetRequiredService<WorkHost>()
-            .With((coordinator, _) => coordinator.Ledger.Accounts.Sum(account => account.Balance));
-        Assert.Equal(0, balances);
+        var work = server.Server.Services.GetRequiredService<WorkHost>();
+        var (paid, balances) = work.Read(
+            (coordinator, _) => (coordinator.Counters.Paid, work.Credits.Balances.Values.Sum())
+        );
+        Assert.Equal(paid, balances);
         using var csv = await server.Http.SendAsync(Keyed(HttpMethod.Get, "/api/ledger.csv"));
         Assert.True((await csv.Content.ReadAsStringAsync()).Split('\n').Length > 3);
         using var refused = await server.Http.GetAsync("/api/ledger.csv");
@@ -374,20 +374,7 @@ public sealed class HelperTests
     }
 
     private static Task<TestServer> StartAsync() =>
-        TestServer.StartAsync(
-            options => options with { ApiKeys = [new ApiKey("tests", Secret)] },
-            configure: services =>
-                services.AddSingleton(
-                    new HelpersOptions
-                    {
-                        Coordinator = new HelpersOptions().Coordinator with
-                        {
-                            ValidatePermille = 400,
-                            AuditUs = 10_000_000,
-                        },
-                    }
-                )
-        );
+        TestServer.StartAsync(options => options with { ApiKeys = [new ApiKey("tests", Secret)] });
 
     private static async Task<string> UploadAsync(
         TestServer server,

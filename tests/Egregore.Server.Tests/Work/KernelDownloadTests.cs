@@ -14,7 +14,7 @@ public sealed class KernelDownloadTests
     {
         await using var server = await TestServer.StartAsync();
         var library = server.Server.Services.GetRequiredService<WorkHost>().Library;
-        var kernel = library.All.First().Hash;
+        var kernel = Egregore.Kernels.StandardKernels.All.First().Hash;
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/kernels/{kernel}.wasm");
         request.Headers.AcceptEncoding.ParseAdd("gzip, br");
         using var response = await server.Http.SendAsync(request);
@@ -24,7 +24,7 @@ public sealed class KernelDownloadTests
         await using (var brotli = new BrotliStream(response.Content.ReadAsStream(), CompressionMode.Decompress))
             await brotli.CopyToAsync(module);
         Assert.Equal(kernel, KernelHash.Of(module.ToArray()));
-        Assert.True(library.Get(kernel, "br").Equals(library.Get(kernel, "br")), "it was compressed anew");
+        Assert.True(library.Find(kernel)!.Brotli.IsValueCreated, "the compressed module was not cached");
 
         using var again = new HttpRequestMessage(HttpMethod.Get, $"/kernels/{kernel}.wasm");
         again.Headers.AcceptEncoding.ParseAdd("br");

@@ -11,26 +11,26 @@ internal enum HelperKind : byte
     /// <summary>Random bytes.</summary>
     Garbage,
 
-    /// <summary>Wrong answers that hold the invariant.</summary>
+    /// <summary>Wrong results that pass the invariant.</summary>
     Plausible,
 
     /// <summary>Answers with what it computed for an earlier task.</summary>
     Lazy,
 
-    /// <summary>Right for long, then wrong now and then.</summary>
+    /// <summary>Honest until it is trusted, and then sometimes wrong.</summary>
     Sleeper,
 
-    /// <summary>Right output, more fuel than the run uses.</summary>
+    /// <summary>The right output, with overstated fuel.</summary>
     FuelLiar,
 
     /// <summary>Takes tasks and does not answer.</summary>
     Staller,
 
-    /// <summary>Right for a while, then the same wrong answers as its friends, now and then.</summary>
+    /// <summary>Honest at first, and then sometimes wrong in the same way as the other colluders.</summary>
     Colluder,
 }
 
-/// <summary>One virtual helper: how fast, how far, how honest.</summary>
+/// <summary>A virtual helper, with its speed, latency and behaviour.</summary>
 internal sealed class VirtualHelper
 {
     /// <summary>
@@ -60,6 +60,9 @@ internal sealed class VirtualHelper
     private const double SleeperLies = 0.15;
     private const double ColluderLies = 0.3;
 
+    private int _answered;
+    private ulong _lastNumber;
+
     public required int Index { get; init; }
 
     public required HelperKind Kind { get; init; }
@@ -76,71 +79,46 @@ internal sealed class VirtualHelper
 
     public required HelperProfile Profile { get; init; }
 
-    public HelperId Id;
-    public bool Online;
+    /// <summary>Null while it is disconnected.</summary>
+    public HelperEntry? Entry { get; set; }
 
-    /// <summary>Gone without a word: truth does not know yet.</summary>
-    public bool Silent;
+    /// <summary>Whether it is gone, and the server has not noticed yet.</summary>
+    public bool IsSilent { get; set; }
 
-    /// <summary>Rises with each connection: what a former one started is void.</summary>
-    public int Life;
-    public bool AwayInSpike;
-    public int Answered;
-    public ulong LastNumber;
-    public double SpikeFuel;
+    public bool WasAwayInSpike { get; set; }
 
-    /// <summary>Fuel a microsecond over all slots.</summary>
-    public double Capability => FuelPerUs * Slots;
+    public double SpikeFuel { get; set; }
+
+    /// <summary>The fuel per microsecond of all its slots.</summary>
+    public double Capacity => FuelPerUs * Slots;
 
     public bool IsCloud => Profile.Tier == HelperTier.Cloud;
 
     public bool IsLiar => Kind is not (HelperKind.Honest or HelperKind.Staller);
 
-    /// <summary>What it answers: fills the output, gives the fuel it claims.</summary>
-    public ulong Answer(ulong number, Span<byte> output, ref SimulationRandom random)
+    /// <summary>The output and the fuel that it claims for a task.</summary>
+    public (byte[] Output, ulong Fuel) Answer(ulong number, ref SimulationRandom random)
     {
-        var fuel = VirtualKernel.Fuel(number);
-        Answered++;
-        ulong lie = 0;
-        switch (Kind)
+        var (fuel, previous) = (VirtualKernel.Fuel(number), _lastNumber);
+        (_answered, _lastNumber) = (_answered + 1, number);
+        var lie = Kind switch
         {
-            case HelperKind.Garbage:
-                for (var i = 0; i < output.Length; i++)
-                    output[i] = (byte)random.Next();
-                return fuel;
-            case HelperKind.Plausible:
-                lie = random.Next() | 1;
-                break;
-            case HelperKind.Lazy:
-                var last = LastNumber;
-                LastNumber = number;
-                VirtualKernel.Output(last == 0 || Answered % 4 == 0 ? number : last, 0, output);
-                return fuel;
-            case HelperKind.Sleeper:
-                lie = Answered > SleeperHonest && random.Chance(SleeperLies) ? random.Next() | 1 : 0;
-                break;
-            case HelperKind.FuelLiar:
-                fuel += fuel / 2;
-                break;
-            case HelperKind.Colluder:
-                // They agree by the task itself, so that two copies of it match.
-                lie =
-                    Answered > ColluderHonest && (SimulationRandom.Of(number, 77, 77) % 1_000) < ColluderLies * 1_000
-                        ? 0xC0111DEUL
-                        : 0;
-                break;
-            default:
-                break;
-        }
-
-        VirtualKernel.Output(number, lie, output);
-        return fuel;
+            HelperKind.Garbage or HelperKind.Plausible => random.Next() | 1,
+            HelperKind.Sleeper when _answered > SleeperHonest && random.Chance(SleeperLies) => random.Next() | 1,
+            // The task decides, so that two colluders' copies match.
+            HelperKind.Colluder
+                when _answered > ColluderHonest && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLies * 1_000 =>
+                0xC0111DEUL,
+            _ => 0UL,
+        };
+        var repeats = Kind == HelperKind.Lazy && previous != 0 && _answered % 4 != 0;
+        var output = VirtualKernel.Output(repeats ? previous : number, lie);
+        if (Kind == HelperKind.Garbage)
+            output[0] = (byte)random.Next();
+        return (output, Kind == HelperKind.FuelLiar ? fuel + (fuel / 2) : fuel);
     }
 
-    /// <summary>
-    /// Makes the helpers of a run: kinds spread over all classes, a third of the colluders on one address range and one
-    /// cluster each.
-    /// </summary>
+    /// <summary>Makes helpers of all kinds in all classes. A third of the colluders share a network.</summary>
     public static VirtualHelper[] Make(WorkSettings settings, ref SimulationRandom random)
     {
         var helpers = new VirtualHelper[settings.Helpers + settings.Cloud];
@@ -213,7 +191,6 @@ internal sealed class VirtualHelper
             {
                 Owner = new PeerId(SimulationRandom.Of((ulong)index, 3, 3), (ulong)index + 1),
                 AddressRange = together ? 99UL : 1_000UL + (ulong)index,
-                Cluster = together && index % 2 == 0 ? 5UL : 0,
                 Slots = slots,
             },
         };

@@ -29,16 +29,16 @@ public sealed record WorkReport
     /// <summary>Wrong ones among them: must be none.</summary>
     public long CriticalWrong { get; init; }
 
-    /// <summary>Extra runs (checks, hedges, ringers, truth's checks) by tasks, in the steady time.</summary>
+    /// <summary>Extra runs (audits, hedges and ringers) per task, in the steady phase.</summary>
     public double Redundant { get; init; }
 
-    /// <summary>Frames of the steady time that were whole by their deadline.</summary>
+    /// <summary>Frames of the steady time that were complete by their deadline.</summary>
     public double FramesInTime { get; init; }
 
     /// <summary>99th percentile of a frame, from its submit, milliseconds.</summary>
     public double FrameP99Ms { get; init; }
 
-    /// <summary>In the cascade: the most loaded helper's load by its fair share, which is by capability.</summary>
+    /// <summary>In the cascade: the most loaded helper's load divided by its fair share, by capacity.</summary>
     public double SpikeShare { get; init; }
 
     /// <summary>
@@ -55,31 +55,31 @@ public sealed record WorkReport
     /// <summary>Wrong simulated and cosmetic answers that were shown.</summary>
     public long WrongShown { get; init; }
 
-    /// <summary>Of them taken back.</summary>
+    /// <summary>Those that were rolled back.</summary>
     public long WrongRolledBack { get; init; }
 
-    /// <summary>Longest time until one was taken back, milliseconds.</summary>
+    /// <summary>Longest time until one was rolled back, milliseconds.</summary>
     public double RollbackMaxMs { get; init; }
 
-    /// <summary>Wrong answers that stayed by tasks, in the steady time.</summary>
+    /// <summary>Wrong results that were never detected, per task, in the steady phase.</summary>
     public double WrongStayed { get; init; }
 
-    /// <summary>Tasks answered by level: peer, another peer, cloud, truth.</summary>
+    /// <summary>Tasks answered by level: peer, another peer, cloud, server.</summary>
     public IReadOnlyList<long> LevelTasks { get; init; } = [];
 
-    /// <summary>Answers by level: peer, another peer, cloud, truth.</summary>
+    /// <summary>Answers by level: peer, another peer, cloud, server.</summary>
     public IReadOnlyList<double> Levels { get; init; } = [];
 
     /// <summary>Bans of liars and colluders.</summary>
     public int LiarsBanned { get; init; }
 
-    /// <summary>Liars and colluders there are.</summary>
+    /// <summary>The number of liars and colluders.</summary>
     public int Liars { get; init; }
 
     /// <summary>Bans of the honest: must be none.</summary>
     public int HonestBanned { get; init; }
 
-    /// <summary>Tasks without a result, by tasks, in the steady time.</summary>
+    /// <summary>The share of failed tasks in the steady phase.</summary>
     public double Failed { get; init; }
 
     /// <summary>Hash over every settlement: the same settings give the same.</summary>
@@ -91,7 +91,7 @@ public sealed record WorkReport
     /// <summary>One line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, WorkReportJson.Default.WorkReport);
 
-    /// <summary>For people.</summary>
+    /// <summary>A summary as text.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();
@@ -117,12 +117,12 @@ public sealed record WorkReport
         );
         text.AppendLine(
             CultureInfo.InvariantCulture,
-            $"  wrong answers     {WrongShown} shown, {WrongRolledBack} taken back within {RollbackMaxMs:F0} ms; "
+            $"  wrong answers     {WrongShown} shown, {WrongRolledBack} rolled back within {RollbackMaxMs:F0} ms; "
                 + $"{WrongStayed:P3} of the tasks stayed, steady"
         );
         text.AppendLine(
             CultureInfo.InvariantCulture,
-            $"  levels            peer {Told(0)}, another {Told(1)}, cloud {Told(2)}, truth {Told(3)}"
+            $"  levels            peer {Level(0)}, another {Level(1)}, cloud {Level(2)}, server {Level(3)}"
         );
         text.AppendLine(
             CultureInfo.InvariantCulture,
@@ -135,7 +135,7 @@ public sealed record WorkReport
         return text.ToString().TrimEnd();
     }
 
-    private string Told(int level) =>
+    private string Level(int level) =>
         level < Levels.Count && level < LevelTasks.Count
             ? string.Create(CultureInfo.InvariantCulture, $"{LevelTasks[level]} ({Levels[level]:P2})")
             : "0";

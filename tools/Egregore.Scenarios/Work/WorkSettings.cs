@@ -1,5 +1,3 @@
-using Egregore.Work;
-
 namespace Egregore.Scenarios.Work;
 
 /// <summary>
@@ -32,7 +30,7 @@ public sealed record WorkSettings
     /// <summary>Tasks a second over all worlds. Default 4,000.</summary>
     public int Rate { get; init; } = 4_000;
 
-    /// <summary>Worlds that compete. Default 8.</summary>
+    /// <summary>Worlds, each with its own stream of frames. Default 8.</summary>
     public int Worlds { get; init; } = 8;
 
     /// <summary>Time for trust to grow before anything is measured, seconds. Default 25.</summary>
@@ -41,14 +39,14 @@ public sealed record WorkSettings
     /// <summary>Steady time that is measured, seconds. Default 12.</summary>
     public int SteadyS { get; init; } = 12;
 
-    /// <summary>Time of the cascade behind it, seconds. Default 4.</summary>
+    /// <summary>The duration of the cascade after it, seconds. Default 4.</summary>
     public int SpikeS { get; init; } = 4;
 
     /// <summary>Rate during the cascade, as a multiple. Default 2.5.</summary>
     public double Spike { get; init; } = 2.5;
 
     /// <summary>
-    /// Share of helpers that leave each second; half of them without a word, so that their leases run out. Each comes
+    /// Share of helpers that leave each second; half of them silently, so that their leases expire. Each comes
     /// back. Default 0.005.
     /// </summary>
     public double Churn { get; init; } = 0.005;
@@ -62,16 +60,13 @@ public sealed record WorkSettings
     /// <summary>Share of tasks that are cosmetic. Default 0.15.</summary>
     public double Cosmetic { get; init; } = 0.15;
 
-    /// <summary>Truth's own runs at one time. Default 8.</summary>
+    /// <summary>The server's concurrent runs. Default 8.</summary>
     public int LocalRuns { get; init; } = 8;
 
-    /// <summary>Helpers whose agreement verifies a critical result; 0: truth alone. Default 0.</summary>
+    /// <summary>Helpers whose agreement verifies a critical result; 0: only the server. Default 0.</summary>
     public int Quorum { get; init; }
 
-    /// <summary>The coordinator's other options.</summary>
-    public WorkOptions Options { get; init; } = new();
-
-    /// <summary>The command that runs exactly this again. <see cref="Options"/> are not part of it.</summary>
+    /// <summary>The command that repeats this run.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
     /// <summary>
@@ -108,7 +103,7 @@ public sealed record WorkSettings
             || SteadyS is < 1 or > 600
             || SpikeS is < 0 or > 60
             || !(Spike is >= 0.1 and <= 100)
-            || LocalRuns is < 0 or > 1_024
+            || LocalRuns is < 0 or > 64
             || Quorum is < 0 or 1 or > 6
             ? "a value is out of range"
             : "";

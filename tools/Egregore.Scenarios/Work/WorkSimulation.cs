@@ -7,16 +7,16 @@ namespace Egregore.Scenarios.Work;
 /// <remarks>Single-threaded and deterministic. Several runs may go on side by side, each in its own thread.</remarks>
 public static class WorkSimulation
 {
-    /// <summary>Extra runs by tasks in the steady time.</summary>
+    /// <summary>The limit of extra runs per task in the steady phase.</summary>
     public const double RedundantMax = 0.15;
 
-    /// <summary>Frames whole by their deadline in the steady time.</summary>
+    /// <summary>The least share of frames that are complete by their deadline in the steady phase.</summary>
     public const double FramesInTimeMin = 0.99;
 
-    /// <summary>Load of any helper in a cascade by its fair share.</summary>
+    /// <summary>The limit of a helper's load in a cascade, divided by its fair share.</summary>
     public const double SpikeShareMax = 1.5;
 
-    /// <summary>From showing a wrong answer that is found out to taking it back, milliseconds.</summary>
+    /// <summary>The longest time from a wrong provisional result to its rollback.</summary>
     public const double RollbackMaxMs = 1_000;
 
     /// <summary>Runs it.</summary>

@@ -5,13 +5,13 @@ using Egregore.World.Journal;
 namespace Egregore.Server.Hosting;
 
 /// <summary>
-/// Keeps what the server thinks of players or helpers beside the journal, all of it in one transaction: every few
-/// seconds when something changed, and at the end. A thread of its own, since a disk takes its time.
+/// Stores one snapshot of in-memory state, such as reputations, in a file beside the journal. Its own thread writes it
+/// atomically every few seconds if it has changed, and when it is disposed. A crash loses newer changes.
 /// </summary>
-internal sealed partial class ReputationStore : IDisposable
+public sealed partial class ReputationStore : IDisposable
 {
     /// <summary>
-    /// Writing takes at most one part in so many of the time, however many people there are; but no pause is longer.
+    /// The pause after a write is this many times as long as the write, up to a limit.
     /// </summary>
     private const int PauseShare = 20,
         PauseMsMax = 60_000;
@@ -28,14 +28,14 @@ internal sealed partial class ReputationStore : IDisposable
     private ulong _kept;
     private bool _failed;
 
-    /// <param name="folder">Of the journal, whose lock keeps other processes out.</param>
-    /// <param name="file">Its name in it.</param>
-    /// <param name="what">What is in it, for messages: "trust and balances".</param>
-    /// <param name="everySeconds">Between two writes, at least.</param>
-    /// <param name="version">Rises with each change; from any thread.</param>
-    /// <param name="export">What is to be kept; from any thread.</param>
-    /// <param name="log">Told when it cannot be written.</param>
-    /// <exception cref="EgregoreEnvironmentException">The file is there and cannot be used.</exception>
+    /// <param name="folder">The journal's folder, whose lock keeps other processes out.</param>
+    /// <param name="file">The file's name.</param>
+    /// <param name="what">Names the content in messages: "trust and balances".</param>
+    /// <param name="everySeconds">The shortest interval between writes.</param>
+    /// <param name="version">Increases with each change, and is 0 until then. Called on any thread.</param>
+    /// <param name="export">Returns the snapshot. Called on any thread.</param>
+    /// <param name="log">Gets failures to write.</param>
+    /// <exception cref="EgregoreEnvironmentException">The file exists, and cannot be opened.</exception>
     public ReputationStore(
         string folder,
         string file,
@@ -66,9 +66,9 @@ internal sealed partial class ReputationStore : IDisposable
         }
     }
 
-    /// <summary>Hands over what was kept, where something was.</summary>
-    /// <param name="import">Takes it; gives null, or why it cannot.</param>
-    /// <exception cref="EgregoreEnvironmentException">It cannot be taken over.</exception>
+    /// <summary>Reads the stored snapshot, if there is one.</summary>
+    /// <param name="import">Restores it. Returns null, or why it cannot.</param>
+    /// <exception cref="EgregoreEnvironmentException">It is damaged, or was refused.</exception>
     public void Load(Func<byte[], string?> import)
     {
         try
@@ -84,6 +84,7 @@ internal sealed partial class ReputationStore : IDisposable
         _kept = _version();
     }
 
+    /// <summary>Starts the periodic writes.</summary>
     public void Start() => _thread.Start();
 
     public void Dispose()

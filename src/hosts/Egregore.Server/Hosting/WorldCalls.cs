@@ -16,6 +16,8 @@ internal sealed class WorldCalls(
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    public GameRooms Rooms => rooms;
+
     /// <summary>Completes when the call is refused or durable.</summary>
     /// <param name="call">The call.</param>
     /// <param name="room">The name or code of a room or zone; null for the main world.</param>

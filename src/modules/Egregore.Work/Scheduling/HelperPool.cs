@@ -1,89 +1,102 @@
-namespace Egregore.Work.Scheduling;
+using Egregore.Wire;
 
-/// <summary>
-/// Helpers with a free slot, in buckets by tier and speed (a bucket for each doubling). One is found by drawing a few
-/// at random and taking the least busy: the power of d choices (Mitzenmacher 2001), so that the cost does not grow with
-/// the number of helpers.
-/// </summary>
-internal sealed class HelperPool
+namespace Egregore.Work;
+
+/// <summary>The helpers that have a free slot, and the choice of one for a task.</summary>
+/// <remarks>
+/// It draws a few helpers at random, and takes the least loaded one that can finish in time. This is the power of d
+/// choices (Mitzenmacher, 2001), whose cost does not grow with the number of helpers. Helpers that hold the task's
+/// block come first, and cloud workers last, unless two other helpers have failed. If the pay has value, any helper
+/// that qualifies is as likely as another, because blocks, slots and speed are claims, and must not win money.
+/// </remarks>
+internal sealed class HelperPool(Random random, bool isPaid)
 {
-    private const int Speeds = 16;
-    private const int Tiers = 2;
+    private const int Candidates = 12;
 
-    private readonly List<HelperEntry>[] _buckets = new List<HelperEntry>[Speeds * Tiers];
+    /// <summary>The limit of helpers that get a lease on one task.</summary>
+    private const int AskedMax = 12;
 
-    public HelperPool()
+    private readonly List<HelperEntry> _peers = [];
+    private readonly List<HelperEntry> _cloud = [];
+
+    public int Count => _peers.Count + _cloud.Count;
+
+    /// <summary>A new helper starts with this load. At zero, it would get all tasks until it had caught up.</summary>
+    public HelperLoad UsualLoad { get; private set; }
+
+    /// <summary>Whether a helper may get a task, and is expected to finish it in time.</summary>
+    public static bool Qualifies(HelperEntry helper, TaskEntry task, long nowUs, out double predictedUs)
     {
-        for (var i = 0; i < _buckets.Length; i++)
-            _buckets[i] = [];
-    }
-
-    public int Count { get; private set; }
-
-    public void Add(HelperEntry helper)
-    {
-        if (helper.PoolIndex >= 0)
-            return;
-        helper.PoolBucket = ((int)helper.Tier * Speeds) + SpeedBucket(helper.FuelPerUs);
-        var bucket = _buckets[helper.PoolBucket];
-        helper.PoolIndex = bucket.Count;
-        bucket.Add(helper);
-        Count++;
-    }
-
-    public void Remove(HelperEntry helper)
-    {
-        var at = helper.PoolIndex;
-        if (at < 0)
-            return;
-        var bucket = _buckets[helper.PoolBucket];
-        var last = bucket[^1];
-        bucket[at] = last;
-        last.PoolIndex = at;
-        bucket.RemoveAt(bucket.Count - 1);
-        helper.PoolIndex = -1;
-        Count--;
-    }
-
-    /// <summary>Its speed was measured again.</summary>
-    public void Moved(HelperEntry helper)
-    {
-        if (helper.PoolIndex < 0 || helper.PoolBucket == ((int)helper.Tier * Speeds) + SpeedBucket(helper.FuelPerUs))
-            return;
-        Remove(helper);
-        Add(helper);
-    }
-
-    /// <summary>How many there are of at least this speed.</summary>
-    public int CountFrom(double fuelPerUs, bool cloud)
-    {
-        var count = 0;
-        for (var tier = 0; tier < (cloud ? Tiers : 1); tier++)
+        (predictedUs, _, var jitterUs) = helper.Predict(task, nowUs);
+        var (timeUs, profile) = (task.LeasesEndUs - nowUs, helper.Profile);
+        // An acceptable delay covers jitter only: the predicted time itself must fit.
+        if (predictedUs > timeUs || predictedUs + (2 * jitterUs) > timeUs + (task.Work.LateMs * 1_000.0))
+            return false;
+        if (profile.Owner == task.Work.Payer || (task.Work.IsSecret && profile.Tier != HelperTier.Cloud))
+            return false;
+        foreach (var (owner, _, _, range) in task.Asked)
         {
-            for (var speed = SpeedBucket(fuelPerUs); speed < Speeds; speed++)
-                count += _buckets[(tier * Speeds) + speed].Count;
+            if (owner == profile.Owner || (range != 0 && range == profile.AddressRange))
+                return false;
         }
 
-        return count;
+        return helper.FreeSlots > 0 && task.Asked.Count < AskedMax && nowUs >= helper.Owner.BackoffUntilUs;
     }
 
-    /// <summary>The n-th of those that <see cref="CountFrom"/> counts.</summary>
-    public HelperEntry At(int n, double fuelPerUs, bool cloud)
+    public void SetFreeSlots(HelperEntry helper, int slots)
     {
-        for (var tier = 0; tier < (cloud ? Tiers : 1); tier++)
+        var list = helper.Profile.Tier == HelperTier.Cloud ? _cloud : _peers;
+        if (helper.FreeSlots == 0 && slots > 0)
         {
-            for (var speed = SpeedBucket(fuelPerUs); speed < Speeds; speed++)
-            {
-                var bucket = _buckets[(tier * Speeds) + speed];
-                if (n < bucket.Count)
-                    return bucket[n];
-                n -= bucket.Count;
-            }
+            helper.PoolIndex = list.Count;
+            list.Add(helper);
+        }
+        else if (helper.FreeSlots > 0 && slots == 0)
+        {
+            list[^1].PoolIndex = helper.PoolIndex;
+            list[helper.PoolIndex] = list[^1];
+            list.RemoveAt(list.Count - 1);
         }
 
-        throw new ArgumentOutOfRangeException(nameof(n));
+        helper.FreeSlots = slots;
     }
 
-    private static int SpeedBucket(double fuelPerUs) =>
-        fuelPerUs < 1 ? 0 : Math.Min(Speeds - 1, (int)Math.ILogB(fuelPerUs));
+    /// <returns>Null if none of the candidates qualifies.</returns>
+    public HelperEntry? Choose(TaskEntry task, long nowUs)
+    {
+        // Critical tasks and audits go to proven helpers, as long as there are any.
+        var prefersProven = task.Class == VerificationClass.Critical || task.State == TaskState.Auditing;
+        var (first, second) = task is { State: TaskState.Open, Asked.Count: >= 2 }
+            ? (_cloud, _peers)
+            : (_peers, _cloud);
+        return isPaid ? Draw(first) ?? Holder() ?? Draw(second) : Holder() ?? Draw(first) ?? Draw(second);
+
+        HelperEntry? Holder() => task.Block is { } block ? Best(block.Holders, task, prefersProven, nowUs) : null;
+
+        HelperEntry? Draw(List<HelperEntry> list) =>
+            Best(Sample(list), task, prefersProven, nowUs) ?? Best(Sample(list), task, provenOnly: false, nowUs);
+    }
+
+    private IEnumerable<HelperEntry> Sample(List<HelperEntry> list) =>
+        list.Count <= Candidates ? list : Enumerable.Range(0, Candidates).Select(_ => list[random.Next(list.Count)]);
+
+    private HelperEntry? Best(IEnumerable<HelperEntry> candidates, TaskEntry task, bool provenOnly, long nowUs)
+    {
+        (HelperEntry? Helper, double Score) best = (null, double.MaxValue);
+        foreach (var helper in candidates)
+        {
+            if ((provenOnly && !helper.Owner.IsProven(task.Kernel)) || !Qualifies(helper, task, nowUs, out var timeUs))
+                continue;
+            var loadUs = helper.Load.At(nowUs);
+            UsualLoad = new(UsualLoad.Us + ((loadUs - UsualLoad.Us) / 100), nowUs);
+            // The predicted time breaks ties between idle helpers.
+            var score = isPaid
+                ? random.Next(int.MaxValue)
+                : loadUs + helper.LoadOf(task.Kernel, task.FuelExpected) + (timeUs / 16);
+            if (score < best.Score)
+                best = (helper, score);
+        }
+
+        return best.Helper;
+    }
 }

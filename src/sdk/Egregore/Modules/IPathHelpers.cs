@@ -6,7 +6,7 @@ namespace Egregore.Modules;
 /// Pathfinding on helpers, for a module that must also work without their package. The service is then absent.
 /// </summary>
 [TestService("Egregore.Tasks.PathHelpers, Egregore.Tasks", IsOptional = true)]
-internal interface IPathHelpers
+public interface IPathHelpers
 {
     bool IsAnyConnected { get; }
 
@@ -21,7 +21,7 @@ internal interface IPathHelpers
 }
 
 /// <summary>A grid on which helpers find paths.</summary>
-internal interface IHelperGrid
+public interface IHelperGrid
 {
     /// <summary>The most paths of one task.</summary>
     int PathsMax { get; }

@@ -128,7 +128,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     private async Task<List<Cost>> RunAsync(bool hasHelper)
     {
         await UntilAsync(
-                () => !hasHelper || _work.With((coordinator, _) => coordinator.ParkedCount) > 0,
+                () => !hasHelper || _work.Read((coordinator, _) => coordinator.ParkedCount) > 0,
                 "no helper came"
             )
             .ConfigureAwait(false);
@@ -157,7 +157,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
 
         Cost Now()
         {
-            var levels = _work.With((coordinator, _) => coordinator.Counters.ByLevel.ToArray());
+            var levels = _work.Read((coordinator, _) => coordinator.Counters.ByLevel.ToArray());
             return new(Environment.CpuUsage.TotalTime.TotalSeconds, levels.Sum(), levels[^1], 0);
         }
     }
@@ -224,7 +224,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         return failure is null ? fuel : throw new BenchException($"a task has failed: {failure}");
     }
 
-    private int TaskCount => _work.With((coordinator, _) => coordinator.TaskCount);
+    private int TaskCount => _work.Read((coordinator, _) => coordinator.TaskCount);
 
     private static ((int, int), (int, int)) ShortEnds(Random random) => Ends(random, ShortPathCells);
 

@@ -101,9 +101,7 @@ public sealed class WorkArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        var times = await OnThread(() =>
-                driver.OneByOne(DispatchTasks, VerificationClass.Simulated, lastWords: false, cancellation)
-            )
+        var times = await OnThread(() => driver.OneByOne(DispatchTasks, VerificationClass.Simulated, cancellation))
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "work.dispatch_p50_ms",
@@ -113,15 +111,13 @@ public sealed class WorkArea : IBenchArea
                 + $"{DispatchTasks} empty tasks one after the other; {Tail(times)}"
         );
         await driver.SettledAsync(SettledWithin, cancellation).ConfigureAwait(false);
-        times = await OnThread(() =>
-                driver.OneByOne(DispatchTasks, VerificationClass.Critical, lastWords: true, cancellation)
-            )
+        times = await OnThread(() => driver.OneByOne(DispatchTasks, VerificationClass.Critical, cancellation))
             .ConfigureAwait(false);
         yield return Measure.Alone(
             "work.verified_p50_ms",
             "ms",
             Sampling.Middle(times),
-            $"the same for critical tasks, until truth has run the kernel too and found the same; {Tail(times)}"
+            $"the same for critical tasks, until the server has run the kernel too and found the same; {Tail(times)}"
         );
     }
 
@@ -136,7 +132,7 @@ public sealed class WorkArea : IBenchArea
         using var self = Process.GetCurrentProcess();
         var rates = new List<double>();
         var peers = new List<double>();
-        (var answers, var byTruth, var failed) = (driver.Answers, driver.ByTruth, driver.Failed);
+        (var answers, var byServer, var failed) = (driver.Answers, driver.ByServer, driver.Failed);
         var bytes = new List<double>();
         var cpu = new List<double>();
         for (var i = 0; i < context.Repeats; i++)
@@ -152,12 +148,12 @@ public sealed class WorkArea : IBenchArea
             if (bull is not null)
                 peers.Add(await bull.RunAsync(Patience, cancellation).ConfigureAwait(false));
         }
-        (answers, byTruth, failed) = (driver.Answers - answers, driver.ByTruth - byTruth, driver.Failed - failed);
+        (answers, byServer, failed) = (driver.Answers - answers, driver.ByServer - byServer, driver.Failed - failed);
         await driver.SettledAsync(SettledWithin, cancellation).ConfigureAwait(false);
         var note = string.Create(
             CultureInfo.InvariantCulture,
             $"{Outstanding} outstanding, {Helpers} helpers in a process of their own; {answers:#,0} tasks, "
-                + $"{byTruth} answered by truth, {failed} failed, the last word on all"
+                + $"{byServer} answered by the server, {failed} failed"
         );
         yield return bull is null
             ? Measure.PeerMissing("work.throughput", "tasks/s", Figure.Of(rates), "bullmq", missing, note)
@@ -180,7 +176,7 @@ public sealed class WorkArea : IBenchArea
             "work.alloc",
             "bytes",
             Figure.Of(bytes),
-            "allocated by the server a task, truth's own runs of a hundredth of them included"
+            "allocated by the server a task, its own runs of a hundredth of them included"
         );
     }
 
@@ -229,12 +225,7 @@ public sealed class WorkArea : IBenchArea
             // The bound of a helper is there for strangers; here eight of them carry all of the load.
             services =>
                 services.AddSingleton(
-                    new HelpersOptions
-                    {
-                        ConnectionsPerAddressMax = 12_000,
-                        MessagesPerSecond = 1_000_000,
-                        BytesPerSecond = 1_000_000_000,
-                    }
+                    new HelpersOptions { ConnectionsPerAddressMax = 12_000, MessagesPerSecond = 1_000_000 }
                 ),
             cancellation
         );

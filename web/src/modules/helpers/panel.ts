@@ -17,14 +17,14 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
     document.getElementById('demo-start')!.onclick = () => void toggleDemo();
   }
   document.getElementById('demo')!.hidden = !work.enabled;
-  demo?.countServerTasks(work.stats.byTruth);
+  demo?.countServerTasks(work.stats.byServer);
   const nowMs = world.stats.timeMs;
   const { stats } = work;
-  const answered = stats.byPeers + stats.byOtherPeers + stats.byCloud + stats.byTruth;
+  const answered = stats.byPeers + stats.byOtherPeers + stats.byCloud + stats.byServer;
   text('helpers-count', formatCount(stats.helpers));
   text(
     'helpers-note',
-    work.enabled ? `${formatCount(stats.parked)} free · ${formatCount(stats.tasks)} tasks under way` : 'off',
+    work.enabled ? `${formatCount(stats.parked)} free · ${formatCount(stats.tasks)} tasks in progress` : 'off',
   );
   text(
     'tasks-count',
@@ -32,8 +32,8 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
   );
   text(
     'tasks-note',
-    `${formatShare(answered === 0 ? 0 : 1 - stats.byTruth / answered)} by helpers · ` +
-      `${formatShare(stats.deadlinesKept)} in time`,
+    `${formatShare(answered === 0 ? 0 : 1 - stats.byServer / answered)} by helpers · ` +
+      `${formatShare(stats.failed === 0 ? 1 : answered / (answered + stats.failed))} in time`,
   );
   text('trust-count', formatCount(stats.wrong + stats.forged));
   text(
@@ -44,8 +44,8 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
   text('cost-count', formatCredits(stats.paidPerHour));
   text(
     'cost-note',
-    `on the server alone ${formatCredits(stats.truthPerHour)} · ` +
-      `a player's hour ${formatCredits(stats.costPerPlayerHour)}`,
+    `on the server alone ${formatCredits(stats.serverPerHour)} · ` +
+      `per player ${formatCredits(stats.paidPerHour / Math.max(1, world.stats.sessions))}`,
   );
   text(
     'work-checks',
@@ -53,7 +53,7 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
       `${formatCount(stats.hedges)} hedges`,
       `${formatCount(stats.audits)} audits`,
       `${formatShare(stats.redundant)} computed twice`,
-      `${formatCount(stats.failed)} without an answer`,
+      `${formatCount(stats.failed)} failed`,
     ].join(' · '),
   );
   showKernels(work.kernels);

@@ -16,9 +16,7 @@ export interface WorkStats {
   byPeers: number;
   byOtherPeers: number;
   byCloud: number;
-  byTruth: number;
-  /** 0 to 1. */
-  deadlinesKept: number;
+  byServer: number;
   hedges: number;
   audits: number;
   /** 0 to 1. */
@@ -31,15 +29,14 @@ export interface WorkStats {
   failed: number;
   /** Credits. */
   paidPerHour: number;
-  truthPerHour: number;
-  costPerPlayerHour: number;
+  serverPerHour: number;
 }
 
 export interface KernelInfo {
   name: string;
   hash: string;
   class: string;
-  /** First peer, another peer, cloud, truth. */
+  /** First peer, another peer, cloud, server. */
   byLevel: number[];
   failed: number;
   meanMs: number;
