@@ -135,10 +135,8 @@ public sealed class HostileTests
         );
         Assert.Equal(Rig.Right(), settled.Output.ToArray());
         var receipt = Assert.Single(rig.Receipts);
-        Assert.Equal(
-            isRight ? (WorkVerdict.Accepted, null) : (WorkVerdict.Wrong, "unlikely"),
-            (receipt.Verdict, receipt.Text)
-        );
+        Assert.Equal(isRight ? WorkVerdict.Accepted : WorkVerdict.Wrong, receipt.Verdict);
+        Assert.Equal(isRight ? null : "unlikely", receipt.Text);
     }
 
     [Fact]
