@@ -73,38 +73,40 @@ internal static class WorkApi
             .WithSummary("The latest transfers of work credits")
             .Produces(Status200OK, contentType: "text/csv");
 
-        var keyed = work.MapGroup("").ProducesProblem(Status401Unauthorized);
+        var keyed = work.MapGroup("")
+            .ProducesProblem(Status401Unauthorized)
+            .ProducesProblem(Status503ServiceUnavailable);
         keyed.RequireApiKey(ApiRoles.Publisher);
         keyed
-            .MapDelete("/kernels/{hash}", Revoke)
-            .WithSummary("Revoke an uploaded kernel")
-            .ProducesProblem(Status404NotFound);
-
-        var computing = keyed.MapGroup("").ProducesProblem(Status503ServiceUnavailable);
-        computing.AddEndpointFilter(
-            async (context, next) =>
-                WasmtimeEngine.LoadError is { } error
-                    ? Problem(error, Status503ServiceUnavailable)
-                    : await next(context)
-        );
-        computing
             .MapPost("/kernels", UploadAsync)
+            .AddEndpointFilter(RequireSandboxAsync)
             .WithSummary("Upload a kernel (application/wasm, not metered): it is validated, metered and hashed")
             .WithMetadata(new RequestSizeLimitAttribute(options.Sandbox.ModuleBytesMax))
             .Produces<KernelUploaded>()
             .ProducesProblem(Status400BadRequest);
-        computing
+        keyed
+            .MapDelete("/kernels/{hash}", Revoke)
+            .WithSummary("Revoke an uploaded kernel")
+            .ProducesProblem(Status404NotFound);
+        keyed
             .MapPost("/tasks", RunAsync)
+            .AddEndpointFilter(RequireSandboxAsync)
             .WithSummary("Submit a task, and wait for its first result")
             .WithMetadata(new RequestSizeLimitAttribute(TaskBodyBytesMax))
             .Produces<TaskAnswer>()
             .ProducesProblem(Status400BadRequest);
-        computing
+        keyed
             .MapPost("/demo/blast", BlastAsync)
+            .AddEndpointFilter(RequireSandboxAsync)
             .WithSummary("Load the helpers with the physics of a blast, for the dashboard's demonstration")
             .Produces<BlastResult>()
             .ProducesProblem(Status409Conflict);
     }
+
+    private static async ValueTask<object?> RequireSandboxAsync(
+        EndpointFilterInvocationContext context,
+        EndpointFilterDelegate next
+    ) => WasmtimeEngine.LoadError is { } error ? Problem(error, Status503ServiceUnavailable) : await next(context);
 
     private static List<WantedHelp> ListWanted(WorkHost host, HelpersOptions options, EgregoreWorlds worlds)
     {
