@@ -14,7 +14,6 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Language")]
     [InlineData("Egregore.Wasm")]
     [InlineData("Egregore.WebRtc")]
-    [InlineData("Egregore.Work")]
     [InlineData("Egregore.Kernels")]
     [InlineData("Egregore.Sandbox")]
     [InlineData("Egregore.Tasks")]

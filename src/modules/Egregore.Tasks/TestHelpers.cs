@@ -115,7 +115,9 @@ public sealed class TestHelpers : IWorkHost
     private const int TickUs = 2_000;
 
     // All tests of a process share the compiled kernels.
+#pragma warning disable RS0030 // Its clock only stops a kernel that hangs.
     private static readonly KernelSandbox Sandbox = new(null, TimeProvider.System);
+#pragma warning restore RS0030
 
     private readonly TimeProvider _time;
     private readonly Dictionary<KernelHash, Kernel> _kernels = [];
