@@ -62,8 +62,9 @@ internal sealed class Rig : IWorkLedger
     public static Rig WithPayments(WorkOptions options, int seed = 1) =>
         new(options, HelperAudits, seed, hasValue: true);
 
-    /// <summary>The kernel of these tests adds one to each byte.</summary>
-    public static byte[] Right(ReadOnlyMemory<byte> input) => [.. input.ToArray().Select(one => (byte)(one + 1))];
+    /// <summary>The kernel of these tests adds one to each of the first 64 bytes.</summary>
+    public static byte[] Right(ReadOnlyMemory<byte> input) =>
+        [.. input[..Math.Min(input.Length, 64)].ToArray().Select(one => (byte)(one + 1))];
 
     public static byte[] Right(string input = "hello") => Right(Encoding.ASCII.GetBytes(input));
 
@@ -165,7 +166,7 @@ internal sealed class Rig : IWorkLedger
     }
 
     /// <summary>Lets the connected helpers pass audits, and clears the records.</summary>
-    public void Train(int tasks = 60)
+    public void Train(int tasks = 60, long latencyUs = 0)
     {
         var roll = Roll;
         // Below the smallest share of audits, and above that of ringers.
@@ -173,6 +174,7 @@ internal sealed class Rig : IWorkLedger
         for (var i = 0; i < tasks; i++)
         {
             Submit($"train{i}");
+            Now += latencyUs;
             AnswerAll();
             CompleteRuns();
             Advance(600_000, stepUs: 100_000);

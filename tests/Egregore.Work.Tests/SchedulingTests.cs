@@ -243,8 +243,12 @@ public sealed class SchedulingTests
     public void A_slow_lease_is_hedged_and_the_loser_is_cancelled(bool isAudited)
     {
         var rig = new Rig(roll: Rig.HelperAudits);
-        rig.JoinMany(2);
-        rig.Train();
+        var first = rig.Join(1);
+        rig.Train(latencyUs: 5_000);
+        rig.Park(first, new WorkPark { Paused = true });
+        rig.Join(2);
+        rig.Train(latencyUs: 5_000);
+        rig.Park(first, new WorkPark { Slots = 1 });
         rig.Submit(Rig.Task() with { DeadlineMs = 2_000, FuelExpected = isAudited ? 1_000 : Rig.Fuel });
         rig.Advance(400_000);
         Assert.Equal((2, 1L), (rig.Assigned.Count, rig.Work.Counters.Hedges));

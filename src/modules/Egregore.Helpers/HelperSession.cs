@@ -139,13 +139,10 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
             return;
         if ((Entry = coordinator.Join(profile, this, nowUs)) is null)
         {
-            if (coordinator.StandingOf(profile.Owner, nowUs) is { BannedMs: > 0 } ban)
-                socket.Close(
-                    RefusalCode.Forbidden,
-                    $"banned for {Math.Max(1, ban.BannedMs / 60_000)} minutes: {ban.Reason}"
-                );
-            else
-                socket.Close(RefusalCode.Overloaded, "no room for more helpers");
+            var (code, text) = coordinator.StandingOf(profile.Owner, nowUs) is { BannedMs: > 0 } ban
+                ? (RefusalCode.Forbidden, $"banned for {Math.Max(1, ban.BannedMs / 60_000)} minutes: {ban.Reason}")
+                : (RefusalCode.Overloaded, "no room for more helpers");
+            socket.Close(code, text);
             return;
         }
 

@@ -48,7 +48,7 @@ public sealed class PhotoTests
         {
             var view = photo.ViewOf(i);
             view.Write(input);
-            var run = sandbox.Run(Kernel, photo.Shared, input, 1UL << 40, 1 << 20);
+            var run = sandbox.Run(Kernel, photo.Shared.Span, input, 1UL << 40, 1 << 20);
             Assert.True(Kernels.Rays.RayTile.TryRead(run.Output, view.Tile.Width, view.Tile.Height, out var right));
             Assert.Equal(
                 PhotoPixels.Pack(right, view.Tile.Width, view.Tile.Height),

@@ -293,9 +293,11 @@ internal sealed class WorkRun
         if (report.FramesInTime < WorkSimulation.FramesInTimeMin)
             _failures.Add($"frames in time {report.FramesInTime:P2}, at least {WorkSimulation.FramesInTimeMin:P0}");
         if (report.SpikeShare > WorkSimulation.SpikeShareMax)
+        {
             _failures.Add(
                 $"a helper had {report.SpikeShare:F2} of its fair share, at most {WorkSimulation.SpikeShareMax}"
             );
+        }
         if (report.RollbackMaxMs > WorkSimulation.RollbackMaxMs)
             _failures.Add($"a rollback took {report.RollbackMaxMs:F0} ms, at most {WorkSimulation.RollbackMaxMs:F0}");
         if (report.HonestBanned > 0)

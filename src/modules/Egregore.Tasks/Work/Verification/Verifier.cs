@@ -220,19 +220,15 @@ internal sealed class Verifier(
         budgets.CorrectCharge(task, by == VerifiedBy.Server ? fuel : Math.Min(fuel, task.FuelExpected));
 
         var wasReported = task.First is not null && task.Class != VerificationClass.Critical;
+        var upheld = task.First?.Hash == right.Hash ? task.First : null;
+        var outcome =
+            !wasReported ? TaskOutcome.Verified
+            : upheld is null ? TaskOutcome.RolledBack
+            : TaskOutcome.Confirmed;
         if (right.HasTrapped)
             ReportFailure(task, TaskFailure.KernelRefused, nowUs);
-        else if (task.First?.Hash != right.Hash)
-            Report(task, wasReported ? TaskOutcome.RolledBack : TaskOutcome.Verified, right, by, nowUs);
         else
-            Report(
-                task,
-                wasReported ? TaskOutcome.Confirmed : TaskOutcome.Verified,
-                right,
-                by,
-                nowUs,
-                task.First.Level
-            );
+            Report(task, outcome, right with { Lease = (upheld ?? right).Lease }, by, nowUs);
         Judge(task, right, by, nowUs);
     }
 
@@ -272,18 +268,11 @@ internal sealed class Verifier(
         task.Kernel.ElapsedUs += nowUs - task.SubmittedUs;
     }
 
-    private void Report(
-        TaskEntry task,
-        TaskOutcome outcome,
-        Answer result,
-        VerifiedBy by,
-        long nowUs,
-        FailoverLevel? level = null
-    )
+    private void Report(TaskEntry task, TaskOutcome outcome, Answer result, VerifiedBy by, long nowUs)
     {
         counters.RolledBack += outcome == TaskOutcome.RolledBack ? 1 : 0;
         var elapsedUs = nowUs - task.SubmittedUs;
-        tasks.Report(task, new(outcome, result.Output, result.Fuel, by, level ?? result.Level, default, elapsedUs));
+        tasks.Report(task, new(outcome, result.Output, result.Fuel, by, result.Level, default, elapsedUs));
     }
 
     private void ReportFailure(TaskEntry task, TaskFailure failure, long nowUs)
