@@ -16,7 +16,7 @@ import type {
   WorkStanding,
 } from '../src/modules/helpers/wire';
 
-/** The server's half of the helpers' wire, for tests and the coordinator that they make up. */
+/** The server's side of the helper protocol, for tests. */
 export function readPing(payload: Uint8Array): Ping {
   const from = wire.Ping.getRootAsPing(new ReceivedBuffer(payload));
   return { id: from.id(), sent: from.sent() };

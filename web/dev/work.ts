@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import type { Page, WebSocketRoute } from 'playwright-core';
 import { receiptBytes } from '../src/modules/helpers/receipts';
 import {
-  hex,
   Kind,
   readMessage,
   writeEnvelope,
@@ -29,11 +28,8 @@ const PROBE = readFileSync(new URL('../test/golden/probe.wasm', import.meta.url)
 const HASH = createHash('sha256').update(PROBE).digest();
 const PEER = '0123456789abcdeffedcba9876543210';
 
-/**
- * A coordinator in the test's own process: it plays the server's part of `/lend` through the page's own requests and
- * socket, over the real wire.
- */
-export class MadeUpCoordinator {
+/** Plays the server's part for `/lend`, by intercepting the page's requests and socket. */
+export class FakeCoordinator {
   readonly results: WorkResult[] = [];
   readonly failures: WorkFailure[] = [];
   /** Slots that the page has parked and that no task was sent for. */
@@ -42,10 +38,8 @@ export class MadeUpCoordinator {
   hellos = 0;
   away = false;
   kernelRequests = 0;
-  /** Refuses hellos with this text, where it is set. */
+  /** Refuses hellos with this text, if it is set. */
   refusal = '';
-  /** What a task's receipt says. */
-  onResult: (result: WorkResult) => void = () => {};
   private socket: WebSocketRoute | null = null;
   private sequence = 0;
   private keys: CryptoKeyPair | null = null;
@@ -131,10 +125,6 @@ export class MadeUpCoordinator {
     return new Uint8Array(HASH);
   }
 
-  get kernelName(): string {
-    return hex(HASH);
-  }
-
   cut(): void {
     void this.socket?.close({ code: 1012, reason: 'restarting' });
   }
@@ -166,61 +156,7 @@ export class MadeUpCoordinator {
         const result = readWorkResult(payload);
         this.parked += result.park;
         this.results.push(result);
-        this.onResult(result);
       }
     }
   }
-}
-
-/**
- * Lets a coordinator hand out work and judge it, as for a picture or a person who tries the page. Returns what stops
- * it.
- */
-export function busyWorld(coordinator: MadeUpCoordinator, everyMs: number): () => void {
-  let lease = 1000n;
-  let accepted = 0;
-  let balance = 4_200_000n;
-  coordinator.onResult = ({ lease, fuel }) => {
-    const late = lease % 37n === 0n;
-    const credits = late ? 0n : (fuel * 40n) / 1_000_000n + 1n;
-    accepted += late ? 0 : 1;
-    balance += credits;
-    void coordinator.receipt(
-      lease,
-      late ? 3 : lease % 11n === 0n ? 2 : 1,
-      fuel,
-      credits,
-      late ? 'the lease ran out' : '',
-    );
-    const kernel = {
-      kernel: coordinator.kernel,
-      name: 'rigid step',
-      trust: 941,
-      accepted,
-      late: 2,
-      wrong: 0,
-      sampled: 82,
-    };
-    coordinator.standing({
-      balance,
-      kernels: [
-        kernel,
-        { ...kernel, kernel: new Uint8Array(32), name: 'path', trust: 803, accepted: 211, late: 0, sampled: 240 },
-        { ...kernel, kernel: new Uint8Array(32), name: 'light', trust: 667, accepted: 12, wrong: 1, sampled: 1000 },
-      ],
-    });
-  };
-  const timer = setInterval(() => {
-    for (let i = 0; i < 2 && coordinator.parked > 0; i++) {
-      const input = new Uint8Array(5);
-      input[0] = 6;
-      new DataView(input.buffer).setUint32(
-        1,
-        200_000 + Math.floor(4_000_000 * Math.abs(Math.sin(Number(++lease) / 9))),
-        true,
-      );
-      coordinator.assign(lease, input);
-    }
-  }, everyMs);
-  return () => clearInterval(timer);
 }

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Activity, Throttle } from '../src/modules/helpers/background';
 import { readConditions } from '../src/modules/helpers/conditions';
 import { PlayerHelper } from '../src/modules/helpers/consent';
-import { DutyCycle } from '../src/modules/helpers/duty';
 import { LOAD_MAX, MACHINES, RateMeter, throttleOf } from '../src/modules/helpers/machines';
+import { restAfter } from '../src/modules/helpers/pool';
 
 const IDLE: Activity = { state: 'online', problem: '', hasWorked: false, tasks: 0, busyMs: 0, credits: 0 };
 
@@ -149,11 +149,9 @@ describe("the dashboard's machines", () => {
   it('stay below their limit with any other load, also with a task always waiting', () => {
     for (let percent = 0; percent <= 90; percent += 5) {
       const { share, isPaused } = throttleOf(MACHINES[3]!, percent / 100);
-      const duty = new DutyCycle();
-      duty.set(share);
       const busy = new RateMeter();
       for (let [nowMs, busyMs] = [0, 0]; !isPaused && nowMs < 10_000;) {
-        nowMs += 20 + duty.ran(20);
+        nowMs += 20 + restAfter(20, share);
         busy.add((busyMs += 20), nowMs);
       }
       expect(percent / 100 + busy.perSecond / 1_000).toBeLessThan(LOAD_MAX + 0.01);

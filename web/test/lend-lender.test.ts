@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { toHex } from '../src/edge/bytes';
 import { Lender } from '../src/modules/helpers/lender';
 import { Link } from '../src/modules/helpers/link';
-import type { Senses } from '../src/modules/helpers/policy';
 import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/modules/helpers/pool';
-import { Fault, hex, Kind, type HelperWelcome } from '../src/modules/helpers/wire';
+import { Fault, Kind, type HelperWelcome } from '../src/modules/helpers/wire';
 import {
   readWorkFailure,
   readWorkPark,
@@ -13,7 +13,7 @@ import {
   writeWorkReceipt,
   writeWorkStanding,
 } from '../dev/work-wire';
-import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, SETTINGS, CALM, WELCOME } from './lend-support';
+import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, WELCOME } from './lend-support';
 
 /** Workers that a test answers for. */
 class FakeRunner implements RunnerPort {
@@ -139,16 +139,16 @@ class Scene {
       this.link,
       this.pool,
       { module: () => this.kernel(), sample: async () => this.sample, held: () => [PROBE_NAME] },
-      { ...SETTINGS, cores, share },
       async () => this.signed,
       () => this.nowMs,
     );
+    this.lender.set(cores, share);
     this.link.onWelcome();
     this.tick();
   }
 
-  tick(senses: Partial<Senses> = {}): void {
-    this.lender.tick({ ...CALM, lastInputMs: -1e9, nowMs: this.nowMs, ...senses });
+  tick(isPaused = false): void {
+    this.lender.tick(isPaused);
   }
 
   say(kind: number, payload: Uint8Array<ArrayBuffer>): Promise<void> {
@@ -175,7 +175,7 @@ class Scene {
   take(): unknown[] {
     return this.sent.splice(0).map(({ kind, payload }) => {
       if (kind === Kind.WorkPark && readWorkPark(payload).tried.length > 0)
-        this.tried.push(hex(readWorkPark(payload).tried));
+        this.tried.push(toHex(readWorkPark(payload).tried));
       if (kind === Kind.WorkPark) return readWorkPark(payload).paused ? 'pause' : ['park', readWorkPark(payload).slots];
       if (kind === Kind.WorkResult) return ['result', readWorkResult(payload).lease, readWorkResult(payload).park];
       return ['failure', readWorkFailure(payload).lease, readWorkFailure(payload).code, readWorkFailure(payload).park];
@@ -258,9 +258,9 @@ describe('the lender', () => {
   it('takes back what is parked when it pauses, declines what comes, and parks again', async () => {
     const scene = new Scene();
     scene.take();
-    scene.tick({ charging: false });
-    expect([scene.take(), scene.lender.pauses]).toEqual([['pause'], ['battery']]);
-    scene.tick({ charging: false });
+    scene.tick(true);
+    expect(scene.take()).toEqual(['pause']);
+    scene.tick(true);
     await scene.assign(1n);
     expect(scene.take()).toEqual([['failure', 1n, Fault.Declined, 0]]);
     scene.tick();
@@ -270,10 +270,10 @@ describe('the lender', () => {
   it('parks less when fewer cores are lent', () => {
     const scene = new Scene(4);
     scene.take();
-    scene.lender.set({ ...SETTINGS, share: 0.9, cores: 1 });
+    scene.lender.set(1, 0.9);
     expect([scene.take(), FakeRunner.alive().length]).toEqual([['pause', ['park', 1]], 1]);
     scene.link.welcome = { ...WELCOME, creditsMax: 2 };
-    scene.lender.set({ ...SETTINGS, share: 0.9, cores: 6 });
+    scene.lender.set(6, 0.9);
     expect(scene.take()).toEqual([['park', 1]]);
   });
 
@@ -282,7 +282,7 @@ describe('the lender', () => {
     scene.take();
     await scene.assign(1n);
     await scene.say(Kind.WorkCancel, writeWorkCancel({ lease: 1n }));
-    expect([scene.take(), scene.lender.ledger.cancelled]).toEqual([[], 1]);
+    expect([scene.take(), scene.lender.ledger.tasks[0]!.state]).toEqual([[], 'cancelled']);
     // It may end by itself; its worker is free then, and nothing else is said.
     FakeRunner.all[0]!.ran();
     expect([scene.take(), FakeRunner.alive().length]).toEqual([[['park', 1]], 1]);
@@ -309,7 +309,7 @@ describe('the lender', () => {
     for (let run = 0; run < 60; run++) {
       expect([scene.take(), [...FakeRunner.all[0]!.task!.input]]).toEqual([[], [1, 2, 3]]);
       // Nothing is tried while something stands against computing.
-      if (run === 5) scene.tick({ charging: false });
+      if (run === 5) scene.tick(true);
       FakeRunner.all[0]!.ran({ fuel: 7000n });
       if (run === 5) scene.tick();
       scene.take();
@@ -386,9 +386,9 @@ describe('the lender', () => {
     expect(scene.lender.ledger.tasks[0]).toMatchObject({ verdict: 'accepted', credits: 500n, signed: true });
     scene.signed = false;
     await scene.say(Kind.WorkReceipt, receipt(9000n));
-    expect([scene.lender.ledger.earned, scene.lender.ledger.forged, scene.lender.notice]).toEqual([
+    expect([scene.lender.ledger.earned, scene.lender.ledger.tasks[0]!.signed, scene.lender.notice]).toEqual([
       500n,
-      1,
+      false,
       expect.stringContaining('not that of the server'),
     ]);
   });
@@ -398,7 +398,7 @@ describe('the lender', () => {
     scene.take();
     await scene.say(Kind.WorkStanding, writeWorkStanding({ bannedMs: 1000, reason: 'wrong' }));
     scene.tick();
-    expect([scene.take(), scene.lender.pauses]).toEqual([['pause'], ['banned']]);
+    expect(scene.take()).toEqual(['pause']);
     scene.nowMs += 1001;
     scene.tick();
     expect(scene.take()).toEqual([['park', 1]]);

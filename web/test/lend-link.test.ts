@@ -121,7 +121,7 @@ describe('the link', () => {
     socket().say(welcome());
     clock.nowMs += 20_001;
     link.tick();
-    expect([link.state, link.text]).toEqual(['waiting', 'the server fell silent']);
+    expect([link.state, link.text]).toEqual(['waiting', 'the server stopped responding']);
     await online();
     socket().say(bytes(1, 2, 3, 4, 5, 6, 7, 8, 9));
     expect(link.text).toContain('cannot read');

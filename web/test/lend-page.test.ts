@@ -2,7 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch } from '../dev/browser';
-import { MadeUpCoordinator } from '../dev/work';
+import { FakeCoordinator } from '../dev/work';
 import { Fault } from '../src/modules/helpers/wire';
 
 // The page that lends, in a real browser, against a coordinator of the test's own over the real wire: real workers,
@@ -31,7 +31,7 @@ afterAll(async () => {
   await server?.close();
 });
 
-async function open(coordinator: MadeUpCoordinator, more: object = {}): Promise<Page> {
+async function open(coordinator: FakeCoordinator, more: object = {}): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1200, height: 900 }, ...more });
   const page = await context.newPage();
   page.setDefaultTimeout(60_000);
@@ -57,7 +57,7 @@ describe('the page that lends', () => {
     'asks first, computes, shows the verdict and a receipt whose signature holds, and marks a forged one',
     TIMEOUT,
     async () => {
-      const coordinator = new MadeUpCoordinator();
+      const coordinator = new FakeCoordinator();
       const page = await open(coordinator);
       await page.waitForFunction(() => document.getElementById('start-note')!.textContent !== '');
       expect(coordinator.hellos).toBe(0);
@@ -113,7 +113,7 @@ describe('the page that lends', () => {
   );
 
   it('ends a task over its time with its worker, and goes on', TIMEOUT, async () => {
-    const coordinator = new MadeUpCoordinator();
+    const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
     await until(() => coordinator.parked > 0);
@@ -131,7 +131,7 @@ describe('the page that lends', () => {
   });
 
   it('says why it pauses, takes back what it parked, and keeps what was set', TIMEOUT, async () => {
-    const coordinator = new MadeUpCoordinator();
+    const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
     await until(() => coordinator.parked > 0);
@@ -145,7 +145,7 @@ describe('the page that lends', () => {
     await page.waitForFunction(() =>
       document
         .getElementById('state-why')!
-        .textContent!.includes('Wrong: an invariant is broken. It goes on in 59 min'),
+        .textContent!.includes('Wrong: an invariant is broken. It resumes in 59 min'),
     );
     await page.fill('#share-range', '30');
     await page.check('#pause-hidden');
@@ -159,13 +159,13 @@ describe('the page that lends', () => {
   });
 
   it('comes back when the server was away, and shows a refusal with its reason', TIMEOUT, async () => {
-    const coordinator = new MadeUpCoordinator();
+    const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
     await until(() => coordinator.parked > 0);
     coordinator.away = true;
     coordinator.cut();
-    await word(page, 'Server away');
+    await word(page, 'Disconnected');
     await page.waitForFunction(() =>
       document.getElementById('state-countdown')!.textContent!.startsWith('Trying again in'),
     );
@@ -182,26 +182,26 @@ describe('the page that lends', () => {
   });
 
   it('lends from one tab of a browser, and lets another take over', TIMEOUT, async () => {
-    const first = new MadeUpCoordinator();
+    const first = new FakeCoordinator();
     const page = await open(first);
     await page.click('#start');
     await until(() => first.parked > 0);
-    const second = new MadeUpCoordinator();
+    const second = new FakeCoordinator();
     const other = await page.context().newPage();
     await second.attach(other);
     await other.goto(`${address}/lend.html`);
     await other.click('#start');
-    await other.waitForFunction(() => document.getElementById('ask-problem')!.textContent!.includes('lends already'));
+    await other.waitForFunction(() => document.getElementById('ask-problem')!.textContent!.includes('already lending'));
     await other.click('#start');
     await until(() => second.parked > 0);
     await page.waitForFunction(
-      () => document.getElementById('ask-problem')!.textContent === 'Another tab of this browser lends now.',
+      () => document.getElementById('ask-problem')!.textContent === 'Another tab is lending now.',
     );
     await page.context().close();
   });
 
   it('fits a phone, in the dark, without motion', TIMEOUT, async () => {
-    const coordinator = new MadeUpCoordinator();
+    const coordinator = new FakeCoordinator();
     const page = await open(coordinator, {
       viewport: { width: 390, height: 800 },
       colorScheme: 'dark',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import type { LendSettings, Senses } from '../src/modules/helpers/policy';
-import { hex, type HelperWelcome } from '../src/modules/helpers/wire';
+import { toHex } from '../src/edge/bytes';
+import type { HelperWelcome } from '../src/modules/helpers/wire';
 
 export const PROBE = readFileSync(new URL('golden/probe.wasm', import.meta.url));
 export const RUNS = JSON.parse(readFileSync(new URL('golden/probe-runs.json', import.meta.url), 'utf8')) as {
@@ -14,7 +14,7 @@ export const RUNS = JSON.parse(readFileSync(new URL('golden/probe-runs.json', im
 export const probe = await WebAssembly.compile(PROBE);
 export const sha = async (bytes: Uint8Array<ArrayBuffer>) =>
   new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
-export const PROBE_NAME = hex(await sha(new Uint8Array(PROBE)));
+export const PROBE_NAME = toHex(await sha(new Uint8Array(PROBE)));
 export const NOTHING = new Uint8Array();
 export const bytes = (...values: number[]) => Uint8Array.from(values);
 
@@ -42,15 +42,6 @@ export const settle = async () => {
   } while (elsewhere.size > 0);
 };
 
-export const SETTINGS: LendSettings = { cores: 2, share: 1, pauseOnBattery: true, pauseHidden: true, pauseInUse: true };
-export const CALM: Senses = {
-  nowMs: 100_000,
-  charging: true,
-  hidden: false,
-  lastInputMs: 0,
-  frameMs: 16.7,
-  userActive: null,
-};
 export const WELCOME: HelperWelcome = {
   peer: '0123456789abcdeffedcba9876543210',
   creditsMax: 8,

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { toHex } from '../src/edge/bytes';
 import {
   readHelperHello,
   readPing,
@@ -20,7 +21,6 @@ import {
 import { WireError, writeBuffer, writeBytes } from '../src/wire/buffer';
 import * as wire from '../src/wire/egregore_generated';
 import {
-  hex,
   Kind,
   readHelperWelcome,
   readMessage,
@@ -226,7 +226,7 @@ it("has the generated code of today's schema", () => {
 it("writes the bytes that the server's tests verify", () => {
   const written = Object.entries(SENT).map(([name, { value, write }]) => [
     name,
-    hex(writeEnvelope(Kind[name as 'Ping'], 9, write(value as never))),
+    toHex(writeEnvelope(Kind[name as 'Ping'], 9, write(value as never))),
   ]);
   const text = `${JSON.stringify(Object.fromEntries(written), null, 2)}\n`;
   if (UPDATE) writeFileSync(PAGE_WIRE, text);

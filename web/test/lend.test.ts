@@ -1,23 +1,24 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { toHex } from '../src/edge/bytes';
 import { cryptoVerify } from '../src/edge/crypto';
 import { runKernel } from '../src/modules/helpers/abi';
 import { kernelProblem } from '../src/modules/helpers/problem';
-import { DutyCycle } from '../src/modules/helpers/duty';
+import { IdleDetection } from '../src/modules/helpers/idle';
 import { formatCredits, formatFuel, formatPercent } from '../src/modules/helpers/format';
 import { Kernels } from '../src/modules/helpers/kernels';
-import { HISTORY_S, Ledger, TASKS_MAX } from '../src/modules/helpers/ledger';
-import { PausePolicy, type LendSettings, type Senses } from '../src/modules/helpers/policy';
+import { Ledger, TASKS_MAX } from '../src/modules/helpers/ledger';
+import { restAfter } from '../src/modules/helpers/pool';
 import { receiptBytes, receiptHolds } from '../src/modules/helpers/receipts';
-import { Fault, hex, type WorkReceipt } from '../src/modules/helpers/wire';
-import { PROBE, RUNS, probe, PROBE_NAME, NOTHING, bytes, SETTINGS, CALM, WELCOME } from './lend-support';
+import { Fault, type WorkReceipt } from '../src/modules/helpers/wire';
+import { PROBE, RUNS, probe, PROBE_NAME, NOTHING, bytes, WELCOME } from './lend-support';
 
 describe('a kernel', () => {
   it.each(RUNS)(
     'answers $input as in the server: fault $fault, fuel $fuel',
     ({ input, given, fault, output, fuel }) => {
       const run = runKernel(probe, NOTHING, Uint8Array.from(Buffer.from(input, 'hex')), BigInt(given), 65_536, 1024);
-      expect([run.fault, hex(run.output), run.fuel]).toEqual([fault, output, BigInt(fuel)]);
+      expect([run.fault, toHex(run.output), run.fuel]).toEqual([fault, output, BigInt(fuel)]);
     },
   );
 
@@ -27,7 +28,7 @@ describe('a kernel', () => {
       expect([...runKernel(probe, NOTHING, bytes(7), 10_000n, 64, 16).output]).toEqual([0, 0, 0, 0]);
   });
 
-  it('is not taken with more memory than it is given', () => {
+  it('fails if its memory exceeds the limit', () => {
     const run = runKernel(probe, NOTHING, bytes(5), 10_000_000n, 2 << 20, 4);
     expect(run.fault).toBe(Fault.TooLarge);
     expect(run.text).toContain('17 pages');
@@ -43,7 +44,7 @@ describe('a kernel', () => {
 });
 
 describe('kernels', () => {
-  it('are fetched once, held against their name, and asked for again after a failure', async () => {
+  it('are fetched once, verified by hash, and fetched again after a failure', async () => {
     const asked: string[] = [];
     let body: Uint8Array<ArrayBuffer> = new Uint8Array([...PROBE, 0]);
     let status = 200;
@@ -66,65 +67,56 @@ describe('kernels', () => {
   });
 });
 
-describe('the duty cycle', () => {
-  it.each([
-    [1, 0.3],
-    [0.5, 0.3],
-    [0.25, 7],
-    [0.1, 200],
-  ])('of %d keeps a worker to it, with tasks of %d ms', (share, runMs) => {
-    const duty = new DutyCycle();
-    duty.set(share);
-    let ran = 0;
-    let rested = 0;
-    for (let i = 0; i < 1000; i++) {
-      ran += runMs;
-      const rest = duty.ran(runMs);
-      expect(rest === 0 || rest >= 4).toBe(true);
-      rested += rest;
-    }
-    expect(ran / (ran + rested)).toBeCloseTo(share, 1);
-  });
+it.each([
+  [1, 0.3, 0],
+  [0.5, 0.3, 1],
+  [0.25, 7, 21],
+  [0.1, 200, 1800],
+])('a worker with a share of %d rests after %d ms for %d ms', (share, runMs, restMs) => {
+  expect(restAfter(runMs, share)).toBe(restMs);
 });
 
-describe('the pause policy', () => {
-  const reasons = (senses: Partial<Senses>, settings: Partial<LendSettings> = {}, asked = false, banned = 0) =>
-    new PausePolicy().reasons({ ...SETTINGS, ...settings }, { ...CALM, ...senses }, asked, banned);
+describe('idle detection', () => {
+  const ALL = { cores: 1, share: 1, pauseOnBattery: true, pauseHidden: true, pauseInUse: true };
+  const NONE = { ...ALL, pauseOnBattery: false, pauseHidden: false, pauseInUse: false };
 
-  it('goes on where nothing holds, and says all that does', () => {
-    expect(reasons({})).toEqual([]);
-    expect(reasons({ charging: false, hidden: true, lastInputMs: 99_000 }, {}, true, 5)).toEqual([
-      'asked',
-      'banned',
-      'battery',
-      'hidden',
-      'in-use',
-    ]);
-    expect(
-      reasons(
-        { charging: false, hidden: true, lastInputMs: 99_000, frameMs: 200 },
-        { pauseOnBattery: false, pauseHidden: false, pauseInUse: false },
-      ),
-    ).toEqual([]);
-    expect(reasons({ charging: null })).toEqual([]);
+  function open() {
+    const [events, page] = [new EventTarget(), { hidden: false }];
+    vi.stubGlobal('addEventListener', events.addEventListener.bind(events));
+    vi.stubGlobal('document', page);
+    vi.stubGlobal('navigator', {});
+    onTestFinished(() => void vi.unstubAllGlobals());
+    return { idle: new IdleDetection(), page, type: () => events.dispatchEvent(new Event('keydown')) };
+  }
+
+  it('pauses for each condition, unless its setting is off', () => {
+    const { idle, page, type } = open();
+    const reason = (afterMs = 0, settings = ALL) => idle.pauseReason(settings, performance.now() + afterMs);
+    expect(reason()).toBe('');
+    type();
+    expect([reason(), reason(10_001)]).toEqual(['You are using the computer.', '']);
+    page.hidden = true;
+    expect(reason()).toContain('hidden');
+    idle.battery = { charging: false };
+    expect(reason()).toContain('battery');
+    expect(reason(0, NONE)).toBe('');
   });
 
-  it('believes the browser about the whole machine rather than this page', () => {
-    expect(reasons({ lastInputMs: 99_999, userActive: false })).toEqual([]);
-    expect(reasons({ lastInputMs: 0, userActive: true })).toEqual(['in-use']);
+  it("prefers the Idle Detection API to the page's input", () => {
+    const { idle, type } = open();
+    type();
+    idle.detector = { userState: 'idle', screenState: 'unlocked', start: async () => {} };
+    expect(idle.pauseReason(ALL, performance.now())).toBe('');
+    idle.detector.userState = 'active';
+    expect(idle.pauseReason(ALL, performance.now() + 60_000)).toContain('using');
   });
 
-  it('pauses for late frames, for ten seconds at least, until they are quick again', () => {
-    const policy = new PausePolicy();
-    const at = (nowMs: number, frameMs: number | null) =>
-      policy.reasons(SETTINGS, { ...CALM, nowMs, frameMs }, false, 0);
-    expect(at(100_000, 40)).toEqual([]);
-    expect(at(101_000, 80)).toEqual(['slow']);
-    expect(at(105_000, 16)).toEqual(['slow']);
-    expect(at(112_000, 40)).toEqual(['slow']);
-    expect(at(113_000, 17)).toEqual([]);
-    expect(at(114_000, 80)).toEqual(['slow']);
-    expect(at(126_000, null)).toEqual([]);
+  it('pauses while a visible page drops frames', () => {
+    const { idle, page } = open();
+    for (let nowMs = 0; nowMs <= 1_000; nowMs += 100) idle.frames.frame(nowMs);
+    expect(idle.pauseReason(ALL, 1_000)).toContain('dropping frames');
+    page.hidden = true;
+    expect(idle.pauseReason({ ...ALL, pauseHidden: false }, 1_000)).toBe('');
   });
 });
 
@@ -180,31 +172,26 @@ describe('receipts', () => {
       string,
       string
     >;
-    expect(hex(receiptBytes(receipt, WELCOME.peer))).toBe(golden['ReceiptBytes']);
+    expect(toHex(receiptBytes(receipt, WELCOME.peer))).toBe(golden['ReceiptBytes']);
   });
 });
 
 describe('the ledger', () => {
-  it('is bounded, and its chart moves with time', () => {
+  it('is bounded', () => {
     const ledger = new Ledger();
-    for (let i = 0; i < TASKS_MAX + 20; i++)
-      ledger.ended(ledger.begin(BigInt(i), 'k', 1000 * i, 1), 'sent', 2, 5000 + i);
+    for (let i = 0; i < TASKS_MAX + 20; i++) ledger.ended(ledger.begin(BigInt(i), 'k', 1000 * i, 1), 'sent', 2);
     expect([ledger.tasks.length, ledger.done, ledger.tasks[0]!.lease]).toEqual([
       TASKS_MAX,
       TASKS_MAX + 20,
       BigInt(TASKS_MAX + 19),
     ]);
-    ledger.advance(6000);
-    expect(ledger.history.at(-2)!.tasks).toBe(TASKS_MAX + 20);
-    ledger.advance(6000 + 1000 * HISTORY_S * 3);
-    expect([ledger.history.length, ledger.history.reduce((sum, { tasks }) => sum + tasks, 0)]).toEqual([HISTORY_S, 0]);
   });
 
   it('weighs trust by what each kernel was judged on', () => {
     const ledger = new Ledger();
     expect(ledger.trust()).toBeNull();
     const kernel = { kernel: new Uint8Array(32), name: 'a', late: 0, wrong: 0, sampled: 1000 };
-    ledger.stood(
+    ledger.setStanding(
       {
         balance: 1n,
         bannedMs: 500,

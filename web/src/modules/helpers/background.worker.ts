@@ -4,7 +4,6 @@ import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './back
 import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
-import type { LendSettings } from './policy';
 import { RunnerPool } from './pool';
 import { receiptHolds } from './receipts';
 import { startRunner } from './runner';
@@ -12,10 +11,8 @@ import { startRunner } from './runner';
 const TICK_MS = 50;
 const REPORT_MS = 500;
 
-/** The page decides when to pause, because only the page sees the battery and its own frames. */
-const SETTINGS: LendSettings = { cores: 1, share: 1, pauseOnBattery: false, pauseHidden: false, pauseInUse: false };
-const SENSES = { charging: null, hidden: false, lastInputMs: 0, frameMs: null, userActive: null };
-
+// The page decides when to pause, because only it sees the battery and its own frames.
+let isPaused = true;
 let server = '';
 let attempts = 0;
 let answerLogin: (answer: LoginAnswer) => void = () => {};
@@ -26,8 +23,7 @@ let reportedBusyMs = 0;
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
 const kernels = new Kernels((path, options) => sendRequest(server + path, options));
-const lender = new Lender(link, pool, kernels, SETTINGS, receiptHolds, () => performance.now());
-lender.asked = true;
+const lender = new Lender(link, pool, kernels, receiptHolds);
 
 self.onmessage = ({ data }: MessageEvent<ToBackground>) => {
   if ('name' in data) link.start(data.name, 1);
@@ -47,22 +43,22 @@ async function logIn(): Promise<string> {
   return answer.login.ticket;
 }
 
-function setThrottle({ share, fuelPerMs, isPaused }: Throttle): void {
-  lender.asked = isPaused;
-  pool.fuelPerMs = fuelPerMs;
-  lender.set({ ...SETTINGS, share });
+function setThrottle(throttle: Throttle): void {
+  isPaused = throttle.isPaused;
+  pool.fuelPerMs = throttle.fuelPerMs;
   tick();
+  lender.set(1, throttle.share);
   if (isPaused) lender.leave();
 }
 
 function tick(): void {
   const nowMs = performance.now();
   link.tick();
-  lender.tick({ ...SENSES, nowMs });
+  lender.tick(isPaused);
   const { ledger } = lender;
   hasWorked ||= pool.states().some((state) => state !== 'free') || ledger.busyMs > reportedBusyMs;
   if (nowMs - reportedAtMs < REPORT_MS) return;
-  const ban = lender.pauses.includes('banned') ? ledger.standing?.reason || 'this helper is banned' : '';
+  const ban = ledger.bannedMs(nowMs) > 0 ? ledger.standing?.reason || 'this helper is banned' : '';
   send({
     activity: {
       state: link.state,

@@ -1,10 +1,10 @@
 import { describe } from '../../client/login';
 import { counted, formatMoney, type Currency } from '../../dashboard/money';
-import { table } from '../../dashboard/table';
+import { table, text } from '../../dashboard/table';
 import { messageOf } from '../../edge/errors';
 import { post, request, sessionTicket } from '../../edge/session';
 import type { Ledger } from './ledger';
-import { element, text } from './view';
+import { element } from './view';
 
 /** `HelperEarnings` of the payments module. */
 interface Earnings {

@@ -1,4 +1,4 @@
-/** Millionths of a credit as people read them: `0.000412`, `1.25`, `310`. */
+/** Formats millionths of a credit: `0.000412`, `1.25`, `310`. */
 export function formatCredits(millionths: bigint): string {
   const credits = Number(millionths) / 1e6;
   const size = Math.abs(credits);
@@ -6,7 +6,7 @@ export function formatCredits(millionths: bigint): string {
   return size >= 100 ? credits.toFixed(0) : size >= 1 ? credits.toFixed(2) : credits.toFixed(size >= 0.01 ? 4 : 6);
 }
 
-/** Fuel by thousands: `812`, `1.2 M`. */
+/** Formats fuel with an SI prefix: `812`, `1.2 M`. */
 export function formatFuel(fuel: bigint): string {
   const units = ['', ' k', ' M', ' G', ' T'];
   let value = Number(fuel);

@@ -1,81 +1,61 @@
-import type { Kernels } from './kernels';
+import { toHex } from '../../edge/bytes';
+import { messageOf } from '../../edge/errors';
+import { sha256, type Kernels } from './kernels';
 import { Ledger, type TaskRecord } from './ledger';
 import type { Link } from './link';
-import { PausePolicy, type LendSettings, type PauseReason, type Senses } from './policy';
 import type { Ran, RunnerPool, Task } from './pool';
-import {
-  Fault,
-  hex,
-  Kind,
-  readWorkAssign,
-  readWorkCancel,
-  readWorkReceipt,
-  readWorkStanding,
-  writeWorkFailure,
-  writeWorkPark,
-  writeWorkResult,
-  type Envelope,
-  type HelperWelcome,
-  type WorkAssign,
-  type WorkReceipt,
-} from './wire';
+import * as wire from './wire';
+import { Fault, Kind, type Envelope, type HelperWelcome, type WorkAssign, type WorkReceipt } from './wire';
 
-/** Leases under way at one time; more are declined. */
+/** Tasks in progress. Further ones are declined. */
 const LEASES_MAX = 128;
-/** Shared blocks that are kept, and their bytes together; the one used longest ago goes. */
+/** The limits of the cache of shared blocks. The least recently used block is evicted. */
 const SHARED_MAX = 48;
 const SHARED_BYTES_MAX = 32 << 20;
-/** Hashes that one WorkPark may name. */
+/** Hashes in one WorkPark. */
 const HELD_MAX = 64;
-/** Kernels fetched and tried before the first slot is parked. */
-const EXPECTED_MAX = 8;
-/**
- * Runs of a kernel's sample, so that the engine has compiled what its tasks use, the slow way and the fast one: as
- * many, or as long.
- */
-const SAMPLE_RUNS_MAX = 60;
-const SAMPLE_MS = 2_000;
-const SAMPLE_FUEL_MAX = 2_000_000_000n;
-const SAMPLE_OUTPUT_MAX = 1 << 20;
-/** A kernel's hash and a u32. */
-const TRIED_BYTES = 36;
-/** What one run of a sample may take. */
+/** Kernels that are downloaded and warmed up before the first slot is offered. */
+const WARM_UPS_MAX = 8;
+/** A warm-up ends after this many runs or this time. By then, the engine's optimizing compiler has run. */
+const WARM_UP_RUNS_MAX = 60;
+const WARM_UP_MS = 2_000;
+/** The limits of one warm-up run. */
+const SAMPLE_LIMITS = { fuel: 2_000_000_000n, outputMax: 1 << 20 };
 const SAMPLE_RUN_MS_MAX = 10_000;
-/** How long a task that was taken back may go on. */
+/** How long a cancelled task may continue. Most end by then, which is cheaper than a new worker. */
 const CANCELLED_MS_MAX = 300;
 const TEXT_MAX = 200;
-const NOTHING = new Uint8Array();
+const EMPTY = new Uint8Array();
 
 interface Lease {
-  /** What it waits with for a worker. */
-  task?: Task;
   id: number;
-  lease: bigint;
   deadlineMs: number;
   record: TaskRecord;
+  /** Set while it waits for a worker. */
+  task?: Task;
 }
 
-/** A kernel that is tried on the server's sample. */
-interface Trial {
-  name: string;
+/** A kernel that is being run on the server's sample input. */
+interface WarmUp {
+  hash: string;
   module: WebAssembly.Module;
   input: Uint8Array<ArrayBuffer>;
   runs: number;
   untilMs: number;
 }
 
-/** Whether truth has signed a receipt; null: it is not signed. */
+/** Whether the server's signature of a receipt is valid; null if it has none. */
 export type VerifyReceipt = (receipt: WorkReceipt, welcome: HelperWelcome) => Promise<boolean | null>;
 
+const fromHex = (text: string) => Uint8Array.from(text.match(/../g) ?? [], (digits) => parseInt(digits, 16));
+
 /**
- * The helper: parks as many slots as workers are free, runs what it is assigned, answers, and keeps account. It knows
- * no page: what it needs is handed in, and {@link tick} is called a few times a second.
+ * The helper's side of the work protocol. It offers ("parks") one slot for each free worker, runs the tasks that the
+ * server assigns, and sends the results. Its owner decides when it pauses, and calls {@link tick} a few times a second.
  */
 export class Lender {
   readonly ledger = new Ledger();
-  pauses: PauseReason[] = [];
-  asked = false;
-  /** The last thing that went wrong beside tasks, for people. */
+  /** The last error that belongs to no task, as text for the user. */
   notice = '';
 
   private readonly link: Pick<
@@ -86,183 +66,146 @@ export class Lender {
   private readonly kernels: Pick<Kernels, 'module' | 'sample' | 'held'>;
   private readonly verify: VerifyReceipt;
   private readonly now: () => number;
-  private readonly policy = new PausePolicy();
   private readonly leases = new Map<number, Lease>();
   private readonly shared = new Map<string, Uint8Array<ArrayBuffer>>();
-  private sharedBytes = 0;
-  private settings: LendSettings;
-  private ids = 0;
-  /** Slots that truth may still send a task for. */
+  private cores = 0;
+  private isPaused = false;
+  private lastId = 0;
+  /** Offered slots that the server has not used yet. */
   private parked = 0;
-  private heldSaid = '';
-  /** Whether the kernels that truth expects to need are here. */
-  private ready = false;
-  /** Kernels to try before the first slot is parked, the one that runs first. */
-  private trials: Trial[] = [];
-  private trial = 0;
-  /** Kernels that were tried, and the fuel that the last run used in a millisecond. */
-  private readonly tried = new Map<string, number>();
-  private triedSaid = 0;
+  private heldSent = '';
+  /** Null until the kernels that the welcome names have been downloaded. */
+  private warmUps: WarmUp[] | null = null;
+  private warmUpId: number | null = null;
+  /** The fuel per millisecond of each kernel that was warmed up. */
+  private readonly speeds = new Map<string, number>();
+  private speedsSent = 0;
 
   constructor(
     link: Lender['link'],
     pool: RunnerPool,
     kernels: Lender['kernels'],
-    settings: LendSettings,
     verify: VerifyReceipt,
-    now: () => number,
+    now = () => performance.now(),
   ) {
     this.link = link;
     this.pool = pool;
     this.kernels = kernels;
-    this.settings = settings;
     this.verify = verify;
     this.now = now;
-    link.onWelcome = () => this.welcomed();
-    link.onClosed = () => this.closed();
-    link.onMessage = (envelope) => this.take(envelope);
-    link.onRefusal = (text) => (this.notice = `The server said: ${text}`);
-    pool.onRan = (ran) => void this.ran(ran);
+    link.onWelcome = () => void this.onWelcome();
+    link.onClosed = () => this.onClosed();
+    link.onMessage = (envelope) => this.onMessage(envelope);
+    link.onRefusal = (text) => (this.notice = `The server refused a message: ${text}`);
+    pool.onRan = (ran) => this.onRan(ran);
     pool.onFree = () => this.fill();
-    this.set(settings);
   }
 
-  /** Tasks that are here, waiting for their kernel or running. */
+  /** Tasks that are loading, waiting or running. */
   get running(): number {
     return this.leases.size;
   }
 
-  set(settings: LendSettings): void {
-    const fewer = settings.cores < this.settings.cores;
-    this.settings = settings;
-    this.pool.share = settings.share;
-    this.pool.resize(settings.cores);
-    // What was parked for workers that are gone is taken back, and the rest is parked anew.
-    if (fewer) this.unpark();
+  /** @param share Of each worker's time, 0.1 to 1. */
+  set(cores: number, share: number): void {
+    if (cores < this.cores) this.unpark();
+    this.cores = cores;
+    this.pool.share = share;
+    this.pool.resize(cores);
     this.fill();
   }
 
-  tick(senses: Senses): void {
-    const bannedMs = this.ledger.bannedMs(senses.nowMs);
-    const before = this.pauses.length > 0;
-    this.pauses = this.policy.reasons(this.settings, senses, this.asked, bannedMs);
-    if (this.pauses.length > 0 && !before) this.unpark();
-    this.pool.tick(senses.nowMs);
+  /** A paused or banned helper finishes its tasks, and accepts no new ones. */
+  tick(wantsPause: boolean): void {
+    const nowMs = this.now();
+    const wasPaused = this.isPaused;
+    this.isPaused = wantsPause || this.ledger.bannedMs(nowMs) > 0;
+    if (this.isPaused && !wasPaused) this.unpark();
+    this.pool.tick(nowMs);
     for (const lease of this.leases.values()) {
-      if (lease.record.state !== 'running' && senses.nowMs > lease.deadlineMs) {
-        this.fail(lease, Fault.TooLate, lease.task ? 'no worker was free in time' : 'its kernel did not come in time');
-      }
+      if (lease.record.state !== 'running' && nowMs > lease.deadlineMs)
+        this.fail(lease, Fault.TooLate, lease.task ? 'no worker was free in time' : 'its kernel did not load in time');
     }
-    this.ledger.advance(senses.nowMs);
     this.fill();
   }
 
-  /** Takes back what is parked and gives up what runs; before the connection ends. */
+  /** Withdraws the offered slots, and abandons all tasks. */
   leave(): void {
     this.unpark();
     for (const lease of [...this.leases.values()]) {
       this.pool.drop(lease.id);
-      this.fail(lease, Fault.Declined, 'the helper leaves');
+      this.fail(lease, Fault.Declined, 'the helper is stopping');
     }
   }
 
-  private welcomed(): void {
-    this.parked = 0;
-    this.heldSaid = '';
-    this.triedSaid = 0;
-    this.notice = '';
-    void this.expect(this.link.welcome);
-  }
-
-  /**
-   * Tasks of these kernels will not wait for a download or a compiler: they are here and were tried before the first
-   * slot is parked.
-   */
-  private async expect(welcome: HelperWelcome | null): Promise<void> {
-    const names = welcome ? (hex(welcome.kernels.slice(0, EXPECTED_MAX * 32)).match(/.{64}/g) ?? []) : [];
-    if (names.length > 0) {
-      const trials = await Promise.all(names.map((name) => this.fetchTrial(name)));
-      if (this.link.welcome !== welcome || this.link.state !== 'online') return;
-      this.trials = trials.filter((trial) => trial !== null);
-    }
-    this.ready = true;
+  /** Prepares the kernels that the server expects to need, so that no task waits for a download or a compiler. */
+  private async onWelcome(): Promise<void> {
+    const { welcome } = this.link;
+    [this.parked, this.heldSent, this.speedsSent, this.notice] = [0, '', 0, ''];
+    const hashes = toHex(welcome?.kernels.slice(0, WARM_UPS_MAX * 32) ?? EMPTY).match(/.{64}/g);
+    const warmUps = hashes ? await Promise.all(hashes.map((hash) => this.prepare(hash))) : [];
+    if (this.link.welcome !== welcome || this.link.state !== 'online') return;
+    this.warmUps = warmUps.filter((warmUp) => warmUp !== null);
     this.fill();
   }
 
-  /** Null where there is nothing to try: what cannot be had is told when a task asks for it. */
-  private async fetchTrial(name: string): Promise<Trial | null> {
+  private async prepare(hash: string): Promise<WarmUp | null> {
     try {
-      const module = await this.kernels.module(name);
-      const input = this.tried.has(name) ? null : await this.kernels.sample(name);
-      return input && { name, module, input, runs: 0, untilMs: 0 };
+      const module = await this.kernels.module(hash);
+      const input = this.speeds.has(hash) ? null : await this.kernels.sample(hash);
+      return input && { hash, module, input, runs: 0, untilMs: 0 };
     } catch {
+      // The kernel's first task reports the error.
       return null;
     }
   }
 
-  /** Tries kernels one after the other, while nothing stands against computing; true: they are all tried. */
-  private tryKernels(): boolean {
-    const trial = this.trials[0];
-    if (!trial || this.trial !== 0) return !trial;
-    if (this.pauses.length > 0) return false;
-    const task = {
-      id: ++this.ids,
-      module: trial.module,
-      shared: NOTHING,
-      input: trial.input,
-      fuel: SAMPLE_FUEL_MAX,
-      outputMax: SAMPLE_OUTPUT_MAX,
-    };
-    if (this.pool.run(task, this.now() + SAMPLE_RUN_MS_MAX)) this.trial = task.id;
-    return false;
+  private onWarmUpRan({ fault, fuel, runMs }: Ran): void {
+    this.warmUpId = null;
+    const warmUp = this.warmUps?.[0];
+    if (!warmUp) return;
+    // The first run includes compiling, so it does not count.
+    if (warmUp.runs === 0) warmUp.untilMs = this.now() + WARM_UP_MS;
+    if (fault === Fault.None && ++warmUp.runs < WARM_UP_RUNS_MAX && this.now() <= warmUp.untilMs) return;
+    this.speeds.set(warmUp.hash, fault === Fault.None ? Number(fuel) / Math.max(0.001, runMs) : 0);
+    this.warmUps?.shift();
   }
 
-  private wasTried({ fault, fuel, runMs }: Ran): void {
-    this.trial = 0;
-    const trial = this.trials[0];
-    // The first run compiles, for as long as that takes.
-    if (trial?.runs === 0) trial.untilMs = this.now() + SAMPLE_MS;
-    // One that does not work says so with its first task.
-    if (trial && (fault !== Fault.None || ++trial.runs >= SAMPLE_RUNS_MAX || this.now() > trial.untilMs)) {
-      this.tried.set(trial.name, fault === Fault.None ? Number(fuel) / Math.max(0.001, runMs) : 0);
-      this.trials.shift();
+  /** The server reassigns the tasks of a closed connection, and would refuse their results. */
+  private onClosed(): void {
+    [this.parked, this.warmUps] = [0, null];
+    for (const { id, record } of this.leases.values()) {
+      this.pool.drop(id);
+      this.ledger.ended(record, 'cancelled', 0);
     }
-    this.fill();
-  }
-
-  private closed(): void {
-    this.parked = 0;
-    this.ready = false;
-    this.trials = [];
-    // Results under a lease of a connection that is gone would be refused: truth has given the tasks to others.
-    for (const { id } of this.leases.values()) this.pool.drop(id);
-    for (const { record } of this.leases.values()) this.ledger.ended(record, 'cancelled', 0, this.now());
     this.leases.clear();
   }
 
+  /** Gives free workers a waiting task or a warm-up run, or else offers them to the server. */
   private fill(): void {
     this.runWaiting();
-    const slots = this.ready && this.link.state === 'online' && this.tryKernels() ? this.parkable() : 0;
-    if (slots > 0) this.park(slots);
+    if (!this.warmUps || this.link.state !== 'online' || this.isPaused) return;
+    const [warmUp] = this.warmUps;
+    if (!warmUp) this.park(this.parkable());
+    else if (this.warmUpId === null) {
+      const task = { id: ++this.lastId, module: warmUp.module, shared: EMPTY, input: warmUp.input, ...SAMPLE_LIMITS };
+      if (this.pool.run(task, this.now() + SAMPLE_RUN_MS_MAX)) this.warmUpId = task.id;
+    }
   }
 
-  /**
-   * Slots to park further: one for each worker that is free and that no task waits for, and where workers never rest
-   * another for each worker, so that the next task is here when one ends; nothing where something stands against it.
-   */
+  /** How many more slots can be offered. */
   private parkable(): number {
-    if (this.pauses.length > 0) return 0;
-    let free = this.pool.free + this.ahead;
+    if (this.isPaused) return 0;
+    let free = this.pool.free + this.queueMax;
     for (const { record } of this.leases.values()) if (record.state !== 'running') free--;
-    return Math.max(0, Math.min(free, this.link.welcome?.creditsMax || this.settings.cores) - this.parked);
+    return Math.max(0, Math.min(free, this.link.welcome?.creditsMax || this.cores) - this.parked);
   }
 
-  /** Tasks that may wait for a worker. */
-  private get ahead(): number {
-    return this.settings.share === 1 ? this.settings.cores : 0;
+  /** Workers that never rest each have a task queued, so that they do not wait for the network. */
+  private get queueMax(): number {
+    return this.pool.share === 1 ? this.cores : 0;
   }
 
-  /** Gives workers that are free what waits for one, in the order in which it came. */
   private runWaiting(): void {
     for (const lease of this.leases.values()) {
       if (!lease.task || this.now() > lease.deadlineMs) continue;
@@ -272,178 +215,124 @@ export class Lender {
     }
   }
 
+  /** Offers slots. The message also has the cached hashes if they changed, and the speeds that were not sent yet. */
   private park(slots: number): void {
+    if (slots === 0) return;
+    const hashes = [...this.kernels.held(), ...this.shared.keys()].slice(-HELD_MAX).join('');
+    const speeds = [...this.speeds].slice(this.speedsSent, WARM_UPS_MAX);
+    const tried = fromHex(speeds.map(([hash]) => `${hash}00000000`).join(''));
+    speeds.forEach(([, speed], i) =>
+      new DataView(tried.buffer).setUint32(i * 36 + 32, Math.min(0xffffffff, speed), true),
+    );
+    const held = hashes === this.heldSent ? EMPTY : fromHex(hashes);
     this.parked += slots;
-    const names = [...this.kernels.held(), ...this.shared.keys()].slice(-HELD_MAX);
-    const said = names.join();
-    const held =
-      said === this.heldSaid
-        ? NOTHING
-        : Uint8Array.from(said.replaceAll(',', '').match(/../g) ?? [], (digits) => parseInt(digits, 16));
-    this.heldSaid = said;
-    this.link.send(Kind.WorkPark, writeWorkPark({ slots, held, tried: this.triedBytes() }));
-  }
-
-  /** A kernel's name and its fuel in a millisecond, once each. */
-  private triedBytes(): Uint8Array<ArrayBuffer> {
-    const rest = [...this.tried].slice(this.triedSaid, EXPECTED_MAX);
-    this.triedSaid += rest.length;
-    const bytes = new Uint8Array(rest.length * TRIED_BYTES);
-    const view = new DataView(bytes.buffer);
-    rest.forEach(([name, fuelPerMs], i) => {
-      bytes.set(
-        Uint8Array.from(name.match(/../g) ?? [], (digits) => parseInt(digits, 16)),
-        i * TRIED_BYTES,
-      );
-      view.setUint32(i * TRIED_BYTES + 32, Math.min(0xffffffff, fuelPerMs), true);
-    });
-    return bytes;
+    this.heldSent = hashes;
+    this.speedsSent += speeds.length;
+    this.link.send(Kind.WorkPark, wire.writeWorkPark({ slots, held, tried }));
   }
 
   private unpark(): void {
     if (this.link.state !== 'online') return;
     this.parked = 0;
-    this.link.send(Kind.WorkPark, writeWorkPark({ paused: true }));
+    this.link.send(Kind.WorkPark, wire.writeWorkPark({ paused: true }));
   }
 
-  private take({ kind, payload }: Envelope): void {
-    switch (kind) {
-      case Kind.WorkAssign:
-        void this.assigned(readWorkAssign(payload));
-        return;
-      case Kind.WorkCancel:
-        this.cancelled(readWorkCancel(payload).lease);
-        return;
-      case Kind.WorkReceipt:
-        void this.receipt(readWorkReceipt(payload));
-        return;
-      case Kind.WorkStanding:
-        this.ledger.stood(readWorkStanding(payload), this.now());
-        return;
-      default: // A newer server's; nothing here depends on it.
-    }
+  /** Ignores unknown kinds, which a newer server may send. */
+  private onMessage({ kind, payload }: Envelope): void {
+    if (kind === Kind.WorkAssign) void this.onAssign(wire.readWorkAssign(payload));
+    else if (kind === Kind.WorkCancel) this.onCancel(wire.readWorkCancel(payload).lease);
+    else if (kind === Kind.WorkReceipt) void this.onReceipt(wire.readWorkReceipt(payload));
+    else if (kind === Kind.WorkStanding) this.ledger.setStanding(wire.readWorkStanding(payload), this.now());
   }
 
-  private async assigned(assign: WorkAssign): Promise<void> {
-    const now = this.now();
+  private async onAssign(assign: WorkAssign): Promise<void> {
+    const { input, fuel, outputMax, sharedBytes } = assign;
+    const record = this.ledger.begin(assign.lease, toHex(assign.kernel), this.now(), sharedBytes.length + input.length);
+    const lease: Lease = { id: ++this.lastId, deadlineMs: this.now() + assign.runMs, record };
     this.parked = Math.max(0, this.parked - 1);
-    const kernel = hex(assign.kernel);
-    const bytesIn = assign.sharedBytes.byteLength + assign.input.byteLength;
-    const lease: Lease = {
-      id: ++this.ids,
-      lease: assign.lease,
-      deadlineMs: now + assign.runMs,
-      record: this.ledger.begin(assign.lease, kernel, now, bytesIn),
-    };
-    if (this.pauses.length > 0 || this.leases.size >= LEASES_MAX) {
-      this.fail(
-        lease,
-        Fault.Declined,
-        this.pauses.length > 0 ? `paused: ${this.pauses[0]}` : 'too many tasks at one time',
-      );
+    if (this.isPaused || this.leases.size >= LEASES_MAX)
+      return this.fail(lease, Fault.Declined, this.isPaused ? 'the helper is paused' : 'too many tasks');
+    this.leases.set(lease.id, lease);
+    let task: Task;
+    try {
+      const shared = assign.shared.length > 0 ? await this.block(toHex(assign.shared), sharedBytes) : EMPTY;
+      task = { id: lease.id, module: await this.kernels.module(record.kernel), shared, input, fuel, outputMax };
+    } catch (error) {
+      if (this.leases.has(lease.id)) this.fail(lease, Fault.Missing, messageOf(error));
       return;
     }
-    this.leases.set(lease.id, lease);
-    let module: WebAssembly.Module | null = null;
-    let shared: Uint8Array<ArrayBuffer> | null = NOTHING;
-    let problem = 'the shared block is not here';
-    try {
-      if (assign.shared.byteLength > 0) shared = await this.block(hex(assign.shared), assign.sharedBytes);
-      if (shared) module = await this.kernels.module(kernel);
-    } catch (error) {
-      problem = error instanceof Error ? error.message : String(error);
-    }
-    // It may have been cancelled, or its time may be over, while the kernel came.
+    // It may have been cancelled or timed out during the download.
     if (!this.leases.has(lease.id)) return;
-    if (!shared || !module) return this.fail(lease, Fault.Missing, problem);
-    let waiting = 0;
-    for (const { task } of this.leases.values()) if (task) waiting++;
-    lease.task = { id: lease.id, module, shared, input: assign.input, fuel: assign.fuel, outputMax: assign.outputMax };
-    lease.record.state = 'waiting';
-    if (this.pool.free > 0 || waiting < this.ahead) this.runWaiting();
-    // More than was parked.
-    else this.fail(lease, Fault.Declined, 'no worker is free');
+    const queued = [...this.leases.values()].filter((other) => other.task).length;
+    if (this.pool.free === 0 && queued >= this.queueMax) return this.fail(lease, Fault.Declined, 'no worker is free');
+    lease.task = task;
+    record.state = 'waiting';
+    this.runWaiting();
   }
 
-  private async ran(ran: Ran): Promise<void> {
-    if (ran.id === this.trial) return this.wasTried(ran);
+  private onRan(ran: Ran): void {
+    const { fault, output, hash, fuel, runMs } = ran;
     const lease = this.leases.get(ran.id);
+    if (ran.id === this.warmUpId) this.onWarmUpRan(ran);
     if (!lease) return this.fill();
-    lease.record.fuel = ran.fuel;
-    if (ran.fault !== Fault.None) return this.fail(lease, ran.fault, ran.text, ran.fuel, ran.runMs);
-    this.leases.delete(ran.id);
-    this.runWaiting();
-    lease.record.bytesOut = ran.output.byteLength;
-    this.ledger.ended(lease.record, 'sent', ran.runMs, this.now());
-    const park = Math.min(1, this.parkable());
-    this.parked += park;
+    Object.assign(lease.record, { fuel, bytesOut: output.length } satisfies Partial<TaskRecord>);
+    if (fault !== Fault.None) return this.fail(lease, fault, ran.text, runMs);
+    const park = this.release(lease);
+    const runUs = Math.max(1, Math.round(runMs * 1000));
+    this.ledger.ended(lease.record, 'sent', runMs);
     this.link.send(
       Kind.WorkResult,
-      writeWorkResult({
-        lease: lease.lease,
-        output: ran.output,
-        hash: ran.hash as Uint8Array<ArrayBuffer>,
-        fuel: ran.fuel,
-        runUs: Math.max(1, Math.round(ran.runMs * 1000)),
-        park,
-      }),
+      wire.writeWorkResult({ lease: lease.record.lease, output, hash, fuel, runUs, park }),
     );
     this.fill();
   }
 
-  private fail(lease: Lease, code: Fault, text: string, fuel = 0n, runMs = 0): void {
-    const known = this.leases.delete(lease.id);
+  private fail(lease: Lease, code: Fault, text: string, runMs = 0): void {
+    const { record } = lease;
+    const park = this.release(lease);
+    record.text = text.slice(0, TEXT_MAX);
+    this.ledger.ended(record, code === Fault.Declined ? 'cancelled' : 'failed', runMs);
+    this.link.send(Kind.WorkFailure, wire.writeWorkFailure({ ...record, code, park }));
+  }
+
+  /** Ends a lease. Returns the slots, 0 or 1, that its result or failure offers again. */
+  private release(lease: Lease): number {
+    const wasAccepted = this.leases.delete(lease.id);
     this.runWaiting();
-    lease.record.fault = code;
-    lease.record.text = text;
-    if (code === Fault.Declined) this.ledger.declined++;
-    this.ledger.ended(lease.record, code === Fault.Declined ? 'cancelled' : 'failed', runMs, this.now());
-    const park = known ? Math.min(1, this.parkable()) : 0;
+    const park = wasAccepted ? Math.min(1, this.parkable()) : 0;
     this.parked += park;
-    this.link.send(
-      Kind.WorkFailure,
-      writeWorkFailure({ lease: lease.lease, code, text: text.slice(0, TEXT_MAX), fuel, park }),
-    );
+    return park;
   }
 
-  private cancelled(number: bigint): void {
-    for (const lease of this.leases.values()) {
-      if (lease.lease !== number) continue;
-      this.leases.delete(lease.id);
-      this.pool.hasten(lease.id, this.now() + CANCELLED_MS_MAX);
-      this.ledger.ended(lease.record, 'cancelled', this.now() - lease.record.atMs, this.now());
+  private onCancel(lease: bigint): void {
+    for (const { id, record } of this.leases.values()) {
+      if (record.lease !== lease) continue;
+      this.leases.delete(id);
+      this.pool.shortenDeadline(id, this.now() + CANCELLED_MS_MAX);
+      this.ledger.ended(record, 'cancelled', this.now() - record.atMs);
     }
     this.fill();
   }
 
-  private async receipt(receipt: WorkReceipt): Promise<void> {
-    const welcome = this.link.welcome;
-    if (!welcome) return;
-    const signed = await this.verify(receipt, welcome);
-    this.ledger.receipt(receipt, signed, this.now());
-    if (signed === false)
-      this.notice = 'A receipt came whose signature is not that of the server. It is marked below, and not counted.';
+  private async onReceipt(receipt: WorkReceipt): Promise<void> {
+    if (!this.link.welcome) return;
+    const signed = await this.verify(receipt, this.link.welcome);
+    this.ledger.receipt(receipt, signed);
+    if (signed === false) this.notice = "A receipt's signature is not that of the server. The receipt is not counted.";
   }
 
-  /** The block of that name: what came with the task, once its bytes are held against the name, or what is kept. */
-  private async block(name: string, bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer> | null> {
-    const kept = this.shared.get(name);
-    if (kept) {
-      this.shared.delete(name);
-      this.shared.set(name, kept);
-      return kept;
+  /** Returns a shared block from the cache, or else verifies and caches the bytes that came with the task. */
+  private async block(hash: string, bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>> {
+    const block = this.shared.get(hash) ?? bytes;
+    if (block === bytes && toHex(await sha256(bytes)) !== hash) throw new Error('the shared block is missing');
+    this.shared.delete(hash);
+    this.shared.set(hash, block);
+    let total = [...this.shared.values()].reduce((sum, { length }) => sum + length, 0);
+    for (const [oldest, { length }] of this.shared) {
+      if (this.shared.size <= SHARED_MAX && total <= SHARED_BYTES_MAX) break;
+      this.shared.delete(oldest);
+      total -= length;
     }
-    if (bytes.byteLength === 0 || hex(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes))) !== name)
-      return null;
-    if (!this.shared.has(name) && bytes.byteLength <= SHARED_BYTES_MAX) {
-      this.shared.set(name, bytes);
-      this.sharedBytes += bytes.byteLength;
-      for (const [oldest, old] of this.shared) {
-        if (this.shared.size <= SHARED_MAX && this.sharedBytes <= SHARED_BYTES_MAX) break;
-        this.shared.delete(oldest);
-        this.sharedBytes -= old.byteLength;
-      }
-    }
-    return bytes;
+    return block;
   }
 }

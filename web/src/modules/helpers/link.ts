@@ -1,3 +1,4 @@
+import { messageOf } from '../../edge/errors';
 import { Refused, sessionTicket } from '../../edge/session';
 import { RefusalCode } from '../../wire/egregore_generated';
 import {
@@ -18,46 +19,16 @@ export type LinkState = 'off' | 'connecting' | 'online' | 'waiting' | 'refused';
 const PROTOCOL = 1;
 const HELLO_TIMEOUT_MS = 10_000;
 const PING_EVERY_MS = 5_000;
-/** Without a word for so long the connection is taken for dead. */
+/** After this long without a message, the connection counts as lost. */
 const SILENCE_MS = 20_000;
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 30_000;
-/** After a refusal that another attempt will hardly change. */
+/** The delay after a refusal, which a quick retry is unlikely to change. */
 const REFUSED_RETRY_MS = 60_000;
 /** Bytes of one message. */
 const MESSAGE_BYTES_MAX = 32 << 20;
-/** Bytes that may wait to be sent; a connection that is slower than this is given up. */
+/** The connection is closed if more than this waits to be sent. */
 const SEND_BYTES_MAX = 32 << 20;
-
-/** For people. */
-const REFUSALS: Record<RefusalCode, string> = {
-  [RefusalCode.None]: 'refused',
-  [RefusalCode.Malformed]: 'malformed message',
-  [RefusalCode.TooLarge]: 'too large',
-  [RefusalCode.Unauthenticated]: 'not authenticated',
-  [RefusalCode.Forbidden]: 'forbidden',
-  [RefusalCode.RateLimited]: 'too many requests',
-  [RefusalCode.UnknownReducer]: 'unknown reducer',
-  [RefusalCode.BadArguments]: 'bad arguments',
-  [RefusalCode.Rejected]: 'rejected',
-  [RefusalCode.StorageUnavailable]: 'storage unavailable',
-  [RefusalCode.Overloaded]: 'overloaded',
-  [RefusalCode.BadTime]: 'clock is wrong',
-  [RefusalCode.Replayed]: 'replayed',
-  [RefusalCode.UnknownTarget]: 'unknown target',
-  [RefusalCode.VersionMismatch]: 'version mismatch',
-  [RefusalCode.Internal]: 'internal error',
-  [RefusalCode.Replaced]: 'connected elsewhere',
-  [RefusalCode.Stopping]: 'server stops',
-  [RefusalCode.Removed]: 'removed for breaking the rules',
-  [RefusalCode.Moved]: 'goes on elsewhere',
-  [RefusalCode.ValueLost]: 'has lost a return value',
-  [RefusalCode.RoomLocked]: 'room locked',
-  [RefusalCode.RoomClosed]: 'room closed',
-  [RefusalCode.SignedOut]: 'signed out',
-  [RefusalCode.SignInRequired]: 'sign-in required',
-  [RefusalCode.RoomNotFound]: 'room not found',
-};
 
 /** What the link needs of a WebSocket. */
 export interface SocketPort {
@@ -72,19 +43,19 @@ export interface SocketPort {
 }
 
 /**
- * The connection to the coordinator: logs in, greets, measures the round trip, and comes back by itself, ever more
- * slowly. Driven by {@link tick}.
+ * The connection to the coordinator: it logs in, measures the round-trip time, and reconnects with exponential
+ * backoff. Driven by {@link tick}.
  */
 export class Link {
   state: LinkState = 'off';
-  /** Why it is not online, for people; while it tries again, why it was not before. */
+  /** Why it is not online, as text for the user. During a retry, the previous reason. */
   text = '';
   rttMs: number | null = null;
   welcome: HelperWelcome | null = null;
   onWelcome: () => void = () => {};
   onClosed: () => void = () => {};
   onMessage: (envelope: Envelope) => void = () => {};
-  /** The server said no to something said after the welcome. */
+  /** The server has refused a message after the welcome. */
   onRefusal: (text: string) => void = () => {};
 
   private socket: SocketPort | null = null;
@@ -98,7 +69,7 @@ export class Link {
   private attempt = 0;
   private failures = 0;
   private retryAtMs = 0;
-  private heardAtMs = 0;
+  private receivedAtMs = 0;
   private pingAtMs = 0;
   private pings = 0;
 
@@ -128,7 +99,7 @@ export class Link {
     this.text = '';
   }
 
-  /** At once instead of when the time has come. */
+  /** Skips the wait before the next attempt. */
   retryNow(): void {
     if (this.state === 'waiting' || this.state === 'refused') void this.connect();
   }
@@ -136,7 +107,7 @@ export class Link {
   send(kind: number, bytes: Uint8Array<ArrayBuffer>): void {
     if (!this.socket || this.socket.readyState !== 1) return;
     if (this.socket.bufferedAmount > SEND_BYTES_MAX) {
-      this.lost('the connection is too slow for what it has to carry');
+      this.lost('the connection is too slow');
       return;
     }
     this.socket.send(writeEnvelope(kind, ++this.sequence, bytes));
@@ -145,19 +116,13 @@ export class Link {
   tick(): void {
     const now = this.now();
     if ((this.state === 'waiting' || this.state === 'refused') && now >= this.retryAtMs) void this.connect();
-    if (this.state === 'connecting' && this.socket && now - this.heardAtMs > HELLO_TIMEOUT_MS)
+    if (this.state === 'connecting' && this.socket && now - this.receivedAtMs > HELLO_TIMEOUT_MS)
       this.lost('the server did not answer');
     if (this.state !== 'online') return;
-    if (now - this.heardAtMs > SILENCE_MS) this.lost('the server fell silent');
+    if (now - this.receivedAtMs > SILENCE_MS) this.lost('the server stopped responding');
     else if (now >= this.pingAtMs) {
       this.pingAtMs = now + PING_EVERY_MS;
-      this.socket?.send(
-        writeEnvelope(
-          Kind.Ping,
-          ++this.sequence,
-          writePing({ id: ++this.pings, sent: BigInt(Math.round(now * 1000)) }),
-        ),
-      );
+      this.send(Kind.Ping, writePing({ id: ++this.pings, sent: BigInt(Math.round(now * 1000)) }));
     }
   }
 
@@ -165,7 +130,7 @@ export class Link {
     const attempt = ++this.attempt;
     this.close();
     this.state = 'connecting';
-    this.heardAtMs = this.now();
+    this.receivedAtMs = this.now();
     let ticket: string;
     try {
       ticket = await this.ticket();
@@ -176,51 +141,38 @@ export class Link {
       return;
     }
     if (attempt !== this.attempt) return;
-    this.heardAtMs = this.now();
+    this.receivedAtMs = this.now();
     const socket = this.open();
     this.socket = socket;
     socket.binaryType = 'arraybuffer';
     this.sequence = 0;
-    socket.onopen = () =>
-      socket.send(
-        writeEnvelope(
-          Kind.HelperHello,
-          ++this.sequence,
-          writeHelperHello({
-            ticket,
-            protocol: PROTOCOL,
-            name: this.name,
-            slots: this.slots,
-          }),
-        ),
-      );
-    socket.onmessage = ({ data }) => attempt === this.attempt && this.heard(data);
+    const hello = writeHelperHello({ ticket, protocol: PROTOCOL, name: this.name, slots: this.slots });
+    socket.onopen = () => socket.send(writeEnvelope(Kind.HelperHello, ++this.sequence, hello));
+    socket.onmessage = ({ data }) => attempt === this.attempt && this.onData(data);
     socket.onclose = ({ reason }) =>
       attempt === this.attempt &&
       this.lost(reason ? `the server closed the connection: ${reason}` : 'the server cannot be reached');
   }
 
-  private heard(data: ArrayBuffer): void {
-    this.heardAtMs = this.now();
+  private onData(data: ArrayBuffer): void {
+    this.receivedAtMs = this.now();
     try {
       if (data.byteLength > MESSAGE_BYTES_MAX) throw new Error(`a message of ${data.byteLength} bytes`);
-      for (const envelope of readMessage(new Uint8Array(data))) this.take(envelope);
+      for (const envelope of readMessage(new Uint8Array(data))) this.onEnvelope(envelope);
     } catch (error) {
-      // Who speaks something else is no coordinator, or a newer one.
-      this.lost(
-        `the server sent what this page cannot read: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      this.lost(`this page cannot read the server's message: ${messageOf(error)}`);
     }
   }
 
-  private take(envelope: Envelope): void {
+  private onEnvelope(envelope: Envelope): void {
     switch (envelope.kind) {
       case Kind.Refusal: {
         const { code, text } = readRefusal(envelope.payload);
-        const said = [REFUSALS[code] ?? `refused (${code})`, text].filter(Boolean).join(': ');
-        if (this.state === 'online') this.onRefusal(said);
-        else if (code === RefusalCode.Unauthenticated) this.lost(said);
-        else this.refused(said);
+        const name = RefusalCode[code]?.replace(/\B[A-Z]/g, ' $&').toLowerCase();
+        const reason = [name ?? `refused (${code})`, text].filter(Boolean).join(': ');
+        if (this.state === 'online') this.onRefusal(reason);
+        else if (code === RefusalCode.Unauthenticated) this.lost(reason);
+        else this.refused(reason);
         return;
       }
       case Kind.HelperWelcome:

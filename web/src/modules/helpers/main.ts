@@ -1,40 +1,41 @@
 import './lend.css';
-import { toBase64Url } from '../../edge/bytes';
+import { toBase64Url, toHex } from '../../edge/bytes';
 import { clockTicker } from '../../edge/clock';
 import { cryptoPublicKey, cryptoStart } from '../../edge/crypto';
+import { messageOf } from '../../edge/errors';
 import { sessionAddress, sessionWorld } from '../../edge/session';
 import { storeOnDegraded } from '../../edge/store';
 import { formatDuration } from '../../dashboard/model';
+import { text } from '../../dashboard/table';
 import { EarningsCard, showWanted } from './earnings';
+import { IdleDetection } from './idle';
 import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
-import { PAUSE_TEXT, type PauseReason } from './policy';
 import { RunnerPool } from './pool';
 import { receiptHolds } from './receipts';
 import { startRunner } from './runner';
-import { BrowserSenses } from './senses';
 import { loadSettings, saveSettings } from './settings';
-import { element, showChart, showCores, showKernels, showTasks, showTiles, text } from './view';
-import { hex } from './wire';
+import { element, showCores, showKernels, showTasks, showTiles } from './view';
 
-/** What is shown is renewed this often, for what draws takes time from the tasks; the state at every tick. */
+/** The interval at which tables are redrawn. Drawing takes time from the tasks. */
 const SHOW_EVERY_MS = 500;
-/** Without a task for so long it says that it waits. */
+/** After this long without a task, the state changes from "Computing" to "Ready". */
 const IDLE_MS = 2500;
 
 const coresMax = Math.min(64, Math.max(1, navigator.hardwareConcurrency || 1));
 const settings = loadSettings(coresMax);
-// All tabs of this browser are one helper, so that trust grows; `?identity=NAME` is another one.
+// All tabs of this browser are one helper, so that its trust accumulates. `?identity=NAME` selects another.
 const identity = new URLSearchParams(location.search).get('identity')?.slice(0, 64) || 'lend';
-const senses = new BrowserSenses();
+const idle = new IdleDetection();
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(sessionAddress('/work').replace(/^http/, 'ws')) as unknown as SocketPort);
-const lender = new Lender(link, pool, new Kernels(), { ...settings, cores: 0 }, receiptHolds, () => performance.now());
+const lender = new Lender(link, pool, new Kernels(), receiptHolds);
 const earnings = new EarningsCard();
 let stopTicker: (() => void) | null = null;
 let release: () => void = () => {};
-/** The next press of the button takes the turn of another tab. */
+let isPausedByUser = false;
+/** Whether the next click on the start button takes the lock from another tab. */
 let steal = false;
 let shownAtMs = 0;
 let busyAtMs = 0;
@@ -44,11 +45,10 @@ const worked = new Set<number>();
 showSettings();
 text(
   'start-note',
-  `${settings.cores} of ${coresMax} cores at ${Math.round(settings.share * 100)} % to begin with; ` +
-    `you can change that while it runs.`,
+  `${settings.cores} of ${coresMax} cores at ${Math.round(settings.share * 100)} %. You can change this later.`,
 );
 storeOnDegraded(
-  () => (lender.notice = 'This browser keeps nothing for this page: trust that is earned here is gone with the tab.'),
+  () => (lender.notice = 'This browser stores nothing for this page, so earned trust is lost when the tab closes.'),
 );
 sessionWorld()
   .then(({ name, game }) => text('world-note', `${name} · ${game}`))
@@ -56,7 +56,7 @@ sessionWorld()
 showWanted().catch(() => {});
 element('start').addEventListener('click', () => void start());
 element('pause').addEventListener('click', () => {
-  lender.asked = !lender.asked;
+  isPausedByUser = !isPausedByUser;
   tick();
 });
 element('stop').addEventListener('click', stop);
@@ -69,26 +69,23 @@ async function start(): Promise<void> {
   button.disabled = true;
   text('ask-problem', '');
   try {
-    if (!(await takeTurn())) {
+    if (!(await takeLock())) {
       steal = true;
-      text(
-        'ask-problem',
-        'Another tab of this browser lends already. Press the button again to lend from this one instead.',
-      );
+      text('ask-problem', 'Another tab is already lending. Press the button again to lend from this one.');
       return;
     }
     await cryptoStart(`?identity=${encodeURIComponent(identity)}`);
   } catch (error) {
-    text('ask-problem', error instanceof Error ? error.message : String(error));
+    text('ask-problem', messageOf(error));
     return;
   } finally {
     button.disabled = false;
   }
   element('ask').hidden = true;
   element('work').hidden = false;
-  lender.asked = false;
-  lender.set({ ...settings });
-  void senses.watchUse(settings.pauseInUse);
+  isPausedByUser = false;
+  lender.set(settings.cores, settings.share);
+  void idle.watchUse(settings.pauseInUse);
   link.start(navigator.userAgent.includes('Mobile') ? 'phone' : 'tab', coresMax);
   stopTicker ??= clockTicker(tick);
   element('pause').focus();
@@ -97,11 +94,11 @@ async function start(): Promise<void> {
 function stop(): void {
   lender.leave();
   link.stop();
-  lender.set({ ...settings, cores: 0 });
+  lender.set(0, settings.share);
   stopTicker?.();
   stopTicker = null;
   release();
-  void senses.watchUse(false);
+  void idle.watchUse(false);
   element('work').hidden = true;
   element('ask').hidden = false;
   document.documentElement.dataset['state'] = 'ask';
@@ -110,8 +107,8 @@ function stop(): void {
   element('start').focus();
 }
 
-/** One tab of a browser lends for one identity; false: another does. */
-function takeTurn(): Promise<boolean> {
+/** Only one tab may lend for an identity. Resolves to false if another one has the lock. */
+function takeLock(): Promise<boolean> {
   if (!navigator.locks) return Promise.resolve(true);
   return new Promise((resolve) => {
     const options = steal ? { steal: true } : { ifAvailable: true };
@@ -123,7 +120,7 @@ function takeTurn(): Promise<boolean> {
       })
       .catch(() => {
         stop();
-        text('ask-problem', 'Another tab of this browser lends now.');
+        text('ask-problem', 'Another tab is lending now.');
       });
   });
 }
@@ -131,9 +128,10 @@ function takeTurn(): Promise<boolean> {
 function tick(): void {
   const nowMs = performance.now();
   link.tick();
-  lender.tick(senses.read(nowMs));
+  lender.tick(pauseReason(nowMs) !== '');
   const states = pool.states();
   states.forEach((state, i) => state === 'busy' && worked.add(i));
+  if (states.includes('busy')) idle.frames.worked();
   if (lender.running > 0 || worked.size > 0) busyAtMs = nowMs;
   showState(nowMs);
   earnings.count(lender.ledger);
@@ -142,7 +140,6 @@ function tick(): void {
   showCores(states.map((state, i) => (worked.has(i) ? 'busy' : state)));
   worked.clear();
   showTiles(lender.ledger, link.rttMs);
-  showChart(lender.ledger);
   showKernels(lender.ledger);
   showTasks(lender.ledger, nowMs);
   showHardware();
@@ -158,8 +155,8 @@ function showState(nowMs: number): void {
   const waiting = link.state === 'waiting' || link.state === 'refused';
   element('retry').hidden = !waiting;
   text('state-countdown', waiting ? `Trying again in ${formatDuration(link.retryInS)}.` : '');
-  text('pause', lender.asked ? 'Go on' : 'Pause');
-  element('pause').setAttribute('aria-pressed', String(lender.asked));
+  text('pause', isPausedByUser ? 'Resume' : 'Pause');
+  element('pause').setAttribute('aria-pressed', String(isPausedByUser));
   element('notice').hidden = lender.notice === '';
   text('notice', lender.notice);
   document.title = `${word} · Egregore: lend`;
@@ -168,22 +165,18 @@ function showState(nowMs: number): void {
 function stateOf(nowMs: number): [state: string, word: string, why: string] {
   switch (link.state) {
     case 'waiting':
-      return ['away', 'Server away', `${sentence(link.text)} Nothing to do for you: this page comes back by itself.`];
+      return ['away', 'Disconnected', `${sentence(link.text)} This page reconnects automatically.`];
     case 'refused':
-      return [
-        'refused',
-        'Refused',
-        `${sentence(link.text)} Perhaps the server asks for something else by now: load this page again.`,
-      ];
+      return ['refused', 'Refused', `${sentence(link.text)} Reloading this page may help.`];
     case 'online':
       break;
     default:
       return link.text === ''
         ? ['connecting', 'Connecting…', '']
-        : ['away', 'Server away', `${sentence(link.text)} Trying again now.`];
+        : ['away', 'Disconnected', `${sentence(link.text)} Trying again now.`];
   }
-  const [pause] = lender.pauses;
-  if (pause) return ['paused', 'Paused', pauseText(pause, nowMs)];
+  const pause = banText(nowMs) || pauseReason(nowMs);
+  if (pause) return ['paused', 'Paused', pause];
   if (nowMs - busyAtMs < IDLE_MS && busyAtMs > 0)
     return [
       'computing',
@@ -191,20 +184,21 @@ function stateOf(nowMs: number): [state: string, word: string, why: string] {
       (settings.cores === 1 ? 'One core at' : `${settings.cores} cores, each at`) +
         ` ${Math.round(settings.share * 100)} % of its time.`,
     ];
-  return ['ready', 'Ready', 'Waiting for tasks: the world needs nothing computed at the moment.'];
+  return ['ready', 'Ready', 'Waiting for tasks.'];
 }
 
-function pauseText(pause: PauseReason, nowMs: number): string {
-  if (pause !== 'banned') return PAUSE_TEXT[pause];
-  const left = formatDuration(Math.ceil(lender.ledger.bannedMs(nowMs) / 1000));
-  return (
-    `${PAUSE_TEXT.banned} ${sentence(lender.ledger.standing?.reason || 'It did not say why.')} ` +
-    `It goes on in ${left}.`
-  );
+function pauseReason(nowMs: number): string {
+  return isPausedByUser ? 'You paused it.' : idle.pauseReason(settings, nowMs);
 }
 
-const sentence = (said: string) =>
-  said === '' ? '' : `${said[0]!.toUpperCase()}${said.slice(1)}${/[.!?]$/.test(said) ? '' : '.'}`;
+function banText(nowMs: number): string {
+  const seconds = Math.ceil(lender.ledger.bannedMs(nowMs) / 1000);
+  const reason = sentence(lender.ledger.standing?.reason ?? '');
+  return seconds > 0 ? `The server has banned this helper. ${reason} It resumes in ${formatDuration(seconds)}.` : '';
+}
+
+const sentence = (words: string) =>
+  words === '' ? '' : `${words[0]!.toUpperCase()}${words.slice(1)}${/[.!?]$/.test(words) ? '' : '.'}`;
 
 function showSettings(): void {
   const cores = element<HTMLInputElement>('cores-range');
@@ -221,7 +215,7 @@ function showSettings(): void {
   const changed = () => {
     label();
     saveSettings(settings);
-    if (link.state !== 'off') lender.set({ ...settings });
+    if (link.state !== 'off') lender.set(settings.cores, settings.share);
   };
   cores.addEventListener('input', () => {
     settings.cores = Number(cores.value);
@@ -241,24 +235,19 @@ function showSettings(): void {
     box.checked = settings[name];
     box.addEventListener('change', () => {
       settings[name] = box.checked;
-      if (name === 'pauseInUse') void senses.watchUse(box.checked);
+      if (name === 'pauseInUse') void idle.watchUse(box.checked);
       changed();
     });
   }
 }
 
 function showHardware(): void {
-  const { battery, idle } = senses;
-  text(
-    'battery-note',
-    battery
-      ? `(${battery.charging ? 'plugged in' : 'on battery'}, ${Math.round(battery.level * 100)} %)`
-      : '(this browser does not tell)',
-  );
-  text('use-note', idle ? '(the whole computer)' : '(keys, pointer and late pictures of this page)');
+  const power = idle.battery?.charging ? '(plugged in)' : '(on battery now)';
+  text('battery-note', idle.battery ? power : '(this browser does not report it)');
+  text('use-note', idle.detector ? '(the whole computer)' : '(input and frame rate of this page)');
 }
 
-/** All receipts that are remembered, with what it takes to check them elsewhere. */
+/** Downloads the recent receipts, with the keys that are needed to verify them. */
 function saveReceipts(): void {
   const { welcome } = link;
   const receipts = lender.ledger.tasks.flatMap(({ receipt, signed }) =>
@@ -267,7 +256,7 @@ function saveReceipts(): void {
           {
             ...receipt,
             lease: String(receipt.lease),
-            kernel: hex(receipt.kernel),
+            kernel: toHex(receipt.kernel),
             fuel: String(receipt.fuel),
             credits: String(receipt.credits),
             time: String(receipt.time),

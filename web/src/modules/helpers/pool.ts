@@ -1,3 +1,4 @@
+import type { KernelRun } from './abi';
 import { Fault } from './wire';
 
 /** A task for one worker. */
@@ -10,14 +11,10 @@ export interface Task {
   outputMax: number;
 }
 
-export type ToRunner = Task & { share: number; fuelPerMs: number; memoryPagesMax: number };
-export interface Ran {
+export type ToRunner = Task & { share: number; fuelPerMs: number; memoryPagesMax?: number };
+export interface Ran extends KernelRun {
   id: number;
-  fault: Fault;
-  output: Uint8Array<ArrayBuffer>;
-  hash: Uint8Array;
-  fuel: bigint;
-  text: string;
+  hash: Uint8Array<ArrayBuffer>;
   runMs: number;
   /** How long its worker rests now. */
   restMs: number;
@@ -41,13 +38,14 @@ interface Runner {
   deadlineMs: number;
 }
 
-/** Pages of 64 KiB that one run's memory may have. */
-const MEMORY_PAGES_MAX = 1024;
-const NOTHING = new Uint8Array();
+const EMPTY = new Uint8Array();
 
-/** Workers, one task each. A task that is over its time ends with its worker, and another worker is made. */
+/** The rest after a run that keeps a worker within a share of the time. `WorkerSlot.RestAfter` is the same in C#. */
+export const restAfter = (runMs: number, share: number) => Math.ceil((runMs * (1 - share)) / share);
+
+/** Web Workers that run one task each. A worker whose task misses its deadline is terminated and replaced. */
 export class RunnerPool {
-  /** A task ended: with what it gave, or with a fault. */
+  /** A task has ended, with an output or a fault. */
   onRan: (ran: Ran) => void = () => {};
   /** A worker is free again after its rest. */
   onFree: () => void = () => {};
@@ -63,7 +61,7 @@ export class RunnerPool {
     this.make = make;
   }
 
-  /** How many workers there shall be; busy ones that are too many end their task first. */
+  /** Sets the number of workers. A surplus worker finishes its task first. */
   resize(count: number): void {
     this.size = count;
     while (this.runners.length < count) this.runners.push(this.start());
@@ -77,53 +75,41 @@ export class RunnerPool {
   }
 
   get free(): number {
-    return Math.max(
-      0,
-      Math.min(this.size, this.runners.length) - this.runners.filter(({ state }) => state !== 'free').length,
-    );
+    const inUse = this.runners.filter(({ state }) => state !== 'free').length;
+    return Math.max(0, Math.min(this.size, this.runners.length) - inUse);
   }
 
-  /** False where no worker is free. */
+  /** False if no worker is free. */
   run(task: Task, deadlineMs: number): boolean {
     const runner = this.free > 0 ? this.runners.find(({ state }) => state === 'free') : undefined;
     if (!runner) return false;
     Object.assign(runner, { state: 'busy', task: task.id, deadlineMs } satisfies Partial<Runner>);
-    runner.port.postMessage({
-      ...task,
-      share: this.share,
-      fuelPerMs: this.fuelPerMs,
-      memoryPagesMax: MEMORY_PAGES_MAX,
-    });
+    runner.port.postMessage({ ...task, share: this.share, fuelPerMs: this.fuelPerMs });
     return true;
   }
 
-  /** Ends the worker of a task that nobody wants any more; nothing is said of it. */
+  /** Terminates a task's worker without calling `onRan`. */
   drop(id: number): void {
     const index = this.runners.findIndex((runner) => runner.state === 'busy' && runner.task === id);
     if (index >= 0) this.replace(index);
   }
 
-  /**
-   * Leaves a task that nobody wants any more so much time at most: most end by then, and a new worker would have cost
-   * more.
-   */
-  hasten(id: number, deadlineMs: number): void {
+  shortenDeadline(id: number, deadlineMs: number): void {
     const runner = this.runners.find(({ state, task }) => state === 'busy' && task === id);
     if (runner) runner.deadlineMs = Math.min(runner.deadlineMs, deadlineMs);
   }
 
-  /** Ends what is over its time. */
+  /** Fails the tasks that have missed their deadlines. */
   tick(nowMs: number): void {
     for (let i = this.runners.length - 1; i >= 0; i--) {
       const runner = this.runners[i]!;
-      if (runner.state === 'busy' && nowMs > runner.deadlineMs)
-        this.fail(i, Fault.TooLate, 'it took longer than it was given');
+      if (runner.state === 'busy' && nowMs > runner.deadlineMs) this.fail(i, Fault.TooLate, 'it missed its deadline');
     }
   }
 
   private start(): Runner {
     const runner: Runner = { port: this.make(), state: 'free', task: 0, deadlineMs: 0 };
-    runner.port.onmessage = ({ data }) => this.heard(runner, data);
+    runner.port.onmessage = ({ data }) => this.onMessage(runner, data);
     runner.port.onerror = (event) => {
       event.preventDefault?.();
       const index = this.runners.indexOf(runner);
@@ -134,7 +120,7 @@ export class RunnerPool {
     return runner;
   }
 
-  private heard(runner: Runner, message: FromRunner): void {
+  private onMessage(runner: Runner, message: FromRunner): void {
     const index = this.runners.indexOf(runner);
     if (index < 0) return;
     if (message.type === 'ran') {
@@ -150,7 +136,7 @@ export class RunnerPool {
   private fail(index: number, fault: Fault, text: string): void {
     const { task } = this.runners[index]!;
     this.replace(index);
-    this.onRan({ id: task, fault, output: NOTHING, hash: NOTHING, fuel: 0n, text, runMs: 0, restMs: 0 });
+    this.onRan({ id: task, fault, output: EMPTY, hash: EMPTY, fuel: 0n, text, runMs: 0, restMs: 0 });
   }
 
   private replace(index: number): void {

@@ -1,4 +1,4 @@
-/** Why a module is no kernel (ABI v1: no imports; `memory`, `alloc`, `run` and the meter's fuel exported), or null. */
+/** How a module violates the kernel ABI (docs/guides/kernels.md), or null. */
 export function kernelProblem(module: WebAssembly.Module): string | null {
   const imported = WebAssembly.Module.imports(module)[0];
   if (imported) return `it imports ${imported.module}.${imported.name}; a kernel imports nothing`;

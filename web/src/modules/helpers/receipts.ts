@@ -5,10 +5,8 @@ const DOMAIN = 'egregore-receipt-1';
 const SIZE = 99;
 
 /**
- * What truth signs of a receipt, as `Egregore.Work.ReceiptBytes` writes it:
- * `"egregore-receipt-1" | owner 16, big-endian | lease u64 | kernel 32 | verdict u8 | fuel u64 | credits i64
- * | time u64`,
- * little-endian but for the owner.
+ * The bytes that the server signs, as `Egregore.Work.ReceiptBytes` writes them. Only the owner is big-endian:
+ * `"egregore-receipt-1" | owner 16 | lease u64 | kernel 32 | verdict u8 | fuel u64 | credits i64 | time u64`.
  */
 export function receiptBytes(receipt: WorkReceipt, owner: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(SIZE);
@@ -24,10 +22,7 @@ export function receiptBytes(receipt: WorkReceipt, owner: string): Uint8Array<Ar
   return bytes;
 }
 
-/**
- * Whether truth, as it named itself in its welcome, has signed this receipt for this helper; null: it is not signed,
- * and so no payment.
- */
+/** Whether the key in the welcome has signed this receipt for this helper; null if it is unsigned. */
 export async function receiptHolds(receipt: WorkReceipt, welcome: HelperWelcome): Promise<boolean | null> {
   if (receipt.signature.byteLength === 0) return null;
   return (

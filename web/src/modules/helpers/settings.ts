@@ -1,8 +1,15 @@
-import type { LendSettings } from './policy';
+/** The user's settings on `/lend`. */
+export interface LendSettings {
+  cores: number;
+  /** Of each core's time, 0.1 to 1. */
+  share: number;
+  pauseOnBattery: boolean;
+  pauseHidden: boolean;
+  pauseInUse: boolean;
+}
 
 const KEY = 'egregore.lend';
 
-/** Half of the cores for most of the time, until a person says otherwise. */
 function defaults(coresMax: number): LendSettings {
   return {
     cores: Math.max(1, Math.floor(coresMax / 2)),
@@ -13,18 +20,18 @@ function defaults(coresMax: number): LendSettings {
   };
 }
 
-/** What was kept in this browser, within today's bounds. */
+/** The stored settings, with defaults for missing or invalid ones. */
 export function loadSettings(coresMax: number): LendSettings {
   const settings = defaults(coresMax);
   try {
-    const kept = JSON.parse(localStorage.getItem(KEY) ?? '{}') as Partial<LendSettings>;
+    const stored = JSON.parse(localStorage.getItem(KEY) ?? '{}') as Partial<LendSettings>;
     for (const name of ['pauseOnBattery', 'pauseHidden', 'pauseInUse'] as const)
-      if (typeof kept[name] === 'boolean') settings[name] = kept[name];
-    if (typeof kept.cores === 'number' && Number.isInteger(kept.cores))
-      settings.cores = Math.min(coresMax, Math.max(1, kept.cores));
-    if (typeof kept.share === 'number' && kept.share >= 0.1 && kept.share <= 1) settings.share = kept.share;
+      if (typeof stored[name] === 'boolean') settings[name] = stored[name];
+    if (typeof stored.cores === 'number' && Number.isInteger(stored.cores))
+      settings.cores = Math.min(coresMax, Math.max(1, stored.cores));
+    if (typeof stored.share === 'number' && stored.share >= 0.1 && stored.share <= 1) settings.share = stored.share;
   } catch {
-    // Nothing readable is kept.
+    // Storage is unavailable or damaged.
   }
   return settings;
 }
@@ -33,6 +40,6 @@ export function saveSettings(settings: LendSettings): void {
   try {
     localStorage.setItem(KEY, JSON.stringify(settings));
   } catch {
-    // The browser keeps nothing: the settings hold for this visit.
+    // Without storage, the settings last for this visit.
   }
 }

@@ -1,19 +1,15 @@
 import { formatBytes, formatCount, formatDuration, formatMs } from '../../dashboard/model';
+import { set, text } from '../../dashboard/table';
+import { toHex } from '../../edge/bytes';
 import { formatCredits, formatFuel, formatPercent } from './format';
 import type { Ledger, TaskRecord } from './ledger';
 import type { RunnerState } from './pool';
-import { hex, type Verdict } from './wire';
+import type { Verdict } from './wire';
 
-/** Rows of the table of tasks; what is older is in the saved receipts. */
+/** Rows of the task table. The saved receipts also include older tasks. */
 const ROWS_MAX = 40;
 
 export const element = <T extends Element = HTMLElement>(id: string) => document.getElementById(id) as unknown as T;
-
-/** Sets text where it differs, so that a screen reader hears changes only. */
-export function text(id: string, value: string): void {
-  const target = element(id);
-  if (target.textContent !== value) target.textContent = value;
-}
 
 export function showCores(states: readonly RunnerState[]): void {
   const list = element('cores');
@@ -36,7 +32,7 @@ export function showTiles(ledger: Ledger, rttMs: number | null): void {
     'tasks-note',
     [
       `${formatCount(ledger.accepted)} accepted`,
-      ledger.rejected > 0 ? `${formatCount(ledger.rejected)} not` : '',
+      ledger.rejected > 0 ? `${formatCount(ledger.rejected)} rejected` : '',
       ledger.failed > 0 ? `${formatCount(ledger.failed)} failed` : '',
     ]
       .filter(Boolean)
@@ -48,7 +44,7 @@ export function showTiles(ledger: Ledger, rttMs: number | null): void {
   text(
     'trust-note',
     trust === null
-      ? 'new here: every task is doubled'
+      ? 'new helper: every task is checked'
       : `${formatCount(standing!.kernels.length)} ${standing!.kernels.length === 1 ? 'kernel' : 'kernels'}`,
   );
   text(
@@ -59,39 +55,6 @@ export function showTiles(ledger: Ledger, rttMs: number | null): void {
   text('rtt', formatMs(rttMs));
 }
 
-/** Seconds that the line of credits is the mean of: receipts come in bursts. */
-const MEAN_S = 5;
-
-/** Bars: tasks a second. Line: credits a second. Each by its own scale; the legend has what is latest. */
-export function showChart({ history }: Ledger): void {
-  const shown = history.slice(0, -1);
-  const step = 240 / shown.length;
-  const most = Math.max(1, ...shown.map(({ tasks }) => tasks));
-  const means = shown.map(
-    (_, i) => shown.slice(Math.max(0, i + 1 - MEAN_S), i + 1).reduce((sum, { credits }) => sum + credits, 0) / MEAN_S,
-  );
-  const richest = Math.max(1e-9, ...means);
-  const first = means.findIndex((credits) => credits !== 0);
-  const y = (value: number, max: number) => (100 - (94 * Math.max(0, value)) / max).toFixed(1);
-  const bars = shown
-    .map(({ tasks }, i) =>
-      tasks > 0 ? `M${(i * step).toFixed(1)} 100V${y(tasks, most)}h${(step * 0.8).toFixed(2)}V100z` : '',
-    )
-    .join('');
-  const line =
-    first < 0
-      ? ''
-      : means
-          .slice(first)
-          .map((credits, i) => `${i === 0 ? 'M' : 'L'}${((first + i + 0.4) * step).toFixed(1)} ${y(credits, richest)}`)
-          .join('');
-  element<SVGElement>('chart').querySelector('.area')!.setAttribute('d', bars);
-  element<SVGElement>('chart').querySelector('.line')!.setAttribute('d', line);
-  const last = shown.at(-1)!;
-  text('chart-tasks', `${last.tasks}, at most ${most}`);
-  text('chart-credits', formatCredits(BigInt(Math.round(means.at(-1)! * 1e6))));
-}
-
 export function showKernels({ standing }: Ledger): void {
   const kernels = standing?.kernels ?? [];
   element('kernels').hidden = kernels.length === 0;
@@ -99,7 +62,7 @@ export function showKernels({ standing }: Ledger): void {
   rows(
     element<HTMLTableElement>('kernels'),
     kernels.map((kernel) => [
-      { text: kernel.name || hex(kernel.kernel).slice(0, 8) },
+      { text: kernel.name || toHex(kernel.kernel).slice(0, 8) },
       { text: formatPercent(kernel.trust / 1000), meter: kernel.trust / 1000 },
       { text: formatPercent(kernel.sampled / 1000) },
       { text: formatCount(kernel.accepted) },
@@ -120,10 +83,10 @@ const VERDICT_TONES: Record<Verdict, string> = {
   failed: 'bad',
 };
 const STATE_TEXT = {
-  loading: 'fetching its kernel',
+  loading: 'loading its kernel',
   waiting: 'waiting for a worker',
   running: 'computing',
-  sent: 'sent, not judged yet',
+  sent: 'sent, not verified yet',
   failed: 'failed',
   cancelled: 'cancelled',
 };
@@ -157,7 +120,7 @@ function receiptCell({ receipt, signed, text: why }: TaskRecord): Cell {
     return {
       text: why || (receipt.credits === 0n ? 'no payment' : 'not signed'),
       tone: 'soft',
-      title: why || 'The payment stands in the ledger of the server all the same.',
+      title: why || "The server's ledger records the payment anyway.",
     };
   return signed
     ? { text: 'signed ✓', tone: 'good', title: 'The signature is that of the server.' }
@@ -179,13 +142,11 @@ function rows(table: HTMLTableElement, cells: Cell[][]): void {
     const shown = body.rows[r] ?? body.insertRow();
     row.forEach((cell, c) => {
       const target = shown.cells[c] ?? shown.insertCell();
-      const value = cell.text;
       if (cell.meter !== undefined) {
         const meter = target.querySelector('meter') ?? target.appendChild(document.createElement('meter'));
         meter.value = cell.meter;
-        const label = target.querySelector('span') ?? target.appendChild(document.createElement('span'));
-        if (label.textContent !== value) label.textContent = value;
-      } else if (target.textContent !== value) target.textContent = value;
+        set(target.querySelector('span') ?? target.appendChild(document.createElement('span')), cell.text);
+      } else set(target, cell.text);
       target.className = cell.tone ?? '';
       target.title = cell.title ?? '';
     });

@@ -2,7 +2,7 @@ import { copyBytes, ReceivedBuffer, WireError, writeBuffer, writeBytes } from '.
 import * as wire from '../../wire/egregore_generated';
 import { Kind, WorkFault, WorkVerdict } from '../../wire/egregore_generated';
 
-/** What a helper reads and writes of `schema/egregore.fbs`, as plain objects. Readers throw a {@link WireError}. */
+/** The helper's messages in `schema/egregore.fbs`, as plain objects. Readers throw a {@link WireError}. */
 export { Kind, WorkFault as Fault };
 
 export type Verdict = Lowercase<keyof typeof WorkVerdict>;
@@ -145,7 +145,7 @@ export function readWorkReceipt(payload: Uint8Array) {
 export function readWorkStanding(payload: Uint8Array) {
   const from = wire.WorkStanding.getRootAsWorkStanding(new ReceivedBuffer(payload));
   const length = from.kernelsLength();
-  if (length > STANDINGS_MAX) throw new WireError(`${length} kernels, at most ${STANDINGS_MAX} are taken`);
+  if (length > STANDINGS_MAX) throw new WireError(`${length} kernels, at most ${STANDINGS_MAX} are allowed`);
   return {
     balance: from.balance(),
     bannedMs: from.bannedMs(),
@@ -189,10 +189,10 @@ export function readMessage(bytes: Uint8Array): Envelope[] {
   const envelopes: Envelope[] = [];
   for (let at = 0; at < batch.byteLength;) {
     const length = at + 4 <= batch.byteLength ? view.getUint32(at, true) : 0;
-    if (length === 0 || at + 4 + length > batch.byteLength) throw new WireError('an envelope leads out of its batch');
+    if (length === 0 || at + 4 + length > batch.byteLength) throw new WireError('an envelope exceeds its batch');
     const inner = readEnvelope(batch.subarray(at + 4, at + 4 + length));
     if (inner.kind === Kind.Batch || envelopes.length >= BATCH_MAX)
-      throw new WireError('a batch holds a batch, or too much');
+      throw new WireError('a batch is nested or has too many envelopes');
     envelopes.push(inner);
     at += 4 + length;
   }
@@ -207,10 +207,3 @@ function readEnvelope(bytes: Uint8Array): Envelope {
 }
 
 const hex64 = (value: bigint) => value.toString(16).padStart(16, '0');
-
-/** Lower-case hexadecimal digits. */
-export function hex(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) text += byte.toString(16).padStart(2, '0');
-  return text;
-}
