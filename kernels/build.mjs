@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import asc from 'assemblyscript/asc';
 
-// Pages of 64 KiB: what an instance begins with, and what it may grow to. A kernel that knows its size begins with it,
-// since growing copies in some engines.
+// The initial and maximum memory, in pages of 64 KiB. A kernel that knows its size starts with it, because growing
+// copies the memory in some engines.
 const KERNELS = {
   'flow-field': { pages: 32, pagesMax: 64 },
   fluid: { pages: 10, pagesMax: 16 },

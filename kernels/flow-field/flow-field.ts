@@ -1,5 +1,5 @@
-// A field that leads a crowd: the cost of the cheapest way from every cell to the nearest goal, the direction of its
-// first step, and where each agent should go. Layout: README.md.
+// Computes a flow field with Dijkstra's algorithm: each cell's cost to the nearest goal, the direction of its first
+// step, and a direction for each agent. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 import { queueClear, queueCount, queuePut, queueTake } from '../lib/queue';
 export { alloc } from '../lib/abi';
@@ -33,10 +33,7 @@ function relax(cell: i32, cost: u32): void {
   queuePut(cell, cost);
 }
 
-/**
- * A step costs the weight of the cell that is stepped on, so the search from the goals pays for the cell that it
- * leaves.
- */
+/** A step costs the weight of the cell that it enters, so the backward search pays for the cell that it leaves. */
 function integrate(): void {
   while (queueCount() > 0) {
     const cell = i32(queueTake());
@@ -58,7 +55,7 @@ function integrate(): void {
     if (w) relax(cell - 1, straight);
     if (s) relax(cell + width, straight);
     if (n) relax(cell - width, straight);
-    // No corner is cut: both cells beside a slanted step are open.
+    // No corner is cut: both cells beside a diagonal step must be open.
     if (e && s) relax(cell + width + 1, across);
     if (w && s) relax(cell + width - 1, across);
     if (e && n) relax(cell - width + 1, across);
@@ -117,10 +114,7 @@ function lean(x: i32, z: i32, share: f32): void {
   else if (way == 3 || way == 6 || way == 7) towardZ -= long * share;
 }
 
-/**
- * The directions of the four cells around, by nearness of their middles, as a unit vector; its own cell's alone where
- * they cancel.
- */
+/** Interpolates the four nearest cells' directions to a unit vector. If they cancel, the agent's own cell decides. */
 function steer(x: f32, z: f32, output: usize): void {
   const left = floor<f32>(x - 0.5),
     top = floor<f32>(z - 0.5);

@@ -1,5 +1,5 @@
-// Water in a block of voxels, a few steps of it: it falls, and what stands on something evens out sideways between
-// neighbours. Integers; nothing is made or lost. Layout: README.md.
+// A cellular automaton for water in voxels: it falls, and then spreads sideways where it is supported. The arithmetic
+// is integer, and conserves water. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -34,7 +34,7 @@ function fall(): void {
   }
 }
 
-/** Between two neighbours of a pair: the higher gives half of the difference, if it stands on something. */
+/** The fuller cell of a pair gives half of the difference to the other, if it is supported. */
 // @ts-ignore: decorator
 @inline
 function even(a: i32, b: i32): void {
@@ -48,10 +48,7 @@ function even(a: i32, b: i32): void {
   store<u8>(cells + b, u8(y + moved));
 }
 
-/**
- * Pairs do not overlap, so their order does not matter: first those that begin at even places, then at odd ones; along
- * x, then along z.
- */
+/** Pairs do not overlap, so their order does not matter. Even pairs go before odd ones, and x before z. */
 function settle(): void {
   for (let first = 0; first < 2; first++) {
     for (let row = 0; row < layer * sy; row += sx) {

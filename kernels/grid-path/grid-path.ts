@@ -1,5 +1,5 @@
-// The cheapest ways over a grid of weights and heights (A*), or good ones in a corridor that a search over connected
-// regions of clusters found first. Layout: README.md.
+// A* over a grid of weights and heights. With clusters, a search over their connected regions first finds a corridor,
+// which is faster but not always optimal. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 import { queueClear, queueCount, queueEmpty, queuePut, queueTake } from '../lib/queue';
 export { alloc } from '../lib/abi';
@@ -15,7 +15,7 @@ const CLUSTERED: u8 = 2;
 const STRAIGHT: i32 = 10;
 const ACROSS: i32 = 14;
 const NONE: u8 = 255;
-/** Costs over regions stop growing here: an input made to overflow them ends in a worse way, not in a loop. */
+/** Costs over regions saturate here, so that an overflow causes a worse path and not an endless loop. */
 const COST_MAX: i32 = 0x3fffffff;
 
 let width: i32 = 0,
@@ -65,9 +65,7 @@ function enter(cell: i32, x: i32, z: i32, cost: i32, direction: u8, goalX: i32, 
   queuePut(cell, cost + away(x, z, goalX, goalZ));
 }
 
-/**
- * Cost of the way from one cell to another, or -1. Directions: 0 +x, 1 -x, 2 +z, 3 -z, 4 +x+z, 5 -x+z, 6 +x-z, 7 -x-z.
- */
+/** The cost of a path between two cells, or -1. Directions: 0 +x, 1 -x, 2 +z, 3 -z, 4 +x+z, 5 -x+z, 6 +x-z, 7 -x-z. */
 function search(from: i32, goal: i32): i32 {
   const cells = width * depth,
     goalX = goal % width,
@@ -161,10 +159,7 @@ function fill(x: i32, z: i32, stack: usize): void {
   store<i32>(region, sumWeight, 12);
 }
 
-/**
- * A step over the border of a cluster: the neighbour's region may be reached at the cost of the way between the
- * middles.
- */
+/** Relaxes a step across a cluster's border. Its cost is that between the two regions' centres. */
 function cross(from: i32, fromX: i32, fromZ: i32, cost: i32, cell: i32, next: i32, goalX: i32, goalZ: i32): void {
   if (load<u32>(labels + (usize(cell) << 2)) != u32(from + 1)) return;
   const label = load<i32>(labels + (usize(next) << 2));
@@ -196,7 +191,7 @@ function survey(): void {
   }
 }
 
-/** Opens the clusters along a way over the regions, and those around them. Without such a way everything stays open. */
+/** Opens the clusters along and around a route over the regions. Without a route, all stay open. */
 function corridor(from: i32, goal: i32): void {
   const clustersDeep = (depth + (1 << shift) - 1) >> shift;
   open = 0;
@@ -220,7 +215,7 @@ function corridor(from: i32, goal: i32): void {
     const x = load<i32>(region, 4) / size,
       z = load<i32>(region, 8) / size;
     const cost = load<i32>(region, 16) - 1;
-    // A region's middle lies in its cluster, as all of its cells do.
+    // A region's centre is inside its cluster, because all its cells are.
     const x0 = (x >> shift) << shift,
       z0 = (z >> shift) << shift;
     const x1 = min(x0 + (1 << shift), width),
@@ -261,7 +256,7 @@ let answers: usize = 0,
   written: i32 = 0,
   reserved: i32 = 0;
 
-/** Zeroed room behind the answers so far. Nothing else is allocated meanwhile, so they lie in one piece. */
+/** Appends zeroed bytes to the output. Nothing else is allocated meanwhile, so the output is contiguous. */
 function append(bytes: i32): usize {
   const at = answers + written;
   written += bytes;
@@ -288,7 +283,7 @@ function found(from: i32, goal: i32, cost: i32): void {
   }
 }
 
-/** No way: the set of all cells that can be reached proves it. */
+/** Writes the proof that there is no path: the set of all reachable cells. */
 function lost(from: i32): void {
   const cells = width * depth,
     bytes = (cells + 7) >> 3;

@@ -1,14 +1,14 @@
-// Kernel ABI v1 (docs/kernels.md): the host writes a task's bytes where `alloc` says and calls `run`; the answer is
-// (pointer << 32) | length, or -n, which refuses the input.
+// Kernel ABI v1 (docs/guides/kernels.md): the host writes a task's bytes at the address that `alloc` returns, and calls
+// `run`. The result is (pointer << 32) | length, or -n to refuse the input.
 
-/** The input is not of the kernel's layout, or over its bounds. */
+/** The input is malformed or out of bounds. */
 export const MALFORMED: i64 = -1;
 
 let next: usize = 0;
 
 /**
- * Room that is zero, as fresh memory is. Nothing is ever given back: a run has an instance of its own. The runtime's
- * own heap would need a start function, and that fuel.
+ * A bump allocator of zeroed memory. Nothing is freed, because each run has its own instance. The runtime's heap would
+ * need a start function.
  */
 export function room(bytes: i32): usize {
   if (next == 0) next = __heap_base;
@@ -19,7 +19,7 @@ export function room(bytes: i32): usize {
   return at;
 }
 
-/** Room for a task's bytes. */
+/** Allocates the buffer for a task's bytes. */
 export function alloc(len: i32): i32 {
   if (len < 0) unreachable();
   return i32(room(len));

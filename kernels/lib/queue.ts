@@ -1,5 +1,4 @@
-// A binary heap of cells by key, the least cell first among equal keys, that knows where each cell stands: a cell is in
-// it once and its key may fall.
+// An indexed binary min-heap of cells with decrease-key. Among equal keys, the lowest cell comes first.
 import { room } from './abi';
 
 let items: usize = 0; // u64: key << 32 | cell
@@ -12,7 +11,7 @@ export function queueClear(cells: i32): void {
   count = 0;
 }
 
-/** Drops what a search has left, so that the next one can use the same room. */
+/** Empties the heap, so that the next search can reuse its memory. */
 export function queueEmpty(): void {
   while (count > 0) store<u32>(places + (usize(load<u32>(items + (usize(--count) << 3))) << 2), 0);
 }
@@ -23,7 +22,7 @@ export function queueCount(): i32 {
   return count;
 }
 
-/** Puts a cell in, or lowers its key. */
+/** Inserts a cell, or decreases its key. */
 export function queuePut(cell: u32, key: u32): void {
   const item = (u64(key) << 32) | u64(cell);
   const known = load<u32>(places + (usize(cell) << 2));
@@ -40,7 +39,7 @@ export function queuePut(cell: u32, key: u32): void {
   store<u32>(places + (usize(cell) << 2), at + 1);
 }
 
-/** Takes the first out: key << 32 | cell. The heap is not empty. */
+/** Removes the minimum, and returns key << 32 | cell. The heap must not be empty. */
 export function queueTake(): u64 {
   const first = load<u64>(items);
   store<u32>(places + (usize(u32(first)) << 2), 0);

@@ -1,5 +1,5 @@
-// What each character does next: every action's considerations are read from the character's facts, bent by a cubic,
-// multiplied, and the best action wins. Layout: README.md.
+// Utility AI: each consideration maps one of a character's facts through a cubic curve. An action's score is their
+// product, and the highest score wins. Layout: README.md.
 import { answer, finite, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -25,7 +25,7 @@ function unit(value: f32): f32 {
 @inline
 function score(action: usize, considerations: usize, facts: usize): f32 {
   const count = i32(load<u16>(action, 2));
-  // Many considerations below 1 would sink an action: each is given back a part of what it lacks.
+  // Compensates for the number of considerations, whose product would otherwise tend to 0.
   const repay: f32 = 1 - <f32>1 / f32(max(count, 1));
   let result: f32 = 1;
   let at = considerations + i32(load<u16>(action)) * CONSIDERATION;

@@ -1,6 +1,5 @@
-// Links Rapier with driver.ts into one module that imports nothing: the driver's 29 functions are Rapier's imports,
-// Rapier's functions and memory are the driver's. Rapier's own code stays as it was compiled, to the instruction; what
-// no export reaches is left out.
+// Links Rapier with driver.ts into one module without imports. The driver provides Rapier's 29 imports, and uses its
+// functions and memory. Rapier's code is unchanged, except that unreachable functions are removed.
 //
 //   npm ci && node build.mjs               writes physics.wasm, metered (our own meter, so it needs the .NET SDK)
 //   node build.mjs --compile FILE          only links
@@ -22,7 +21,7 @@ const SOURCES = ['driver.ts', 'engine.ts', 'glue.ts', 'layout.ts', 'traps.ts'];
 const PAGES_MAX = 1024;
 const EXPORTS = ['memory', 'alloc', 'run'];
 
-/** The module with a bound of its memory: section 5, one memory without a maximum so far. */
+/** Adds a maximum to the module's one memory (section 5). */
 function bounded(bytes, pagesMax) {
   const leb = (at) => {
     let value = 0,

@@ -1,8 +1,7 @@
 // The driver of the physics kernel. It reads a task, builds a world in Rapier, steps it and writes the result. Layouts
 // are in README.md.
 //
-// It has no memory of its own: everything lies in Rapier's, taken from Rapier's allocator, so no static data here (no
-// strings, arrays or classes).
+// It uses Rapier's memory and allocator, so it must have no static data: no strings, arrays or classes.
 
 import {
   malloc,
@@ -145,7 +144,7 @@ let pairsMax: u32 = 0;
 /** Pairs written before the current body's, which are kept in order. */
 let pairsBefore: u32 = 0;
 
-/** Room for a task; 0 where it is too large. */
+/** Allocates the buffer for a task; 0 if it is too large. */
 export function alloc(len: i32): i32 {
   return u32(len) > u32(INPUT_MAX) ? 0 : malloc(max(len, 16), 16);
 }
@@ -298,7 +297,7 @@ function hasSleepers(at: i32, count: i32): bool {
   return false;
 }
 
-/** A sleeper has no motion, and what is immovable never gets any. */
+/** Sleeping and immovable bodies get no velocity. */
 function setMotion(at: i32, handle: f64): void {
   if ((load<u32>(at) & IMMOVABLE) != 0) return;
   if ((load<u32>(at) & ASLEEP) != 0) {
@@ -359,7 +358,7 @@ export function onCollider(other: f64): void {
 
 function onPair(other: f64): void {
   const index = i32(reinterpret<u64>(other)) - statics;
-  // Each pair is told from both sides.
+  // Each pair is reported from both sides.
   if (index >= 0 && index <= current) return;
   if (!touches(handleOf(statics + current), other)) return;
   if (index < 0) {
@@ -477,7 +476,7 @@ export function run(ptr: i32, len: i32): i64 {
       return OUT_OF_RANGE;
   }
 
-  // Growing copies the memory in some engines: once, and not a page at a time.
+  // Grow once, because some engines copy the memory each time.
   const space = i32(bodyCount) * BODY_SPACE + i32(staticCount) * BOX_SPACE;
   release(malloc(space, 16), space, 16);
   startGlue();
@@ -498,8 +497,8 @@ export function run(ptr: i32, len: i32): i64 {
   for (let i: u32 = 0; i < bodyCount; i++) addBody(colliders, bodiesAt + i32(i) * BODY, i32(i), dt);
   const gravity = vector(f(ptr + 12), f(ptr + 16), f(ptr + 20));
   if (hasSleepers(bodiesAt, i32(bodyCount))) {
-    // A contact that begins wakes, and in a new world all contacts begin: they do in a step that is next to nothing,
-    // before anything moves.
+    // A new contact wakes a body, and in a new world all contacts are new. So they are created in a tiny step, before
+    // anything moves.
     const none = vector(0, 0, 0);
     setDt(parameters, BEGIN_SECONDS);
     pipelineStep(
@@ -574,7 +573,7 @@ export function run(ptr: i32, len: i32): i64 {
     const from = bodiesAt + i32(i) * BODY;
     const flags = load<u32>(from);
     if ((flags & IMMOVABLE) != 0 || (isSleeping(bodies, handle) && (flags & ASLEEP) != 0)) {
-      // To the bit where it was.
+      // Returned unchanged, bit for bit.
       currentFlags |= ASLEEP;
       memory.copy(to, from + 16, 28);
       memory.fill(to + 28, 0, 24);
@@ -593,7 +592,7 @@ export function run(ptr: i32, len: i32): i64 {
   return (i64(u32(out)) << 32) | i64(end - out + i32(impactsWritten) * IMPACT);
 }
 
-/** Velocities after a step; who was fast once is not slow. */
+/** Records the velocities after a step. A body is slow only if it was after every step. */
 function readMotion(out: i32, count: i32): void {
   for (let i = 0; i < count; i++) {
     const to = out + i * OUT_BODY;

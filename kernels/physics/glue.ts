@@ -62,7 +62,7 @@ export function __wbg___wbindgen_number_get_2e0e7dee9f701a71(to: i32, index: i32
   store<i32>(to, i32(isNumber));
 }
 
-// A global object with a clock that stands still: the solver keeps times for its statistics.
+// A global object with a constant clock, which the solver reads for its statistics.
 export function __wbg_static_accessor_GLOBAL_THIS_10fb7dc1ae063179(): i32 {
   return GLOBAL;
 }
@@ -82,14 +82,14 @@ export function __wbg_now_e7c6795a7f81e10f(index: i32): f64 {
   return 0;
 }
 
-// The one callback: it is told the other collider of each pair that may touch.
+// The only callback. It receives the other collider of each pair that may touch.
 export function __wbg_call_187d372bd5fdd4aa(callback: i32, self: i32, a: i32): i32 {
   if (callback != CALLBACK || a < NUMBERS) unreachable();
   onCollider(load<f64>(numbers + ((a - NUMBERS) << 3)));
   return UNDEFINED;
 }
 
-/** Processors compute different NaNs, and the module is metered so that they stay as they are: one of them leaves. */
+/** Canonicalizes a NaN for the output. Processors compute different ones, and the meter leaves them unchanged. */
 function canonical(value: f32): f32 {
   return value == value ? value : NaN;
 }

@@ -1,6 +1,5 @@
-// A tile of a path-traced picture of voxels: a ray a sample, sun and sky, mirrors, clear blocks, haze, diffuse bounces.
-// The scene is the shared block, the camera stands inside it. Layout: README.md. f32 with + - * / and square roots in
-// this order: the check traces sampled pixels again and compares bits.
+// Path-traces one tile of an image of the voxel scene in the shared block. Layout: README.md. Keep the order of the f32
+// operations: RayTracer.cs traces sampled pixels again, and compares their bits.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -19,9 +18,9 @@ const BOUNCES_MAX: u8 = 4;
 const FAR: f32 = 1e30;
 const LEAST: f32 = 1e-6;
 const LIFT: f32 = 0.001;
-/** The sun's disc, in its light: less than a real one, or it would be all that is seen. */
+/** The brightness of the sun's disc, relative to its light. A realistic value would outshine everything else. */
 const DISC: f32 = 6;
-/** Share of the way to where haze hides all, up to which there is none. */
+/** Haze starts at this fraction of the distance at which it is opaque. */
 const HAZE_FROM: f32 = 0.45;
 const TEXELS: f32 = 16;
 
@@ -47,7 +46,7 @@ function random(): f32 {
   return f32(rotr<u32>(word, u32(old >> 59)) >> 8) * <f32>(1.0 / 16777216.0);
 }
 
-/** A point in the unit ball, into bx, by, bz; more of them fail the first time than the eighth. */
+/** Samples a point in the unit ball into bx, by, bz, by rejection, with at most eight attempts. */
 function ball(): void {
   for (let attempt = 0; attempt < 8; attempt++) {
     bx = random() * 2 - 1;
@@ -68,8 +67,8 @@ function clamped(value: f32, size: i32): i32 {
 }
 
 /**
- * Walks from cell to cell until one stops the ray (true) or the scene ends. The first cell does not count, nor clear
- * ones of its kind; on the way to the sun no clear one does.
+ * Traverses cells until one stops the ray (true) or the scene ends. It skips the first cell and transparent cells of
+ * that cell's kind. A shadow ray skips all transparent cells.
  */
 function meet(ox: f32, oy: f32, oz: f32, dx: f32, dy: f32, dz: f32, sunward: bool): bool {
   let x = clamped(ox, sx),
@@ -147,7 +146,7 @@ function sky(pixel: usize, dy: f32, red: f32, green: f32, blue: f32): void {
   );
 }
 
-/** What the sun's disc and its glow add to the sky, for eyes and mirrors. */
+/** The sun's disc and halo, which only camera rays and specular rays see. */
 function disc(pixel: usize, dx: f32, dy: f32, dz: f32, red: f32, green: f32, blue: f32): void {
   const size = load<f32>(view, 96),
     toward = dx * load<f32>(view, 48) + dy * load<f32>(view, 52) + dz * load<f32>(view, 56);
@@ -199,7 +198,7 @@ function sample(
   let red: f32 = 1,
     green: f32 = 1,
     blue: f32 = 1;
-  // Whether all the way so far was an eye's: through clear blocks and by mirrors.
+  // Whether the path has had no diffuse bounce yet.
   let seen = true;
   const sunX = load<f32>(view, 48),
     sunY = load<f32>(view, 52),
@@ -241,7 +240,7 @@ function sample(
     const clear = load<u8>(look, 3) == CLEAR;
     const gloss: f32 = f32(load<u8>(look, 7)) * 0.00390625;
     if (gloss > 0) {
-      // Schlick: a mirror to who looks along it.
+      // Schlick's approximation of the Fresnel term.
       const slant: f32 = 1 - head,
         slant2 = slant * slant;
       if (random() < gloss + (1 - gloss) * (slant2 * slant2 * slant)) {
@@ -278,8 +277,8 @@ function sample(
     oz = pz + nz * LIFT;
     const facing = nx * sunX + ny * sunY + nz * sunZ;
     if (facing > 0) {
-      // A sun with a size has soft shadows. A ray that this turns below the surface meets it: so much of the sun is
-      // hidden.
+      // Jittering the shadow ray over the sun's disc gives soft shadows. A ray that this turns below the surface counts
+      // as blocked.
       let lx = sunX,
         ly = sunY,
         lz = sunZ;
@@ -299,7 +298,7 @@ function sample(
     }
     if (bounce == bounces) return;
     seen = false;
-    // The normal and a point on the unit sphere: more directions near the normal.
+    // Cosine-weighted sampling: the normal plus a point on the unit sphere.
     ball();
     const inside = bx * bx + by * by + bz * bz;
     const length: f32 = inside > 0 ? sqrt<f32>(inside) : 1;
@@ -395,7 +394,7 @@ export function run(ptr: i32, len: i32): i64 {
   for (let j = 0; j < tileHigh; j++) {
     for (let i = 0; i < tileWide; i++) {
       const pixel = output + (j * tileWide + i) * 12;
-      // Each pixel has its own sequence, so that one can be traced alone, and a tile does not show where it was cut.
+      // Each pixel has its own random sequence, so that it can be traced alone, and tiles have no seams.
       state =
         (seed ^ (u64((top + j) * wide + left + i) * 0x9e3779b97f4a7c15)) * 6364136223846793005 + 1442695040888963407;
       for (let s = 0; s < samples; s++) {

@@ -1,5 +1,4 @@
-// Who sees whom through a grid of voxels: straight lines between points, walked cell by cell in integers. Layout:
-// README.md.
+// Tests lines of sight through a voxel grid, with an integer grid traversal. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -22,10 +21,7 @@ function wall(x: i32, y: i32, z: i32): bool {
   return (load<u8>(walls + (cell >> 3)) & u8((<i32>1) << (cell & 7))) != 0;
 }
 
-/**
- * Whether no wall stands in the cells between two points; their own cells do not count, nor cells that the line only
- * touches.
- */
+/** Whether no wall is between two points. Their own cells do not count, nor do cells that the line only touches. */
 function clear(from: usize, to: usize): bool {
   const ax = i32(load<u16>(from)),
     ay = i32(load<u16>(from, 2)),
@@ -47,7 +43,7 @@ function clear(from: usize, to: usize): bool {
   const endX = bx >> 8,
     endY = by >> 8,
     endZ = bz >> 8;
-  // Way along each axis to its next border, of the whole way along that axis: the least fraction is crossed next.
+  // The distance to the next border on each axis, as a fraction of the line. The smallest is crossed next.
   let nx = bx > ax ? ((x + 1) << 8) - ax : ax - (x << 8);
   let ny = by > ay ? ((y + 1) << 8) - ay : ay - (y << 8);
   let nz = bz > az ? ((z + 1) << 8) - az : az - (z << 8);

@@ -1,4 +1,4 @@
-// Light of a block of voxels: sky light falls straight down and then spreads, lamps spread, both fade by the step.
+// Flood-fill lighting of a box of voxels. Sky light falls straight down; then it and lamp light spread and fade.
 // Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
@@ -43,10 +43,7 @@ function reach(cell: i32, level: i32): void {
   if (i32(load<u8>(levels + cell)) < level && !(look(cell) & 16)) put(cell, level);
 }
 
-/**
- * Brightest first, so that a cell is raised once at most: it has two entries, and the one that is not its level's any
- * more is passed over.
- */
+/** Spreads the brightest cells first, so that each is raised at most once. Stale queue entries are skipped. */
 function spread(fade: i32): void {
   for (let level = LIGHT_MAX; level > fade; level--) {
     const next = level - fade;

@@ -1,5 +1,5 @@
-// The visible faces of a block of voxels, merged to rectangles where kind and occlusion are even. The voxels come with
-// a border of one, of which no face is made. Layout: README.md.
+// Greedy meshing: merges the visible faces of a box of voxels into quads of equal kind and occlusion. The input has a
+// border of one voxel, which gets no faces. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -27,14 +27,14 @@ function opaque(at: usize): i32 {
   return i32(look(at) == 1);
 }
 
-/** 3 open to 0 dark, of one corner. */
+/** The ambient occlusion of one corner, from 3 (open) to 0 (dark). */
 // @ts-ignore: decorator
 @inline
 function corner(sideA: i32, sideB: i32, both: i32): i32 {
   return sideA & sideB ? 0 : 3 - sideA - sideB - both;
 }
 
-/** Which faces of a slice are seen: cells (u, v) with steps su and sv, `front` leads to the cell before the face. */
+/** Finds a slice's visible faces. Cells (u, v) have the strides su and sv; `front` is the offset of the neighbour. */
 function expose(first: usize, us: i32, vs: i32, su: i32, sv: i32, front: i32): i32 {
   let found = 0;
   for (let v = 0; v < vs; v++) {
@@ -75,7 +75,7 @@ function same(row: usize, wide: i32, key: u32): bool {
   return i == wide;
 }
 
-/** Merges a slice's faces greedily, along u first; a face that is darker at one corner than at another stays alone. */
+/** Merges a slice's faces greedily, along u first. A face with uneven occlusion is not merged. */
 function merge(face: i32, slice: i32, us: i32, vs: i32): void {
   for (let v = 0; v < vs; v++) {
     for (let u = 0; u < us;) {

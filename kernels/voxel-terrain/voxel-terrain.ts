@@ -1,5 +1,5 @@
-// Chunks of land, 16 by 64 by 16 blocks each, from values at lattice points that the caller made: the kernel sees no
-// coordinates and no seed. Integers only. Layout: README.md.
+// Generates terrain chunks of 16 by 64 by 16 blocks with integer value noise. The caller supplies the lattice values,
+// so the kernel sees no coordinates and no seed. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
 export { alloc } from '../lib/abi';
 
@@ -23,14 +23,14 @@ function weight(at: i32, shift: i32): i32 {
   return (t * t * (768 - 2 * t)) >> 16;
 }
 
-/** Lattice points that the chunk's side touches, where it begins `from` blocks behind one. */
+/** The lattice points along a chunk's side, which starts `from` blocks after the first of them. */
 // @ts-ignore: decorator
 @inline
 function points(from: i32, length: i32, shift: i32): i32 {
   return ((from + length - 1) >> shift) + 2;
 }
 
-/** Adds one octave to the grounds, in 1/65536 block. */
+/** Adds one octave to the ground heights, in 1/65536 block. */
 function raise(octave: usize): void {
   const shift = i32(load<u8>(octave)),
     x0 = i32(load<u8>(octave, 1)),
@@ -108,7 +108,7 @@ function plane(at: usize, wide: i32, wx: i32, wz: i32): i32 {
   return (west << 8) + (east - west) * wx;
 }
 
-/** Bytes of the record of a chunk, or 0 where it is not one. */
+/** The length of a chunk's record, or 0 if it is malformed. */
 function measure(input: usize, len: i32): i32 {
   if (len < HEADER) return 0;
   const octaves = i32(load<u8>(input)),
@@ -134,7 +134,7 @@ function measure(input: usize, len: i32): i32 {
   )
     return 0;
   if (base < 0 || base >= HEIGHT << 8 || load<u8>(input, 19) != 0) return 0;
-  // Every record's place follows from those before it, so they are all looked at before one is used.
+  // Each record's offset depends on the earlier ones, so all are validated first.
   let at = HEADER;
   for (let i = 0; i < octaves; i++) {
     if (len - at < OCTAVE) return 0;
@@ -185,7 +185,7 @@ function measure(input: usize, len: i32): i32 {
   return at;
 }
 
-/** Makes a chunk; the bytes of its record. */
+/** Generates a chunk, and returns the length of its record. */
 function make(input: usize, blocks: usize): i32 {
   const octaves = i32(load<u8>(input)),
     veins = i32(load<u8>(input, 1));

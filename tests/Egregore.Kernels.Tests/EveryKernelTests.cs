@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Egregore.Wasm.Metering;
+using Egregore.Sandbox.Wasm;
 using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;

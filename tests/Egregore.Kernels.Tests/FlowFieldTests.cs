@@ -1,4 +1,4 @@
-using Egregore.Kernels.Crowds;
+using System.Numerics;
 
 namespace Egregore.Kernels.Tests;
 
@@ -11,28 +11,24 @@ public sealed class FlowFieldTests
         for (var seed = 0; seed < 60; seed++)
         {
             var input = Scenes.FlowField(new Random(seed), 0).Input;
-            Assert.True(FlowFieldInput.TryRead(input, out var task));
-            Assert.True(
-                FlowFieldOutput.TryRead(
-                    KernelRun.Of("flow-field", input).Output,
-                    task.Cells,
-                    task.Agents,
-                    out var answer
-                )
-            );
+            var task = new FlowFieldInput(input);
+            var answer = new FlowFieldOutput(KernelRun.Of("flow-field", input).Output, task.Weights.Length);
             var costs = Relax(task);
-            for (var cell = 0; cell < task.Cells; cell++)
+            for (var cell = 0; cell < task.Weights.Length; cell++)
             {
-                Assert.Equal(costs[cell] == long.MaxValue ? FlowFieldOutput.Far : (uint)costs[cell], answer.Cost(cell));
-                var way = answer.Direction(cell);
+                Assert.Equal(
+                    costs[cell] == long.MaxValue ? FlowFieldOutput.Unreachable : (uint)costs[cell],
+                    answer.Costs[cell]
+                );
+                var way = answer.Directions[cell];
                 if (way < 8)
-                    Assert.True(answer.Cost(cell + Step(way, task.Width)) < answer.Cost(cell));
+                    Assert.True(answer.Costs[cell + Step(way, task.Width)] < answer.Costs[cell]);
                 else
-                    Assert.Equal(answer.Cost(cell) == 0 ? FlowFieldOutput.AtGoal : FlowFieldOutput.Nowhere, way);
+                    Assert.Equal(answer.Costs[cell] == 0 ? FlowFieldOutput.AtGoal : FlowFieldOutput.Nowhere, way);
             }
-            for (var agent = 0; agent < task.Agents; agent++)
+            for (var agent = 0; agent < task.Agents.Length; agent++)
             {
-                (var x, var z) = answer.Agent(agent);
+                var (x, z) = (answer.Agents[agent].X, answer.Agents[agent].Y);
                 var length = Math.Sqrt((x * x) + (z * z));
                 Assert.True(length < 1e-9 || Math.Abs(length - 1) < 1e-5, $"{length}");
             }
@@ -45,19 +41,18 @@ public sealed class FlowFieldTests
     [InlineData("goal")]
     [InlineData("agent")]
     [InlineData("wall")]
-    public void Lies_are_seen(string lie)
+    public void Wrong_outputs_are_rejected(string lie)
     {
         const int width = 32;
         var weights = new byte[width * width];
         weights.AsSpan().Fill(1);
         weights.AsSpan(0, width).Clear();
-        var agents = new (float, float)[256];
+        var agents = new Vector2[256];
         for (var i = 0; i < agents.Length; i++)
-            agents[i] = (1 + i / 16, 2 + i % 16);
-        var input = new byte[FlowFieldInput.SizeOf(width, width, 1, agents.Length)];
-        FlowFieldInput.Write(input, width, width, weights, [16 * width + 16], agents);
+            agents[i] = new(1 + i / 16, 2 + i % 16);
+        var input = FlowFieldInput.Encode(width, width, weights, [16 * width + 16], agents);
         var output = KernelRun.Of("flow-field", input).Output;
-        Assert.True(new FlowFieldInvariant().Check([], input, output).Holds);
+        Assert.True(KernelCase.Invariant("flow-field").Check([], input, output).Holds);
         var ways = 4 * width * width;
         var places = ways + width * width;
         switch (lie)
@@ -83,7 +78,7 @@ public sealed class FlowFieldTests
                 break;
         }
         Assert.Contains(Enumerable.Range(0, 4), salt =>
-            !new FlowFieldInvariant((ulong)salt).Check([], input, output).Holds
+            !KernelCase.Invariant("flow-field", salt).Check([], input, output).Holds
         );
     }
 
@@ -102,17 +97,17 @@ public sealed class FlowFieldTests
 
     private static long[] Relax(FlowFieldInput task)
     {
-        var costs = new long[task.Cells];
+        var costs = new long[task.Weights.Length];
         Array.Fill(costs, long.MaxValue);
-        for (var i = 0; i < task.Goals; i++)
+        for (var i = 0; i < task.Goals.Length; i++)
         {
-            if (task.Weights[task.Goal(i)] != 0)
-                costs[task.Goal(i)] = 0;
+            if (task.Weights[task.Goals[i]] != 0)
+                costs[task.Goals[i]] = 0;
         }
         for (var changed = true; changed; )
         {
             changed = false;
-            for (var cell = 0; cell < task.Cells; cell++)
+            for (var cell = 0; cell < task.Weights.Length; cell++)
             {
                 if (task.Weights[cell] == 0)
                     continue;

@@ -1,5 +1,3 @@
-using Egregore.Kernels.Fluids;
-
 namespace Egregore.Kernels.Tests;
 
 /// <summary><c>fluid</c> against the same steps in C#, what they must keep, and lies about water.</summary>
@@ -11,10 +9,10 @@ public sealed class FluidTests
         for (var seed = 0; seed < 120; seed++)
         {
             var input = Scenes.Fluid(new Random(seed), seed % 3).Input;
-            Assert.True(FluidInput.TryRead(input, out var task));
+            var task = new FluidInput(input);
             var output = KernelRun.Of("fluid", input).Output;
             var reference = task.Cells.ToArray();
-            FluidSteps.Run(reference, task.Width, task.Height, task.Depth, task.Steps);
+            FluidInput.Simulate(reference, task.Size.X, task.Size.Z, task.Steps);
             Assert.Equal(reference, output);
             Assert.Equal(Water(task.Cells), Water(output));
         }
@@ -29,8 +27,7 @@ public sealed class FluidTests
             cells[y * side * side + 27] = FluidInput.Full;
         for (var round = 0; round < 20; round++)
         {
-            var input = new byte[FluidInput.SizeOf(side, side, side)];
-            FluidInput.Write(input, side, side, side, FluidInput.StepsMax, cells);
+            var input = FluidInput.Encode((side, side, side), FluidInput.StepsMax, cells);
             cells = KernelRun.Of("fluid", input).Output;
         }
         Assert.Equal(side * FluidInput.Full, Water(cells));
@@ -39,14 +36,14 @@ public sealed class FluidTests
     }
 
     [Theory]
-    [InlineData("more", "water that was made or lost")]
-    [InlineData("less", "water that was made or lost")]
-    [InlineData("solid", "a solid that was moved")]
-    [InlineData("level", "the answer's layout or a level")]
-    [InlineData("rise", "water that rose or fell too far")]
-    [InlineData("fall", "water that rose or fell too far")]
-    [InlineData("aside", "a column that the steps do not give")]
-    public void Lies_are_seen(string lie, string reason)
+    [InlineData("more", "water was made or lost")]
+    [InlineData("less", "water was made or lost")]
+    [InlineData("solid", "a solid has moved")]
+    [InlineData("level", "the output is malformed")]
+    [InlineData("rise", "water has risen, or fallen too far")]
+    [InlineData("fall", "water has risen, or fallen too far")]
+    [InlineData("aside", "a column is wrong")]
+    public void Wrong_outputs_are_rejected(string lie, string reason)
     {
         // A pool with a hill in it, one step.
         const int side = 16;
@@ -55,10 +52,9 @@ public sealed class FluidTests
         for (var i = side * side; i < 3 * side * side; i++)
             cells[i] = (byte)(i % 7 == 0 ? FluidInput.Solid : 20 + i % 100);
         cells.AsSpan(8 * side * side, side * side).Fill(100);
-        var input = new byte[FluidInput.SizeOf(side, side, side)];
-        FluidInput.Write(input, side, side, side, 1, cells);
+        var input = FluidInput.Encode((side, side, side), 1, cells);
         var output = KernelRun.Of("fluid", input).Output;
-        Assert.True(new FluidInvariant().Check([], input, output).Holds);
+        Assert.True(KernelCase.Invariant("fluid").Check([], input, output).Holds);
         switch (lie)
         {
             case "more":
@@ -86,7 +82,7 @@ public sealed class FluidTests
                     (output[i], output[i + 1]) = (150, 50);
                 break;
         }
-        Assert.Equal(reason, new FluidInvariant().Check([], input, output).Reason);
+        Assert.Equal(reason, KernelCase.Invariant("fluid").Check([], input, output).Reason);
     }
 
     private static long Water(ReadOnlySpan<byte> cells)

@@ -1,27 +1,19 @@
 using System.Numerics;
-using Egregore.Kernels.Crowds;
-using Egregore.Kernels.Decisions;
-using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Lights;
-using Egregore.Kernels.Meshes;
-using Egregore.Kernels.Paths;
 using Egregore.Kernels.Rays;
-using Egregore.Kernels.Sights;
-using Egregore.Kernels.Terrain;
 using Egregore.Wire;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>Tasks that are made to be dear stay within the fuel that their bindings promise.</summary>
+/// <summary>Worst-case tasks stay within the fuel bounds of their bindings.</summary>
 public sealed class FuelTests
 {
     public static TheoryData<string> Names => KernelCase.Names;
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_dearest_shapes_stay_within_the_promise_and_the_promise_is_no_empty_one(string name)
+    public void The_worst_case_is_within_the_bound_and_the_bound_is_tight(string name)
     {
-        var task = Dear(name);
+        var task = WorstCase(name);
         var run = KernelRun.Of(name, task.Bytes);
         Assert.Equal((0, null), (run.Code, run.Trap));
         var promised = KernelCase.Of(name).FuelMax(task.Shared, task.Input)!.Value;
@@ -40,7 +32,7 @@ public sealed class FuelTests
         Assert.Equal(WorkFault.OutOfFuel, KernelRun.Of(name, task.Bytes, run.Fuel - 1).Trap);
     }
 
-    private static KernelTask Dear(string name)
+    private static KernelTask WorstCase(string name)
     {
         var random = new Random(3);
         const int side = 32;
@@ -51,8 +43,7 @@ public sealed class FuelTests
                 var weights = new byte[128 * 128];
                 for (var i = 0; i < weights.Length; i++)
                     weights[i] = (byte)random.Next(1, 256);
-                var field = new byte[FlowFieldInput.SizeOf(128, 128, 1, 0)];
-                FlowFieldInput.Write(field, 128, 128, weights, [0], []);
+                var field = FlowFieldInput.Encode(128, 128, weights, [0], []);
                 return new KernelTask(field);
             case "grid-path":
                 var costs = new byte[256 * 256];
@@ -62,16 +53,14 @@ public sealed class FuelTests
             case "fluid":
                 for (var i = 0; i < cells.Length; i++)
                     cells[i] = (byte)random.Next(FluidInput.Full + 1);
-                var fluid = new byte[FluidInput.SizeOf(side, side, side)];
-                FluidInput.Write(fluid, side, side, side, 8, cells);
+                var fluid = FluidInput.Encode((side, side, side), 8, cells);
                 return new KernelTask(fluid);
             case "npc-decide":
                 var considerations = new DecideConsideration[16];
                 Array.Fill(considerations, new DecideConsideration(0, 0, 1, 0, 0, 0, 0.5f));
                 var actions = new DecideAction[64];
                 Array.Fill(actions, new DecideAction(0, 16, 1));
-                var npcs = new byte[NpcDecideInput.SizeOf(100, 64, 1, 16)];
-                NpcDecideInput.Write(npcs, actions, considerations, 1, new float[100]);
+                var npcs = NpcDecideInput.Encode(actions, considerations, 1, new float[100]);
                 return new KernelTask(npcs);
             case "ray-tile":
                 // A cavity with rough walls: rays go far and bounce often.
@@ -88,10 +77,8 @@ public sealed class FuelTests
 
                 var looks = new RayLook[256];
                 looks[1] = new RayLook(200, 200, 200, RayForm.Solid) { Gloss = 1, Grain = 20 };
-                var scene = new byte[RayScene.SizeOf(side, side, side)];
-                RayScene.Write(scene, (side, side, side), looks, cells);
-                var view = new byte[RayView.Bytes];
-                new RayView
+                var scene = RayScene.Encode((side, side, side), looks, cells);
+                var view = new RayView
                 {
                     Camera = new Vector3(2, 2, 2),
                     Forward = Vector3.One,
@@ -104,7 +91,7 @@ public sealed class FuelTests
                     SunSize = 0.1f,
                     Samples = 4,
                     Bounces = 4,
-                }.Write(view);
+                }.Encode();
                 return new KernelTask(scene, view);
             case "sight":
                 var points = new SightPoint[64];
@@ -118,8 +105,7 @@ public sealed class FuelTests
                     );
                 }
 
-                var sight = new byte[SightInput.SizeOf(128, 128, 128, 64, 64)];
-                SightInput.Write(sight, (128, 128, 128), false, points, points, new byte[128 * 128 * 128 / 8]);
+                var sight = SightInput.Encode((128, 128, 128), false, points, points, new byte[128 * 128 * 128 / 8]);
                 return new KernelTask(sight);
             case "voxel-light":
                 var glow = new byte[256];
@@ -134,8 +120,7 @@ public sealed class FuelTests
                     );
                 }
 
-                var light = new byte[LightInput.SizeOf(side, side, side)];
-                LightInput.Write(light, (side, side, side), 1, glow, cells);
+                var light = LightInput.Encode((side, side, side), 1, glow, cells);
                 return new KernelTask(light);
             case "voxel-mesh":
                 // Every other cell, of two kinds that see through each other's gaps.
@@ -151,12 +136,10 @@ public sealed class FuelTests
 
                 var seen = new MeshLook[256];
                 (seen[1], seen[2], seen[3]) = (MeshLook.Opaque, MeshLook.SeeThrough, MeshLook.SeeThrough);
-                var mesh = new byte[MeshInput.SizeOf(side, side, side)];
-                MeshInput.Write(mesh, (side, side, side), seen, border);
+                var mesh = MeshInput.Encode((side, side, side), seen, border);
                 return new KernelTask(mesh);
             default:
-                var writer = new TerrainWriter(
-                    new byte[TerrainInput.BytesMax],
+                var chunk = new TerrainChunk(
                     new TerrainShape
                     {
                         Base = 62 << 8,
@@ -164,17 +147,14 @@ public sealed class FuelTests
                         Water = 63,
                     }
                 );
-                for (var i = 0; i < TerrainInput.OctavesMax; i++)
-                    writer.Add(new TerrainOctave(2, 3, 3, 1), new ushort[36]);
-                for (var i = 0; i < TerrainInput.VeinsMax; i++)
+                for (var i = 0; i < TerrainChunk.OctavesMax; i++)
+                    chunk.Octaves.Add(new TerrainOctave(2, 3, 3, 1));
+                for (var i = 0; i < TerrainChunk.VeinsMax; i++)
                 {
-                    var vein = new TerrainVein(2, 3, 3, 3, 1, 1, 63, 1);
-                    (var x, var y, var z) = vein.Points;
-                    var values = new byte[x * y * z];
-                    values.AsSpan().Fill(255);
-                    writer.Add(vein, values);
+                    chunk.Veins.Add(new TerrainVein(2, 3, 3, 3, 1, 1, 63, 1));
+                    chunk.Veins[i].Values.AsSpan().Fill(255);
                 }
-                return new KernelTask(writer.Finish().ToArray());
+                return new KernelTask(TerrainChunk.Encode(chunk));
         }
     }
 }

@@ -1,31 +1,30 @@
-using Egregore.Kernels.Paths;
 using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>grid-path</c> against Dijkstra's algorithm written for this test, and lies about ways.</summary>
+/// <summary><c>grid-path</c> against Dijkstra's algorithm written for this test, and falsified paths.</summary>
 public sealed class GridPathTests
 {
     /// <summary>Samples that a lie is checked with.</summary>
     private const int Salts = 200;
 
-    private static readonly GridPathInvariant Invariant = new();
+    private static readonly IInvariant Invariant = KernelCase.Invariant("grid-path");
 
     [Fact]
-    public void Ways_cost_what_Dijkstra_says_and_clustered_ones_no_less()
+    public void Paths_cost_what_Dijkstra_says_and_clustered_ones_no_less()
     {
         var found = 0;
         var clustered = 0;
         for (var seed = 0; seed < 300; seed++)
         {
             var scene = Scenes.GridPath(new Random(seed), seed % 2);
-            Assert.True(GridPathInput.TryRead(scene.Shared, scene.Input, out var task));
+            var task = new GridPathInput(scene.Shared, scene.Input);
             var output = KernelRun.Of("grid-path", scene.Bytes).Output;
             for (var path = 0; path < task.Paths; path++)
             {
-                Assert.True(GridPathOutput.TryRead(output, task.Cells, out var answer));
+                Assert.True(GridPathOutput.TryRead(output, task.Weights.Length, out var answer));
                 // A path does not depend on those before it.
-                var alone = scene with { Input = GridPathInput.WriteEnds([task.Ends(path)]) };
+                var alone = scene with { Input = GridPathInput.EncodeEnds([task.Ends(path)]) };
                 Assert.Equal(KernelRun.Of("grid-path", alone.Bytes).Output, output[..answer.Length]);
                 output = output[answer.Length..];
                 var cheapest = Dijkstra(task, task.Ends(path).From, task.Ends(path).Goal);
@@ -62,7 +61,7 @@ public sealed class GridPathTests
     [InlineData("detour")]
     [InlineData("no way")]
     [InlineData("walled")]
-    public void Lies_are_seen(string lie)
+    public void Wrong_outputs_are_rejected(string lie)
     {
         // An open field with a wall that has a gap.
         const int width = 24;
@@ -133,7 +132,7 @@ public sealed class GridPathTests
         [
             .. Enumerable
                 .Range(0, Salts)
-                .Select(salt => new GridPathInvariant((ulong)salt).Check(grid, input, output))
+                .Select(salt => KernelCase.Invariant("grid-path", salt).Check(grid, input, output))
                 .Where(verdict => !verdict.Holds),
         ];
         // A detour shows only where the sample looks: with five salts of six. What breaks a rule shows with all.
@@ -142,7 +141,7 @@ public sealed class GridPathTests
     }
 
     [Fact]
-    public void No_way_is_proved_and_a_set_that_leaks_is_not_believed()
+    public void No_path_is_proved_and_a_set_that_leaks_is_not_believed()
     {
         const int width = 16;
         var weights = new byte[width * width];
@@ -156,13 +155,13 @@ public sealed class GridPathTests
         Assert.Equal(8 * width, answer.Count);
         Assert.True(Invariant.Check(grid, input, output).Holds);
         output[12] &= 0xFE;
-        Assert.Equal("the set's ends", Invariant.Check(grid, input, output).Reason);
+        Assert.Equal("the reachable set lacks the start, or has the goal", Invariant.Check(grid, input, output).Reason);
         output[12] |= 1;
         output[14] &= 0xFD;
-        Assert.Equal("a step leaves the set", Invariant.Check(grid, input, output).Reason);
+        Assert.Equal("a step leaves the reachable set", Invariant.Check(grid, input, output).Reason);
         output[14] |= 2;
         output[8]++;
-        Assert.Equal("the set's count", Invariant.Check(grid, input, output).Reason);
+        Assert.Equal("the reachable set's count is wrong", Invariant.Check(grid, input, output).Reason);
     }
 
     [Theory]
@@ -181,8 +180,8 @@ public sealed class GridPathTests
             DropMax = 1,
         };
         var (grid, input) = (
-            GridPathInput.WriteGrid(rules, weights, heights),
-            GridPathInput.WriteEnds([(0, width - 1)])
+            GridPathInput.EncodeGrid(rules, weights, heights),
+            GridPathInput.EncodeEnds([(0, width - 1)])
         );
         var output = KernelRun.Of("grid-path", [.. grid, .. input]).Output;
         Assert.True(Invariant.Check(grid, input, output).Holds);
@@ -191,7 +190,7 @@ public sealed class GridPathTests
             byte[] lie = [.. output];
             lie[GridPathOutput.HeaderBytes + (cell / 8)] ^= (byte)(1 << (cell % 8));
             lie[8]--;
-            Assert.Equal("a step leaves the set", Invariant.Check(grid, input, lie).Reason);
+            Assert.Equal("a step leaves the reachable set", Invariant.Check(grid, input, lie).Reason);
         }
     }
 

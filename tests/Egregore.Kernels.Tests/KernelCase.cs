@@ -1,12 +1,4 @@
-using Egregore.Kernels.Crowds;
-using Egregore.Kernels.Decisions;
-using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Lights;
-using Egregore.Kernels.Meshes;
-using Egregore.Kernels.Paths;
 using Egregore.Kernels.Rays;
-using Egregore.Kernels.Sights;
-using Egregore.Kernels.Terrain;
 using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
@@ -14,37 +6,43 @@ namespace Egregore.Kernels.Tests;
 /// <summary>A standard kernel as the tests that hold for all of them see it.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Make">A task from a seed: small for 0, larger up to some 20 ms of work for 3.</param>
-/// <param name="FuelMax">The fuel that a task may need, or null where the binding refuses it.</param>
-internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Make, Func<byte[], byte[], ulong?> FuelMax)
+/// <param name="Parse">Parses a task with the binding, and returns its fuel bound.</param>
+internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Make, Func<byte[], byte[], ulong> Parse)
 {
     public static IReadOnlyList<KernelCase> All { get; } =
     [
-        new("flow-field", Scenes.FlowField, (_, input) =>
-            FlowFieldInput.TryRead(input, out var task) ? task.FuelMax : null
-        ),
-        new("fluid", Scenes.Fluid, (_, input) => FluidInput.TryRead(input, out var task) ? task.FuelMax : null),
-        new("grid-path", Scenes.GridPath, (shared, input) =>
-            GridPathInput.TryRead(shared, input, out var task) ? task.FuelMax : null
-        ),
-        new("npc-decide", Scenes.NpcDecide, (_, input) =>
-            NpcDecideInput.TryRead(input, out var task) ? task.FuelMax : null
-        ),
-        new("ray-tile", Scenes.RayTile, (shared, input) =>
-            RayScene.TryRead(shared, out var scene) && RayView.TryRead(input, out var view) && view.IsIn(scene)
-                ? view.FuelIn(scene)
-                : null
-        ),
-        new("sight", Scenes.Sight, (_, input) => SightInput.TryRead(input, out var task) ? task.FuelMax : null),
-        new("voxel-light", Scenes.Light, (_, input) => LightInput.TryRead(input, out var task) ? task.FuelMax : null),
-        new("voxel-mesh", Scenes.Mesh, (_, input) => MeshInput.TryRead(input, out var task) ? task.FuelMax : null),
+        new("flow-field", Scenes.FlowField, (_, input) => new FlowFieldInput(input).FuelMax),
+        new("fluid", Scenes.Fluid, (_, input) => new FluidInput(input).FuelMax),
+        new("grid-path", Scenes.GridPath, (shared, input) => new GridPathInput(shared, input).FuelMax),
+        new("npc-decide", Scenes.NpcDecide, (_, input) => new NpcDecideInput(input).FuelMax),
+        new("ray-tile", Scenes.RayTile, (shared, input) => RayView.Decode(input).FuelIn(new RayScene(shared))),
+        new("sight", Scenes.Sight, (_, input) => new SightInput(input).FuelMax),
+        new("voxel-light", Scenes.Light, (_, input) => new LightInput(input).FuelMax),
+        new("voxel-mesh", Scenes.Mesh, (_, input) => new MeshInput(input).FuelMax),
         new("voxel-terrain", Scenes.Terrain, (_, input) =>
-            TerrainTask.TryRead(input, out var task) ? task.FuelMax : null
+            (ulong)TerrainChunk.Decode(input).Sum(chunk => (long)chunk.FuelMax)
         ),
     ];
 
     public static TheoryData<string> Names => new(All.Select(kernel => kernel.Name));
 
     public static KernelCase Of(string name) => All.Single(kernel => kernel.Name == name);
+
+    public static IInvariant Invariant(string name, int salt = 0) =>
+        StandardKernels.Salted((ulong)salt).Single(manifest => manifest.Name == name).Invariant!;
+
+    /// <summary>The task's fuel bound; null if the binding refuses the task.</summary>
+    public ulong? FuelMax(byte[] shared, byte[] input)
+    {
+        try
+        {
+            return Parse(shared, input);
+        }
+        catch (ArgumentException e) when (e is not ArgumentOutOfRangeException)
+        {
+            return null;
+        }
+    }
 
     public KernelManifest Manifest { get; } = StandardKernels.All.Single(manifest => manifest.Name == Name);
 }

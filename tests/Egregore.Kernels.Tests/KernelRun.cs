@@ -1,5 +1,5 @@
 using Egregore.Sandbox;
-using Egregore.Wasm.Inspection;
+using Egregore.Sandbox.Wasm;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -17,8 +17,7 @@ internal sealed record KernelRun(long Code, byte[] Output, long Fuel, WorkFault?
     private static readonly KernelSandbox Sandbox = new(null, TimeProvider.System);
 
     /// <summary>Pages that a kernel's module lets its memory have.</summary>
-    public static uint? MemoryPagesMax(string name) =>
-        ModuleSummary.Read(KernelModules.Get(name).Span).Memories[0].Maximum;
+    public static uint? MemoryPagesMax(string name) => new WasmModule(KernelModules.Get(name).Span).Memories[0].Maximum;
 
     /// <summary>Runs a standard kernel as a host does: a new instance, the task's bytes where <c>alloc</c>
     /// says.</summary>

@@ -1,5 +1,3 @@
-using Egregore.Kernels.Lights;
-
 namespace Egregore.Kernels.Tests;
 
 /// <summary><c>voxel-light</c> against brightening until nothing changes, and lies about light.</summary>
@@ -11,20 +9,19 @@ public sealed class LightTests
         for (var seed = 0; seed < 120; seed++)
         {
             var input = Scenes.Light(new Random(seed), seed % 2).Input;
-            Assert.True(LightInput.TryRead(input, out var task));
-            Assert.True(
-                LightOutput.TryRead(KernelRun.Of("voxel-light", input).Output, task.Cells.Length, out var answer)
-            );
+            var task = new LightInput(input);
+            var output = KernelRun.Of("voxel-light", input).Output;
+            Assert.Equal(task.Cells.Length, output.Length);
             (var sky, var lamp) = Brighten(task);
             for (var cell = 0; cell < sky.Length; cell++)
-                Assert.Equal((sky[cell], lamp[cell]), (answer.Sky(cell), answer.Lamp(cell)));
+                Assert.Equal((sky[cell], lamp[cell]), (output[cell] >> 4, output[cell] & 15));
         }
     }
 
     [Theory]
-    [InlineData(0x10, "sky light that its neighbours do not give", "sky light that nothing takes")]
-    [InlineData(0x01, "lamp light that its neighbours do not give", "lamp light that nothing takes")]
-    public void Lies_are_seen(byte more, string tooBright, string tooDark)
+    [InlineData(0x10)]
+    [InlineData(0x01)]
+    public void Wrong_outputs_are_rejected(byte more)
     {
         // A cave under a roof with a hole, and a lamp in it.
         const int side = 16;
@@ -34,10 +31,9 @@ public sealed class LightTests
         cells[side * side * 3 + 37] = 2;
         var looks = new byte[256];
         (looks[1], looks[2]) = (LightInput.Opaque, 14);
-        var input = new byte[LightInput.SizeOf(side, side, side)];
-        LightInput.Write(input, (side, side, side), 2, looks, cells);
+        var input = LightInput.Encode((side, side, side), 2, looks, cells);
         var output = KernelRun.Of("voxel-light", input).Output;
-        Assert.True(new LightInvariant().Check([], input, output).Holds);
+        Assert.True(KernelCase.Invariant("voxel-light").Check([], input, output).Holds);
         byte[] brighter = [.. output];
         byte[] darker = [.. output];
         for (var i = 0; i < side * side * 12; i++)
@@ -48,14 +44,18 @@ public sealed class LightTests
                 darker[i] -= more;
         }
         Assert.Contains(Enumerable.Range(0, 8), salt =>
-            new LightInvariant((ulong)salt).Check([], input, brighter).Reason == tooBright
+            KernelCase.Invariant("voxel-light", salt).Check([], input, brighter).Reason
+            == "a cell's light does not follow from its neighbours"
         );
-        Assert.Equal(tooDark, new LightInvariant().Check([], input, darker).Reason);
+        Assert.Equal(
+            "a cell is darker than its own sources",
+            KernelCase.Invariant("voxel-light").Check([], input, darker).Reason
+        );
     }
 
     private static (int[] Sky, int[] Lamp) Brighten(LightInput task)
     {
-        (var width, var height, var depth) = (task.Width, task.Height, task.Depth);
+        (var width, var height, var depth) = task.Size;
         var sky = new int[width * height * depth];
         var lamp = new int[sky.Length];
         for (var column = 0; column < width * depth; column++)

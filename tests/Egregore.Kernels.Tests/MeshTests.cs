@@ -1,5 +1,3 @@
-using Egregore.Kernels.Meshes;
-
 namespace Egregore.Kernels.Tests;
 
 /// <summary><c>voxel-mesh</c> against a count of every face by itself, and lies about quads.</summary>
@@ -23,22 +21,14 @@ public sealed class MeshTests
         for (var seed = 0; seed < 120; seed++)
         {
             var input = Scenes.Mesh(new Random(seed), seed % 3).Input;
-            Assert.True(MeshInput.TryRead(input, out var task));
-            Assert.True(
-                MeshOutput.TryRead(
-                    KernelRun.Of("voxel-mesh", input).Output,
-                    task.Width,
-                    task.Height,
-                    task.Depth,
-                    out var answer
-                )
-            );
+            var task = new MeshInput(input);
+            var answer = MeshQuad.Decode(KernelRun.Of("voxel-mesh", input).Output);
             var faces = Faces(task);
             single += faces.Count;
-            merged += answer.Count;
-            for (var i = 0; i < answer.Count; i++)
+            merged += answer.Length;
+            for (var i = 0; i < answer.Length; i++)
             {
-                var quad = answer.Quad(i);
+                var quad = answer[i];
                 for (var v = 0; v < quad.High; v++)
                 {
                     for (var u = 0; u < quad.Wide; u++)
@@ -74,11 +64,10 @@ public sealed class MeshTests
         }
         var looks = new MeshLook[256];
         looks[1] = MeshLook.Opaque;
-        var input = new byte[MeshInput.SizeOf(side, side, side)];
-        MeshInput.Write(input, (side, side, side), looks, cells);
-        Assert.True(MeshOutput.TryRead(KernelRun.Of("voxel-mesh", input).Output, side, side, side, out var answer));
-        Assert.Equal(6, answer.Count);
-        Assert.Equal(new MeshQuad(0, 0, 0, 2, 16, 16, 1, 0xFF), answer.Quad(2));
+        var input = MeshInput.Encode((side, side, side), looks, cells);
+        var answer = MeshQuad.Decode(KernelRun.Of("voxel-mesh", input).Output);
+        Assert.Equal(6, answer.Length);
+        Assert.Equal(new MeshQuad(0, 0, 0, 2, 16, 16, 1, 0xFF), answer[2]);
     }
 
     [Theory]
@@ -88,11 +77,11 @@ public sealed class MeshTests
     [InlineData("larger")]
     [InlineData("outside")]
     [InlineData("order")]
-    public void Lies_are_seen(string lie)
+    public void Wrong_outputs_are_rejected(string lie)
     {
         var input = Scenes.Mesh(new Random(3), 1).Input;
         var output = KernelRun.Of("voxel-mesh", input).Output;
-        Assert.True(new MeshInvariant().Check([], input, output).Holds);
+        Assert.True(KernelCase.Invariant("voxel-mesh").Check([], input, output).Holds);
         Assert.True(output.Length > 200);
         switch (lie)
         {
@@ -119,17 +108,19 @@ public sealed class MeshTests
                 }
                 break;
         }
-        Assert.Contains(Enumerable.Range(0, 4), salt => !new MeshInvariant((ulong)salt).Check([], input, output).Holds);
+        Assert.Contains(Enumerable.Range(0, 4), salt =>
+            !KernelCase.Invariant("voxel-mesh", salt).Check([], input, output).Holds
+        );
     }
 
     private static Dictionary<(int, int, int, int), (int, int)> Faces(MeshInput task)
     {
         var faces = new Dictionary<(int, int, int, int), (int, int)>();
-        for (var y = 0; y < task.Height; y++)
+        for (var y = 0; y < task.Size.Y; y++)
         {
-            for (var z = 0; z < task.Depth; z++)
+            for (var z = 0; z < task.Size.Z; z++)
             {
-                for (var x = 0; x < task.Width; x++)
+                for (var x = 0; x < task.Size.X; x++)
                 {
                     for (var face = 0; face < 6; face++)
                     {
@@ -138,7 +129,7 @@ public sealed class MeshTests
                         var hidden =
                             task.Look(x + dx, y + dy, z + dz) == MeshLook.Opaque
                             || task.Kind(x + dx, y + dy, z + dz) == task.Kind(x, y, z);
-                        if (look != MeshLook.MissingPlayers && !hidden)
+                        if (look != MeshLook.Air && !hidden)
                         {
                             faces[(x, y, z, face)] = (
                                 task.Kind(x, y, z),

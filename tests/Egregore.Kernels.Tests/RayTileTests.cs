@@ -12,8 +12,8 @@ public sealed class RayTileTests
         for (var seed = 0; seed < 60; seed++)
         {
             var task = Scenes.RayTile(new Random(seed), seed % 3);
-            Assert.True(RayScene.TryRead(task.Shared, out var scene));
-            Assert.True(RayView.TryRead(task.Input, out var view));
+            var scene = new RayScene(task.Shared);
+            var view = RayView.Decode(task.Input);
             Assert.True(
                 RayTile.TryRead(
                     KernelRun.Of("ray-tile", task.Bytes).Output,
@@ -133,8 +133,7 @@ public sealed class RayTileTests
         }
         var looks = new RayLook[256];
         looks[1] = new RayLook(128, 128, 128, RayForm.Solid);
-        var scene = new byte[RayScene.SizeOf(16, 16, 16)];
-        RayScene.Write(scene, (16, 16, 16), looks, cells);
+        var scene = RayScene.Encode((16, 16, 16), looks, cells);
         var view = new RayView
         {
             Camera = new Vector3(8, 9, 8),
@@ -180,32 +179,30 @@ public sealed class RayTileTests
     }
 
     [Theory]
-    [InlineData(float.NaN, "light that nothing gives")]
-    [InlineData(-0.5f, "light that nothing gives")]
-    [InlineData(1e9f, "light that nothing gives")]
-    [InlineData(0.25f, "a pixel that its rays do not give")]
-    public void Lies_are_seen(float light, string reason)
+    [InlineData(float.NaN, "a pixel's light is out of range")]
+    [InlineData(-0.5f, "a pixel's light is out of range")]
+    [InlineData(1e9f, "a pixel's light is out of range")]
+    [InlineData(0.25f, "a pixel is wrong")]
+    public void Wrong_outputs_are_rejected(float light, string reason)
     {
         (var scene, var view) = Room(glow: 3, open: true);
-        var input = new byte[RayView.Bytes];
-        view.Write(input);
+        var input = view.Encode();
         var output = Run(scene, view);
-        Assert.True(new RayInvariant().Check(scene, input, output).Holds);
+        Assert.True(KernelCase.Invariant("ray-tile").Check(scene, input, output).Holds);
         for (var at = 0; at < output.Length; at += 4)
             output.AsSpan().F32(at, light);
-        Assert.Equal(reason, new RayInvariant().Check(scene, input, output).Reason);
+        Assert.Equal(reason, KernelCase.Invariant("ray-tile").Check(scene, input, output).Reason);
     }
 
     private static byte[] Run(byte[] scene, RayView view)
     {
-        var input = new byte[RayView.Bytes];
-        view.Write(input);
+        var input = view.Encode();
         return KernelRun.Of("ray-tile", [.. scene, .. input]).Output;
     }
 
     // Looks can be written over: their place is the layout's.
     private static void Looks(byte[] scene, int kind, RayLook look) =>
-        look.Write(scene.AsSpan(4 + (kind * RayLook.Bytes)));
+        look.Encode().CopyTo(scene, 4 + (kind * RayLook.Bytes));
 
     private static (byte[] Scene, RayView View) Room(byte glow, bool open)
     {
@@ -219,8 +216,7 @@ public sealed class RayTileTests
         }
         var looks = new RayLook[256];
         looks[1] = new RayLook(128, 128, 128, RayForm.Solid, glow, glow, glow);
-        var scene = new byte[RayScene.SizeOf(side, side, side)];
-        RayScene.Write(scene, (side, side, side), looks, cells);
+        var scene = RayScene.Encode((side, side, side), looks, cells);
         var view = new RayView
         {
             Camera = new Vector3(4.3f, 3.6f, 4.1f),

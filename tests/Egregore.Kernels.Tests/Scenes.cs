@@ -1,13 +1,5 @@
 using System.Numerics;
-using Egregore.Kernels.Crowds;
-using Egregore.Kernels.Decisions;
-using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Lights;
-using Egregore.Kernels.Meshes;
-using Egregore.Kernels.Paths;
 using Egregore.Kernels.Rays;
-using Egregore.Kernels.Sights;
-using Egregore.Kernels.Terrain;
 
 namespace Egregore.Kernels.Tests;
 
@@ -36,12 +28,12 @@ internal static class Scenes
             if (random.Next(8) != 0)
                 weights[end.From] = weights[end.Goal] = 1;
         }
-        return new KernelTask(GridPathInput.WriteGrid(rules, weights, heights), GridPathInput.WriteEnds(ends));
+        return new KernelTask(GridPathInput.EncodeGrid(rules, weights, heights), GridPathInput.EncodeEnds(ends));
     }
 
     /// <summary>One path over level ground.</summary>
     public static KernelTask GridPath(GridPathRules rules, byte[] weights, int from, int goal) =>
-        new(GridPathInput.WriteGrid(rules, weights, []), GridPathInput.WriteEnds([(from, goal)]));
+        new(GridPathInput.EncodeGrid(rules, weights, []), GridPathInput.EncodeEnds([(from, goal)]));
 
     public static KernelTask FlowField(Random random, int size)
     {
@@ -50,11 +42,10 @@ internal static class Scenes
         var goals = new int[random.Next(0, 4)];
         for (var i = 0; i < goals.Length; i++)
             goals[i] = random.Next(weights.Length);
-        var agents = new (float, float)[random.Next(0, 100 << size)];
+        var agents = new Vector2[random.Next(0, 100 << size)];
         for (var i = 0; i < agents.Length; i++)
-            agents[i] = (random.NextSingle() * (width - 0.01f), random.NextSingle() * (depth - 0.01f));
-        var input = new byte[FlowFieldInput.SizeOf(width, depth, goals.Length, agents.Length)];
-        FlowFieldInput.Write(input, width, depth, weights, goals, agents);
+            agents[i] = new(random.NextSingle() * (width - 0.01f), random.NextSingle() * (depth - 0.01f));
+        var input = FlowFieldInput.Encode(width, depth, weights, goals, agents);
         return new KernelTask(input);
     }
 
@@ -88,24 +79,16 @@ internal static class Scenes
         var values = new float[facts * random.Next(0, 20 << (2 * size))];
         for (var i = 0; i < values.Length; i++)
             values[i] = random.NextSingle() * 2;
-        var input = new byte[
-            NpcDecideInput.SizeOf(values.Length / facts, actions.Length, facts, considerations.Length)
-        ];
-        NpcDecideInput.Write(input, actions, considerations, facts, values);
+        var input = NpcDecideInput.Encode(actions, considerations, facts, values);
         return new KernelTask(input);
 
         float Bend() => random.NextSingle() * 3 - 1;
     }
 
-    public static KernelTask Terrain(Random random, int size)
-    {
-        var chunks = new List<byte>();
-        for (var i = random.Next(1, 2 + size * size); i > 0; i--)
-            chunks.AddRange(TerrainChunk(random, size));
-        return new KernelTask([.. chunks]);
-    }
+    public static KernelTask Terrain(Random random, int size) =>
+        new(TerrainChunk.Encode(Enumerable.Range(0, random.Next(1, 2 + size * size)).Select(_ => Chunk(random, size))));
 
-    public static byte[] TerrainChunk(Random random, int size)
+    public static TerrainChunk Chunk(Random random, int size)
     {
         var shape = new TerrainShape
         {
@@ -114,7 +97,7 @@ internal static class Scenes
             SoilDepth = (byte)random.Next(1, 5),
             Base = random.Next(0, 64 << 8),
         };
-        var writer = new TerrainWriter(new byte[TerrainInput.BytesMax], shape);
+        var chunk = new TerrainChunk(shape);
         for (var i = random.Next(0, 3 + size); i > 0; i--)
         {
             var shift = random.Next(2, 8);
@@ -124,10 +107,9 @@ internal static class Scenes
                 (byte)random.Next(1 << shift),
                 random.Next(-20 << 8, 20 << 8)
             );
-            var values = new ushort[octave.PointsX * octave.PointsZ];
-            for (var j = 0; j < values.Length; j++)
-                values[j] = (ushort)random.Next(4096);
-            writer.Add(octave, values);
+            for (var j = 0; j < octave.Values.Length; j++)
+                octave.Values[j] = (ushort)random.Next(4096);
+            chunk.Octaves.Add(octave);
         }
         for (var i = random.Next(size == 0 ? 0 : 1, 2 + size); i > 0; i--)
         {
@@ -142,12 +124,10 @@ internal static class Scenes
                 (byte)random.Next(64),
                 (byte)random.Next(100, 180)
             );
-            (var x, var y, var z) = vein.Points;
-            var values = new byte[x * y * z];
-            random.NextBytes(values);
-            writer.Add(vein, values);
+            random.NextBytes(vein.Values);
+            chunk.Veins.Add(vein);
         }
-        return writer.Finish().ToArray();
+        return chunk;
     }
 
     public static KernelTask Fluid(Random random, int size)
@@ -163,8 +143,7 @@ internal static class Scenes
                 : (byte)0;
         }
 
-        var input = new byte[FluidInput.SizeOf(x, y, z)];
-        FluidInput.Write(input, x, y, z, random.Next(0, 5), cells);
+        var input = FluidInput.Encode((x, y, z), random.Next(0, 5), cells);
         return new KernelTask(input);
     }
 
@@ -181,8 +160,7 @@ internal static class Scenes
         var paired = random.Next(2) == 0;
         var viewers = Points(random.Next(0, 20 << size));
         var targets = Points(paired ? viewers.Length : random.Next(0, 20 << size));
-        var input = new byte[SightInput.SizeOf(x, y, z, viewers.Length, targets.Length)];
-        SightInput.Write(input, (x, y, z), paired, viewers, targets, walls);
+        var input = SightInput.Encode((x, y, z), paired, viewers, targets, walls);
         return new KernelTask(input);
 
         SightPoint[] Points(int count)
@@ -210,8 +188,7 @@ internal static class Scenes
         for (var i = 1; i < 8; i++)
             looks[i] = (byte)random.Next(64);
         var cells = Blocks(random, x * y * z);
-        var input = new byte[LightInput.SizeOf(x, y, z)];
-        LightInput.Write(input, (x, y, z), random.Next(1, 16), looks, cells);
+        var input = LightInput.Encode((x, y, z), random.Next(1, 16), looks, cells);
         return new KernelTask(input);
     }
 
@@ -222,8 +199,7 @@ internal static class Scenes
         for (var i = 1; i < 8; i++)
             looks[i] = (MeshLook)random.Next(3);
         var cells = Blocks(random, (x + 2) * (y + 2) * (z + 2));
-        var input = new byte[MeshInput.SizeOf(x, y, z)];
-        MeshInput.Write(input, (x, y, z), looks, cells);
+        var input = MeshInput.Encode((x, y, z), looks, cells);
         return new KernelTask(input);
     }
 
@@ -255,8 +231,7 @@ internal static class Scenes
         }
 
         var cells = Blocks(random, x * y * z);
-        var scene = new byte[RayScene.SizeOf(x, y, z)];
-        RayScene.Write(scene, (x, y, z), looks, cells);
+        var scene = RayScene.Encode((x, y, z), looks, cells);
         (var width, var height) = (random.Next(1, 5 << size), random.Next(1, 5 << size));
         var view = new RayView
         {
@@ -280,8 +255,7 @@ internal static class Scenes
             Bounces = random.Next(0, 5),
             Seed = (ulong)random.NextInt64(),
         };
-        var input = new byte[RayView.Bytes];
-        view.Write(input);
+        var input = view.Encode();
         return new KernelTask(scene, input);
 
         Vector3 Direction() =>

@@ -1,5 +1,3 @@
-using Egregore.Kernels.Sights;
-
 namespace Egregore.Kernels.Tests;
 
 /// <summary>
@@ -15,28 +13,20 @@ public sealed class SightTests
         for (var seed = 0; seed < 250; seed++)
         {
             var input = Scenes.Sight(new Random(seed), 0).Input;
-            Assert.True(SightInput.TryRead(input, out var task));
-            Assert.True(
-                SightOutput.TryRead(
-                    KernelRun.Of("sight", input).Output,
-                    task.Paired,
-                    task.Viewers,
-                    task.Targets,
-                    out var answer
-                )
-            );
-            for (var viewer = 0; viewer < task.Viewers; viewer++)
+            var task = new SightInput(input);
+            var output = KernelRun.Of("sight", input).Output;
+            for (var viewer = 0; viewer < task.Viewers.Length; viewer++)
             {
                 for (
-                    var target = task.Paired ? viewer : 0;
-                    target < (task.Paired ? viewer + 1 : task.Targets);
+                    var target = task.IsPaired ? viewer : 0;
+                    target < (task.IsPaired ? viewer + 1 : task.Targets.Length);
                     target++
                 )
                 {
-                    var clear = Clear(task, task.Viewer(viewer), task.Target(target));
+                    var clear = Clear(task, task.Viewers[viewer], task.Targets[target]);
                     Assert.True(
-                        clear == answer.Sees(viewer, target),
-                        $"seed {seed}, {task.Viewer(viewer)} to {task.Target(target)}"
+                        clear == task.Sees(output, viewer, target),
+                        $"seed {seed}, {task.Viewers[viewer]} to {task.Targets[target]}"
                     );
                     lines++;
                     seen += clear ? 1 : 0;
@@ -47,7 +37,7 @@ public sealed class SightTests
     }
 
     [Fact]
-    public void Lies_are_seen()
+    public void Wrong_outputs_are_rejected()
     {
         for (var seed = 0; seed < 40; seed++)
         {
@@ -55,14 +45,19 @@ public sealed class SightTests
             var output = KernelRun.Of("sight", input).Output;
             if (output.Length < 8)
                 continue;
-            Assert.True(SightInput.TryRead(input, out var task));
+            var task = new SightInput(input);
             // All that is seen unseen and the other way round: the bits behind the last target stay as they are.
             byte[] lie = [.. output];
-            var row = task.Paired ? lie.Length : (task.Targets + 7) >> 3;
+            var row = task.IsPaired ? lie.Length : (task.Targets.Length + 7) >> 3;
             for (var i = 0; i < lie.Length; i++)
-                lie[i] ^= (byte)(i % row == row - 1 && (task.Targets & 7) != 0 ? (1 << (task.Targets & 7)) - 1 : 0xFF);
-            Assert.Equal("a line that is not as claimed", new SightInvariant().Check([], input, lie).Reason);
-            Assert.Equal("the answer's layout", new SightInvariant().Check([], input, lie.AsSpan(1)).Reason);
+                lie[i] ^= (byte)(
+                    i % row == row - 1 && (task.Targets.Length & 7) != 0 ? (1 << (task.Targets.Length & 7)) - 1 : 0xFF
+                );
+            Assert.Equal("a line of sight is wrong", KernelCase.Invariant("sight").Check([], input, lie).Reason);
+            Assert.Equal(
+                "the output is malformed",
+                KernelCase.Invariant("sight").Check([], input, lie.AsSpan(1)).Reason
+            );
         }
     }
 
@@ -80,7 +75,7 @@ public sealed class SightTests
                     var end =
                         (x == a.X >> 8 && y == a.Y >> 8 && z == a.Z >> 8)
                         || (x == b.X >> 8 && y == b.Y >> 8 && z == b.Z >> 8);
-                    if (!end && task.Wall(x, y, z) && Through((a.X, dx, x), (a.Y, dy, y), (a.Z, dz, z)))
+                    if (!end && task.IsWall(x, y, z) && Through((a.X, dx, x), (a.Y, dy, y), (a.Z, dz, z)))
                         return false;
                 }
             }

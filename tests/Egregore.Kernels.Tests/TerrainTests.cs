@@ -1,5 +1,3 @@
-using Egregore.Kernels.Terrain;
-
 namespace Egregore.Kernels.Tests;
 
 /// <summary>
@@ -11,20 +9,12 @@ public sealed class TerrainTests
     [Fact]
     public void Every_column_is_the_reference_column()
     {
-        Span<byte> column = stackalloc byte[TerrainInput.Height];
         for (var seed = 0; seed < 60; seed++)
         {
-            var input = Scenes.TerrainChunk(new Random(seed), seed % 3);
-            Assert.True(TerrainInput.TryRead(input, out var task));
-            Assert.True(TerrainOutput.TryRead(KernelRun.Of("voxel-terrain", input).Output, out var answer));
-            for (var place = 0; place < 256; place++)
-            {
-                task.Column(place % 16, place / 16, column);
-                Assert.True(
-                    column.SequenceEqual(answer.Column(place % 16, place / 16)),
-                    $"seed {seed}, column {place}"
-                );
-            }
+            var input = TerrainChunk.Encode(Scenes.Chunk(new Random(seed), seed % 3));
+            var chunk = Assert.Single(TerrainChunk.Decode(input));
+            var columns = Enumerable.Range(0, 256).SelectMany(i => chunk.Column(i % 16, i / 16));
+            Assert.Equal(columns.ToArray(), KernelRun.Of("voxel-terrain", input).Output);
         }
     }
 
@@ -33,7 +23,9 @@ public sealed class TerrainTests
     {
         byte[][] chunks =
         [
-            .. Enumerable.Range(0, TerrainTask.ChunksMax).Select(seed => Scenes.TerrainChunk(new Random(seed), 2)),
+            .. Enumerable
+                .Range(0, TerrainChunk.ChunksMax)
+                .Select(seed => TerrainChunk.Encode(Scenes.Chunk(new Random(seed), 2))),
         ];
         var together = KernelRun.Of("voxel-terrain", [.. chunks.SelectMany(chunk => chunk)]).Output;
         Assert.Equal([.. chunks.SelectMany(chunk => KernelRun.Of("voxel-terrain", chunk).Output)], together);
@@ -66,15 +58,14 @@ public sealed class TerrainTests
                 (byte)(z0 & ((1 << shift) - 1)),
                 amplitude << 8
             );
-            var values = new ushort[octave.PointsX * octave.PointsZ];
+            var values = octave.Values;
             for (var i = 0; i < values.Length; i++)
                 values[i] = Lattice((x0 >> shift) + i % octave.PointsX, (z0 >> shift) + i / octave.PointsX);
-            var writer = new TerrainWriter(new byte[TerrainInput.BytesMax], shape);
-            writer.Add(octave, values);
-            Assert.True(TerrainOutput.TryRead(KernelRun.Of("voxel-terrain", writer.Finish()).Output, out var answer));
+            var input = TerrainChunk.Encode(new TerrainChunk(shape) { Octaves = { octave } });
+            var output = KernelRun.Of("voxel-terrain", input).Output;
             for (var place = 0; place < 256; place++)
             {
-                var top = answer.Column(place % 16, place / 16).LastIndexOfAnyExcept((byte)0);
+                var top = output.AsSpan(64 * place, 64).LastIndexOfAnyExcept((byte)0);
                 var height = 30 + (Smooth(x0 + place % 16, z0 + place / 16, shift) - 0.5) * amplitude;
                 Assert.InRange(top, height - 1.2, height + 0.2);
             }
@@ -99,16 +90,16 @@ public sealed class TerrainTests
     }
 
     [Theory]
-    [InlineData("kind", "a block that this land is not made of")]
-    [InlineData("floor", "a column's floor or its sky")]
-    [InlineData("sky", "a column's floor or its sky")]
-    [InlineData("gift", "a column that its noise does not give")]
-    public void Lies_are_seen(string lie, string reason)
+    [InlineData("kind", "a block has an unknown kind")]
+    [InlineData("floor", "a column's bottom or top is wrong")]
+    [InlineData("sky", "a column's bottom or top is wrong")]
+    [InlineData("gift", "a column is wrong")]
+    public void Wrong_outputs_are_rejected(string lie, string reason)
     {
-        byte[] input = [.. Scenes.TerrainChunk(new Random(4), 0), .. Scenes.TerrainChunk(new Random(9), 0)];
+        var input = TerrainChunk.Encode(Scenes.Chunk(new Random(4), 0), Scenes.Chunk(new Random(9), 0));
         var output = KernelRun.Of("voxel-terrain", input).Output;
-        Assert.True(new TerrainInvariant().Check([], input, output).Holds);
-        for (var at = 0; at < output.Length; at += TerrainInput.Height)
+        Assert.True(KernelCase.Invariant("voxel-terrain").Check([], input, output).Holds);
+        for (var at = 0; at < output.Length; at += TerrainChunk.Height)
         {
             if (lie == "kind")
                 output[at + 9] = 200;
@@ -119,6 +110,6 @@ public sealed class TerrainTests
             if (lie == "gift")
                 output[at + 1] = 4;
         }
-        Assert.Equal(reason, new TerrainInvariant().Check([], input, output).Reason);
+        Assert.Equal(reason, KernelCase.Invariant("voxel-terrain").Check([], input, output).Reason);
     }
 }

@@ -88,9 +88,7 @@ internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions op
 
     private static byte[] Write(PhysicsBody[] bodies, ReadOnlySpan<PhysicsBlast> blasts)
     {
-        var input = new byte[PhysicsTask.SizeOf(Ground.Length, bodies.Length, 0, blasts.Length)];
-        PhysicsTask.Write(input, Settings, Ground, bodies, blasts: blasts);
-        return input;
+        return PhysicsTask.Encode(Settings, Ground, bodies, blasts: blasts);
     }
 
     private static bool TryApply(byte[] bytes, PhysicsBody[] bodies)

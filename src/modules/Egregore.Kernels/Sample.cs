@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 
 namespace Egregore.Kernels;
 
 /// <summary>
-/// Which parts of an answer are looked at: a sequence that follows from the task's bytes and a salt. Without a salt a
-/// helper can compute it too and lie elsewhere; a coordinator that keeps its salt to itself cannot be foreseen. It is a
-/// fast keyed mix, not a cryptographic one: who sees many verdicts might in time learn about the salt, so change it.
+/// Chooses the parts of an output that an invariant checks: a SplitMix64 sequence, seeded by the task's bytes and a
+/// salt. Without a secret salt, a helper could compute the sample and falsify the rest. The hash is fast and not
+/// cryptographic, so many verdicts could reveal the salt; change it periodically.
 /// </summary>
 internal struct Sample
 {
@@ -14,9 +15,12 @@ internal struct Sample
 
     private Sample(ulong state) => _state = state;
 
-    /// <summary>The sample of a task.</summary>
     public static Sample Of(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ulong salt) =>
         new(Mix(Mix(salt ^ Odd, shared), input));
+
+    /// <summary>Compares floats by their bits, which distinguishes 0 from -0.</summary>
+    public static bool HasSameBits<T>(T first, T second)
+        where T : unmanaged => MemoryMarshal.AsBytes([first]).SequenceEqual(MemoryMarshal.AsBytes([second]));
 
     /// <summary>The next number below <paramref name="bound"/>, which is at least 1.</summary>
     public int Next(int bound)
@@ -28,7 +32,7 @@ internal struct Sample
     private static ulong Mix(ulong hash, ReadOnlySpan<byte> bytes)
     {
         hash = Scramble(hash + (ulong)bytes.Length);
-        // Four beside each other: one alone waits for its own product at each word, and a scene has a million bytes.
+        // Four independent lanes hide the latency of the multiplications; a scene has a million bytes.
         (var a, var b) = (hash, Scramble(hash + Odd));
         (var c, var d) = (Scramble(a + b), Scramble(a ^ b));
         for (; bytes.Length >= 32; bytes = bytes[32..])

@@ -1,178 +1,71 @@
-using Egregore.Kernels.Crowds;
-using Egregore.Kernels.Decisions;
-using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Lights;
-using Egregore.Kernels.Meshes;
-using Egregore.Kernels.Paths;
 using Egregore.Kernels.Physics;
 using Egregore.Kernels.Rays;
-using Egregore.Kernels.Sights;
-using Egregore.Kernels.Terrain;
 using Egregore.Work;
 
 namespace Egregore.Kernels;
 
-/// <summary>
-/// The standard kernels: what a coordinator has to know of each, and their modules. docs/guides/kernels.md has the
-/// table.
-/// </summary>
+/// <summary>The manifests of the standard kernels. Their byte layouts are in <c>kernels/NAME/README.md</c>.</summary>
 public static class StandardKernels
 {
-    /// <summary>What a task of any of them may use.</summary>
-    internal const ulong FuelMost = 4_000_000_000;
+    /// <summary>No task of a standard kernel gets more fuel than this.</summary>
+    internal const ulong FuelMax = 4_000_000_000;
 
-    /// <summary>All of them, with samples that anybody can foresee.</summary>
+    internal const string MalformedOutput = "the output is malformed";
+
+    /// <summary>Returns why an output is wrong, or null. It throws only if the task itself is malformed.</summary>
+    internal delegate string? OutputCheck(
+        ReadOnlySpan<byte> shared,
+        ReadOnlySpan<byte> input,
+        ReadOnlySpan<byte> output,
+        ulong salt
+    );
+
+    /// <summary>All manifests, without a salt: a helper can predict which samples their invariants check.</summary>
     public static IReadOnlyList<KernelManifest> All { get; } = Salted(0);
 
-    /// <summary>All of them, whose checks sample where only the holder of the salt can tell.</summary>
-    /// <param name="salt">Random and secret; changed now and then.</param>
+    /// <summary>All manifests, with invariants whose samples cannot be predicted without the salt.</summary>
+    /// <param name="salt">A random secret. Change it periodically.</param>
     public static IReadOnlyList<KernelManifest> Salted(ulong salt) =>
         [
-            new()
-            {
-                Name = "flow-field",
-                Hash = KernelModules.HashOf("flow-field"),
-                Class = VerificationClass.Simulated,
-                FuelMax = FlowFieldInput.FuelOf(
-                    FlowFieldInput.SideMax * FlowFieldInput.SideMax,
-                    FlowFieldInput.AgentsMax
-                ),
-                InputBytesMax = FlowFieldInput.SizeOf(
-                    FlowFieldInput.SideMax,
-                    FlowFieldInput.SideMax,
-                    FlowFieldInput.GoalsMax,
-                    FlowFieldInput.AgentsMax
-                ),
-                OutputBytesMax = FlowFieldOutput.SizeOf(
-                    FlowFieldInput.SideMax * FlowFieldInput.SideMax,
-                    FlowFieldInput.AgentsMax
-                ),
-                MemoryPagesMax = 64,
-                Invariant = new FlowFieldInvariant(salt),
-            },
-            new()
-            {
-                Name = "fluid",
-                Hash = KernelModules.HashOf("fluid"),
-                Class = VerificationClass.Simulated,
-                FuelMax = FluidInput.FuelOf(
-                    FluidInput.SideMax * FluidInput.SideMax * FluidInput.SideMax,
-                    FluidInput.StepsMax
-                ),
-                InputBytesMax = FluidInput.SizeOf(FluidInput.SideMax, FluidInput.SideMax, FluidInput.SideMax),
-                OutputBytesMax = FluidInput.SideMax * FluidInput.SideMax * FluidInput.SideMax,
-                MemoryPagesMax = 16,
-                Invariant = new FluidInvariant(salt),
-            },
-            new()
-            {
-                Name = "grid-path",
-                Version = 2,
-                Hash = KernelModules.HashOf("grid-path"),
-                Class = VerificationClass.Simulated,
-                FuelMax = FuelMost,
-                InputBytesMax =
-                    GridPathInput.HeaderBytes + (2 * GridPathInput.CellsMax) + 4 + (8 * GridPathInput.PathsMax),
-                OutputBytesMax = GridPathOutput.HeaderBytes + (4 * GridPathInput.CellsMax),
-                MemoryPagesMax = 512,
-                Invariant = new GridPathInvariant(salt),
-            },
-            new()
-            {
-                Name = "npc-decide",
-                Hash = KernelModules.HashOf("npc-decide"),
-                Class = VerificationClass.Simulated,
-                FuelMax = NpcDecideInput.FuelOf(
-                    NpcDecideInput.NpcsMax,
-                    NpcDecideInput.ActionsMax,
-                    NpcDecideInput.FactsMax,
-                    NpcDecideInput.ConsiderationsMax,
-                    NpcDecideInput.ActionsMax * NpcDecideInput.PerActionMax
-                ),
-                InputBytesMax = NpcDecideInput.BytesMax,
-                OutputBytesMax = NpcDecideOutput.SizeOf(NpcDecideInput.NpcsMax),
-                MemoryPagesMax = 64,
-                Invariant = new NpcDecideInvariant(salt),
-            },
-            new()
-            {
-                Name = PhysicsTask.KernelName,
-                Hash = KernelModules.HashOf(PhysicsTask.KernelName),
-                Class = VerificationClass.Simulated,
-                InputBytesMax = PhysicsTask.BytesMax,
-                OutputBytesMax = PhysicsOutput.BytesMax,
-                Invariant = new PhysicsInvariant(),
-            },
-            new()
-            {
-                Name = "ray-tile",
-                Version = 2,
-                Hash = KernelModules.HashOf("ray-tile"),
-                Class = VerificationClass.Cosmetic,
-                // 128 × 128 × 61 cells have the longest ways; where every ray of the largest tile went all of it at
-                // every bounce, three parts in a hundred more would be needed than anybody is asked for.
-                FuelMax = Math.Min(FuelMost, RayView.FuelOf(RayView.SamplesMax, RayView.BouncesMax, 128 + 128 + 61)),
-                InputBytesMax = RayScene.HeaderBytes + RayScene.CellsMax + RayView.Bytes,
-                OutputBytesMax = RayTile.PixelBytes * RayView.SamplesMax,
-                MemoryPagesMax = 24,
-                Invariant = new RayInvariant(salt),
-            },
-            new()
-            {
-                Name = "sight",
-                Hash = KernelModules.HashOf("sight"),
-                Class = VerificationClass.Critical,
-                FuelMax = SightInput.FuelOf(SightInput.PairsMax, 3 * SightInput.SideMax, 2 * SightInput.TargetsMax),
-                InputBytesMax = SightInput.SizeOf(
-                    SightInput.SideMax,
-                    SightInput.SideMax,
-                    SightInput.SideMax,
-                    SightInput.TargetsMax,
-                    SightInput.TargetsMax
-                ),
-                OutputBytesMax = SightOutput.BytesMax,
-                MemoryPagesMax = 16,
-                Invariant = new SightInvariant(salt),
-            },
-            new()
-            {
-                Name = "voxel-light",
-                Hash = KernelModules.HashOf("voxel-light"),
-                Class = VerificationClass.Simulated,
-                FuelMax = LightInput.FuelOf(LightInput.CellsMax),
-                InputBytesMax = LightInput.HeaderBytes + LightInput.CellsMax,
-                OutputBytesMax = LightInput.CellsMax,
-                MemoryPagesMax = 128,
-                Invariant = new LightInvariant(salt),
-            },
-            new()
-            {
-                Name = "voxel-mesh",
-                Hash = KernelModules.HashOf("voxel-mesh"),
-                Class = VerificationClass.Cosmetic,
-                FuelMax = MeshInput.FuelOf(MeshInput.CellsMax),
-                InputBytesMax = MeshInput.BytesMax,
-                OutputBytesMax = MeshOutput.BytesMax,
-                MemoryPagesMax = 80,
-                Invariant = new MeshInvariant(salt),
-            },
-            new()
-            {
-                Name = "voxel-terrain",
-                Hash = KernelModules.HashOf("voxel-terrain"),
-                Class = VerificationClass.Simulated,
-                FuelMax = TerrainTask.ChunksMax * TerrainInput.FuelOf(TerrainInput.OctavesMax, TerrainInput.VeinsMax),
-                InputBytesMax = TerrainTask.BytesMax,
-                OutputBytesMax = TerrainTask.ChunksMax * TerrainOutput.Bytes,
-                MemoryPagesMax = 32,
-                Invariant = new TerrainInvariant(salt),
-            },
+            FlowFieldInput.Manifest(salt),
+            FluidInput.Manifest(salt),
+            GridPathInput.Manifest(salt),
+            NpcDecideInput.Manifest(salt),
+            PhysicsTask.Manifest(),
+            RayTile.Manifest(salt),
+            SightInput.Manifest(salt),
+            LightInput.Manifest(salt),
+            MeshInput.Manifest(salt),
+            TerrainChunk.Manifest(salt),
         ];
 
-    /// <summary>The metered module of a hash.</summary>
-    /// <param name="hash">SHA-256 of it.</param>
-    /// <param name="module">Its bytes.</param>
-    /// <returns>False where it is not one of these.</returns>
+    /// <summary>Finds the metered module of a standard kernel by its hash.</summary>
     public static bool TryGetModule(KernelHash hash, out ReadOnlyMemory<byte> module) =>
         KernelModules.TryGet(hash, out module);
+
+    internal static KernelManifest Manifest(string name, OutputCheck check, ulong salt, bool hasShared = false) =>
+        new()
+        {
+            Name = name,
+            Hash = KernelModules.HashOf(name),
+            Invariant = new Invariant(check, salt, hasShared),
+        };
+
+    private sealed class Invariant(OutputCheck check, ulong salt, bool hasShared) : IInvariant
+    {
+        public InvariantVerdict Check(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
+        {
+            try
+            {
+                LayoutReader.Require(hasShared || shared.IsEmpty, "It has no shared block.");
+                return check(shared, input, output, salt) is { } problem
+                    ? InvariantVerdict.Broken(problem)
+                    : InvariantVerdict.Held;
+            }
+            catch (ArgumentException e) when (e is not ArgumentOutOfRangeException)
+            {
+                return InvariantVerdict.Broken($"the kernel refuses this task: {e.Message}");
+            }
+        }
+    }
 }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Egregore.Kernels.Meshes;
+using Egregore.Kernels;
 using Egregore.Tasks;
 
 namespace Egregore.Photos.Server;
@@ -97,8 +97,7 @@ internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, Scenery
     {
         var cells = new byte[(Side + 2) * (height + 2) * (Side + 2)];
         CopyMiddle(_region, Side + 2, cells);
-        var input = new byte[MeshInput.SizeOf(Side, height, Side)];
-        MeshInput.Write(input, (Side, height, Side), blocks.MeshLooks, cells);
+        var input = MeshInput.Encode((Side, height, Side), blocks.MeshLooks, cells);
         return new(input) { FuelExpected = Quads.CellFuel * Side * height * Side };
     }
 
@@ -189,21 +188,7 @@ internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, Scenery
 
         public MeshQuad[] All => all;
 
-        // The kernel's invariant has read both before.
-        public static Quads Read(ReadOnlySpan<byte> block, ReadOnlySpan<byte> input, ReadOnlyMemory<byte> output)
-        {
-            if (
-                !MeshInput.TryRead(input, out var task)
-                || !MeshOutput.TryRead(output.Span, task.Width, task.Height, task.Depth, out var mesh)
-            )
-            {
-                throw new InvalidDataException("A verified mesh cannot be read.");
-            }
-
-            var quads = new MeshQuad[mesh.Count];
-            for (var i = 0; i < quads.Length; i++)
-                quads[i] = mesh.Quad(i);
-            return new(quads);
-        }
+        public static Quads Read(ReadOnlySpan<byte> block, ReadOnlySpan<byte> input, ReadOnlyMemory<byte> output) =>
+            new(MeshQuad.Decode(output.Span).ToArray());
     }
 }

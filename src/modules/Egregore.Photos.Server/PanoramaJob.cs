@@ -174,8 +174,7 @@ internal sealed class PanoramaJob(SceneryAsker asker, CoarseLand land, SceneryRe
             }
         }
 
-        var scene = new byte[RayScene.SizeOf(box.Width, box.Height, box.Depth)];
-        RayScene.Write(scene, (box.Width, box.Height, box.Depth), land.Looks, cells);
+        var scene = RayScene.Encode((box.Width, box.Height, box.Depth), land.Looks, cells);
         return new SharedBlock(scene);
     }
 
@@ -183,8 +182,7 @@ internal sealed class PanoramaJob(SceneryAsker asker, CoarseLand land, SceneryRe
     private void TraceRows(int face, SharedBlock scene, RayView view, int top)
     {
         var rows = Math.Min(_height - top, RayView.SamplesMax / Samples / request.Width);
-        var input = new byte[RayView.Bytes];
-        (view with { Tile = (0, top, request.Width, rows) }).Write(input);
+        var input = (view with { Tile = (0, top, request.Width, rows) }).Encode();
         var fuel = RayCellFuel * (long)_far * request.Width * rows * Samples;
         Submit(new ComputeTask<Tile>(input) { Shared = scene, FuelExpected = fuel }, tile =>
         {

@@ -42,7 +42,6 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     private readonly Dictionary<uint, Photo> _photos = [];
     private readonly Dictionary<PeerId, long> _startedMs = [];
     private readonly ConcurrentQueue<Answer> _answers = new();
-    private readonly byte[] _input = new byte[RayView.Bytes];
     private double _rayFuel = RayFuel;
     private long _forgotMs;
     private uint _serial;
@@ -308,11 +307,11 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     private bool Submit(Photo photo, int tile, long nowMs)
     {
-        photo.ViewOf(tile).Write(_input);
-        var result = Submit(photo, tile, _input);
+        var input = photo.ViewOf(tile).Encode();
+        var result = Submit(photo, tile, input);
         // A block is kept for as long as a task of it is under way.
         if (result.Status == SubmitStatus.UnknownBlock && _work.AddBlock(photo.Shared, out _))
-            result = Submit(photo, tile, _input);
+            result = Submit(photo, tile, input);
         if (result.Taken)
             photo.Asked(tile, result.Task, nowMs);
         return result.Taken;

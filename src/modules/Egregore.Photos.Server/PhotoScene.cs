@@ -78,8 +78,7 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
             Samples = request.Samples,
             Bounces = Bounces,
         };
-        var shared = new byte[RayScene.SizeOf(bounds.Width, bounds.Height, bounds.Depth)];
-        RayScene.Write(shared, (bounds.Width, bounds.Height, bounds.Depth), looks, kinds);
+        var shared = RayScene.Encode((bounds.Width, bounds.Height, bounds.Depth), looks, kinds);
         return new PhotoScene(shared, view with { Reach = Reach(view, bounds) });
     }
 

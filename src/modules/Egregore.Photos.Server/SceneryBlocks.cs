@@ -1,4 +1,4 @@
-using Egregore.Kernels.Meshes;
+using Egregore.Kernels;
 using Egregore.Modules;
 using Egregore.Tasks;
 

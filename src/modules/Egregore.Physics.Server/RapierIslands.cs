@@ -81,9 +81,7 @@ internal static class RapierIslands
             ImpactsMax = task.ImpactsMax,
             PairsMax = PairsMax,
         };
-        var input = new byte[PhysicsTask.SizeOf(boxes.Length, bodies.Length, 0, 0)];
-        PhysicsTask.Write(input, settings, boxes, bodies);
-        return input;
+        return PhysicsTask.Encode(settings, boxes, bodies);
     }
 
     /// <summary>The bodies in the order asked, and their impacts; null if the output is not one of this task.</summary>

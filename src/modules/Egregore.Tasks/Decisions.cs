@@ -1,12 +1,6 @@
-using Egregore.Kernels.Decisions;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
-
-/// <summary>What one character does next.</summary>
-/// <param name="Action">The index of the best action; -1 if none scores above 0.</param>
-/// <param name="Second">The index of the next best, or -1.</param>
-/// <param name="Score">The best action's score, 0 to its weight.</param>
-public readonly record struct Decision(int Action, int Second, float Score);
 
 /// <summary>The next actions of many characters, chosen by utility.</summary>
 public sealed class Decisions : ITaskResult<Decisions>
@@ -37,28 +31,13 @@ public sealed class Decisions : ITaskResult<Decisions>
         ReadOnlySpan<float> facts
     )
     {
-        if (factsEach is < 1 or > NpcDecideInput.FactsMax || facts.Length / factsEach > NpcDecideInput.NpcsMax)
-            throw new ArgumentException("A task has 1 to 32 facts for each of at most 16,384 characters.");
-        var size = NpcDecideInput.SizeOf(facts.Length / factsEach, actions.Length, factsEach, considerations.Length);
-        var input = new byte[size];
-        NpcDecideInput.Write(input, actions, considerations, factsEach, facts);
-        NpcDecideInput.TryRead(input, out var task);
-        return new(input) { FuelExpected = (long)task.FuelMax * 2 / 3 };
+        var input = NpcDecideInput.Encode(actions, considerations, factsEach, facts);
+        return new(input) { FuelExpected = (long)new NpcDecideInput(input).FuelMax * 2 / 3 };
     }
 
     static Decisions ITaskResult<Decisions>.Read(
         ReadOnlySpan<byte> block,
         ReadOnlySpan<byte> input,
         ReadOnlyMemory<byte> output
-    )
-    {
-        StandardTasks.Decoded(NpcDecideInput.TryRead(input, out var task));
-        StandardTasks.Decoded(NpcDecideOutput.TryRead(output.Span, task.Npcs, task.Actions, out var answer));
-        var decisions = new Decision[answer.Npcs];
-        for (var i = 0; i < decisions.Length; i++)
-            decisions[i] = new(IndexOf(answer.Pick(i)), IndexOf(answer.Second(i)), answer.Score(i));
-        return new(decisions);
-
-        static int IndexOf(int action) => action == NpcDecideOutput.None ? -1 : action;
-    }
+    ) => new(Decision.Decode(output.Span).ToArray());
 }

@@ -1,4 +1,4 @@
-using Egregore.Kernels.Crowds;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -28,11 +28,8 @@ public sealed class FlowField : ITaskResult<FlowField>
     /// <exception cref="ArgumentException">The grid is too large, or the goals are too many or outside it.</exception>
     public static ComputeTask<FlowField> Towards(PathGrid grid, params ReadOnlySpan<(int X, int Y)> goals)
     {
-        if (Math.Max(grid.Width, grid.Height) > FlowFieldInput.SideMax || goals.Length > FlowFieldInput.GoalsMax)
-            throw new ArgumentException("A flow field has at most 256 cells a side, and 1,024 goals.");
-        var input = new byte[FlowFieldInput.SizeOf(grid.Width, grid.Height, goals.Length, 0)];
         int[] cells = [.. goals.ToArray().Select(grid.IndexOf)];
-        FlowFieldInput.Write(input, grid.Width, grid.Height, grid.Weights, cells, []);
+        var input = FlowFieldInput.Encode(grid.Width, grid.Height, grid.Weights, cells, []);
         return new(input) { FuelExpected = CellFuel * grid.Width * grid.Height };
     }
 
@@ -40,19 +37,7 @@ public sealed class FlowField : ITaskResult<FlowField>
     /// The offset to the next cell, each part -1, 0 or 1. It is (0, 0) at a goal, and if no goal can be reached.
     /// </summary>
     /// <param name="direction">A byte of <see cref="Directions"/>.</param>
-    public static (int X, int Y) StepOf(byte direction) =>
-        direction switch
-        {
-            0 => (1, 0),
-            1 => (-1, 0),
-            2 => (0, 1),
-            3 => (0, -1),
-            4 => (1, 1),
-            5 => (-1, 1),
-            6 => (1, -1),
-            7 => (-1, -1),
-            _ => (0, 0),
-        };
+    public static (int X, int Y) StepOf(byte direction) => FlowFieldOutput.StepOf(direction);
 
     /// <summary>
     /// The cost from a cell to the nearest goal, as for a <see cref="GridPath"/>; null if there is none.
@@ -60,10 +45,8 @@ public sealed class FlowField : ITaskResult<FlowField>
     /// <exception cref="ArgumentException">The cell is outside the grid.</exception>
     public long? CostAt(int x, int y)
     {
-        FlowFieldOutput.TryRead(_output.Span, _width * _height, 0, out var answer);
-        return answer.Cost(PathGrid.IndexOf((x, y), _width, _height)) is not FlowFieldOutput.Far and var cost
-            ? cost
-            : null;
+        var cost = new FlowFieldOutput(_output.Span, _width * _height).Costs[PathGrid.IndexOf((x, y), _width, _height)];
+        return cost == FlowFieldOutput.Unreachable ? null : cost;
     }
 
     static FlowField ITaskResult<FlowField>.Read(
@@ -72,8 +55,7 @@ public sealed class FlowField : ITaskResult<FlowField>
         ReadOnlyMemory<byte> output
     )
     {
-        StandardTasks.Decoded(FlowFieldInput.TryRead(input, out var task));
-        StandardTasks.Decoded(FlowFieldOutput.TryRead(output.Span, task.Cells, 0, out _));
+        var task = new FlowFieldInput(input);
         return new(task.Width, task.Depth, output);
     }
 }

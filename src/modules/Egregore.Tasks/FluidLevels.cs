@@ -1,4 +1,4 @@
-using Egregore.Kernels.Fluids;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -33,23 +33,12 @@ public sealed class FluidLevels : ITaskResult<FluidLevels>
     /// </param>
     /// <param name="steps">0 to 16. In each, water falls by one cell.</param>
     /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
-    public static ComputeTask<FluidLevels> Flow((int X, int Y, int Z) size, ReadOnlySpan<byte> cells, int steps = 1)
-    {
-        StandardTasks.CheckBox(size, FluidInput.SideMax, cells.Length);
-        if (steps is < 0 or > FluidInput.StepsMax)
-            throw Kernel.OutOfRange(nameof(steps), steps, "0 to 16");
-        var input = new byte[FluidInput.SizeOf(size.X, size.Y, size.Z)];
-        FluidInput.Write(input, size.X, size.Y, size.Z, steps, cells);
-        return new(input) { FuelExpected = 1_000 + (StepFuel * cells.Length * steps) };
-    }
+    public static ComputeTask<FluidLevels> Flow((int X, int Y, int Z) size, ReadOnlySpan<byte> cells, int steps = 1) =>
+        new(FluidInput.Encode(size, steps, cells)) { FuelExpected = 1_000 + (StepFuel * cells.Length * steps) };
 
     static FluidLevels ITaskResult<FluidLevels>.Read(
         ReadOnlySpan<byte> block,
         ReadOnlySpan<byte> input,
         ReadOnlyMemory<byte> output
-    )
-    {
-        StandardTasks.Decoded(FluidInput.TryRead(input, out var task));
-        return new((task.Width, task.Height, task.Depth), output);
-    }
+    ) => new(new FluidInput(input).Size, output);
 }

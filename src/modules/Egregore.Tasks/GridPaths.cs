@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
-using Egregore.Kernels.Paths;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -10,10 +10,8 @@ public sealed class GridPath : ITaskResult<GridPath>
 {
     internal GridPath(GridPathOutput answer, int width)
     {
-        var cells = ImmutableArray.CreateBuilder<(int, int)>(answer.Status == GridPathStatus.Found ? answer.Count : 0);
-        for (var i = 0; i < cells.Capacity; i++)
-            cells.Add((answer.Cell(i) % width, answer.Cell(i) / width));
-        (Cells, Cost) = (cells.MoveToImmutable(), answer.Cost);
+        Cells = [.. answer.Cells.ToArray().Select(cell => (cell % width, cell / width))];
+        Cost = answer.Cost;
     }
 
     static Kernel ITaskResult<GridPath>.Kernel => GridPaths.Kernel;
@@ -61,11 +59,12 @@ public sealed class GridPaths : ITaskResult<GridPaths>, IReadOnlyList<GridPath>
 
     internal GridPaths(ReadOnlySpan<byte> grid, ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
     {
-        StandardTasks.Decoded(GridPathInput.TryRead(grid, input, out var task));
+        var task = new GridPathInput(grid, input);
         _paths = new GridPath[task.Paths];
         for (var i = 0; i < _paths.Length; i++)
         {
-            StandardTasks.Decoded(GridPathOutput.TryRead(output, task.Cells, out var answer));
+            if (!GridPathOutput.TryRead(output, task.Weights.Length, out var answer))
+                throw new InvalidOperationException("The output does not belong to this task.");
             _paths[i] = new GridPath(answer, task.Rules.Width);
             output = output[answer.Length..];
         }
@@ -101,7 +100,7 @@ public sealed class GridPaths : ITaskResult<GridPaths>, IReadOnlyList<GridPath>
             fuel += (cells / 2) + (CellFuel * Math.Min(cells, distance * (distance + 16) / 2));
         }
 
-        return new(GridPathInput.WriteEnds(indices)) { Shared = grid.Block, FuelExpected = 1_000 + fuel };
+        return new(GridPathInput.EncodeEnds(indices)) { Shared = grid.Block, FuelExpected = 1_000 + fuel };
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,4 @@
-using Egregore.Kernels.Lights;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -34,11 +34,7 @@ public sealed class LightLevels : ITaskResult<LightLevels>
         int fade = 1
     )
     {
-        StandardTasks.CheckBox(size, LightInput.SideMax, cells.Length);
-        if (fade is < 1 or > LightInput.LightMax)
-            throw Kernel.OutOfRange(nameof(fade), fade, "1 to 15");
-        var looks = new byte[256];
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(kinds.Length, looks.Length, nameof(kinds));
+        var looks = new byte[kinds.Length];
         for (var i = 0; i < kinds.Length; i++)
         {
             var (isOpaque, glow, dimsSky) = kinds[i];
@@ -47,8 +43,7 @@ public sealed class LightLevels : ITaskResult<LightLevels>
             looks[i] = (byte)(glow | (isOpaque ? LightInput.Opaque : 0) | (dimsSky ? LightInput.Dims : 0));
         }
 
-        var input = new byte[LightInput.SizeOf(size.X, size.Y, size.Z)];
-        LightInput.Write(input, size, fade, looks, cells);
+        var input = LightInput.Encode(size, fade, looks, cells);
         return new(input) { FuelExpected = 5_000 + (CellFuel * cells.Length) };
     }
 
@@ -62,9 +57,5 @@ public sealed class LightLevels : ITaskResult<LightLevels>
         ReadOnlySpan<byte> block,
         ReadOnlySpan<byte> input,
         ReadOnlyMemory<byte> output
-    )
-    {
-        StandardTasks.Decoded(LightInput.TryRead(input, out var task));
-        return new((task.Width, task.Height, task.Depth), output);
-    }
+    ) => new(new LightInput(input).Size, output);
 }

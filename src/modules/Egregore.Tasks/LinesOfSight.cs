@@ -1,4 +1,4 @@
-using Egregore.Kernels.Sights;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -31,25 +31,18 @@ public sealed class LinesOfSight : ITaskResult<LinesOfSight>
         double range = 255
     )
     {
-        StandardTasks.CheckBox(size, SightInput.SideMax, walls.Length);
+        if (walls.Length != size.X * size.Y * size.Z)
+            throw new ArgumentException($"There are {walls.Length} values for a box of {size} cells.", nameof(walls));
         if (range is not (>= 0 and <= 255))
             throw Kernel.OutOfRange(nameof(range), range, "0 to 255");
-        var pairs = (long)viewers.Length * targets.Length;
-        if (
-            viewers.Length > SightInput.ViewersMax
-            || targets.Length > SightInput.TargetsMax
-            || pairs > SightInput.PairsMax
-        )
-        {
-            throw new ArgumentException("A task has at most 1,024 viewers, 16,384 targets and 65,536 pairs.");
-        }
-
         var bits = new byte[(walls.Length + 7) >> 3];
         for (var cell = 0; cell < walls.Length; cell++)
             bits[cell >> 3] |= (byte)(walls[cell] ? 1 << (cell & 7) : 0);
-        var input = new byte[SightInput.SizeOf(size.X, size.Y, size.Z, viewers.Length, targets.Length)];
-        SightInput.Write(input, size, paired: false, Points(viewers), Points(targets), bits);
-        return new(input) { FuelExpected = 5_000 + (pairs * 20 * (size.X + size.Y + size.Z)) };
+        var input = SightInput.Encode(size, isPaired: false, Points(viewers), Points(targets), bits);
+        return new(input)
+        {
+            FuelExpected = 5_000 + (20L * viewers.Length * targets.Length * (size.X + size.Y + size.Z)),
+        };
 
         SightPoint[] Points(ReadOnlySpan<Position> positions) => Array.ConvertAll(positions.ToArray(), at =>
             {
@@ -74,7 +67,9 @@ public sealed class LinesOfSight : ITaskResult<LinesOfSight>
         ReadOnlyMemory<byte> output
     )
     {
-        StandardTasks.Decoded(SightInput.TryRead(input, out var task) && !task.Paired);
-        return new(task.Viewers, task.Targets, output);
+        var task = new SightInput(input);
+        return task.IsPaired
+            ? throw new InvalidOperationException("The result of a paired task needs a type of its own.")
+            : new(task.Viewers.Length, task.Targets.Length, output);
     }
 }

@@ -1,4 +1,4 @@
-using Egregore.Kernels.Paths;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -28,23 +28,14 @@ public sealed class PathGrid
         bool diagonal = true
     )
     {
-        if (width is < 1 or > 1_024 || height is < 1 or > 1_024 || width * height > GridPathInput.CellsMax)
-        {
-            throw new ArgumentException(
-                $"The grid is {width} by {height}; the limit is 1,024 a side and 262,144 cells."
-            );
-        }
-
-        if ((uint)climbMax > byte.MaxValue || (uint)dropMax > byte.MaxValue)
-            throw new ArgumentException($"climbMax is {climbMax} and dropMax is {dropMax}; each must be 0 to 255.");
         (Width, Height) = (width, height);
         var rules = new GridPathRules(width, height)
         {
-            ClimbMax = (byte)climbMax,
-            DropMax = (byte)dropMax,
+            ClimbMax = climbMax,
+            DropMax = dropMax,
             Diagonal = diagonal,
         };
-        Block = new SharedBlock(GridPathInput.WriteGrid(rules, weights, heights));
+        Block = new SharedBlock(GridPathInput.EncodeGrid(rules, weights, heights));
     }
 
     /// <summary>The number of columns.</summary>
@@ -54,7 +45,7 @@ public sealed class PathGrid
     public int Height { get; }
 
     /// <summary>The most paths that one task can find on this grid: 256, and fewer above 16,384 cells.</summary>
-    public int PathsMax => Math.Min(GridPathInput.PathsMax, GridPathInput.WorkMax / (Width * Height));
+    public int PathsMax => GridPathInput.PathsMax(Width * Height);
 
     internal SharedBlock Block { get; }
 

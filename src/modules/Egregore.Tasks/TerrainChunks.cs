@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Egregore.Kernels.Terrain;
+using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
@@ -8,8 +8,8 @@ namespace Egregore.Tasks;
 public sealed class TerrainChunks : ITaskResult<TerrainChunks>
 {
     // The output of one more would not fit into a helper's message.
-    private const int ChunksMax = TerrainTask.ChunksMax - 1;
-    private const int Side = TerrainInput.Size;
+    private const int ChunksMax = TerrainChunk.ChunksMax - 1;
+    private const int Side = TerrainChunk.Side;
     private const int CaveShift = 4;
     private const long ChunkFuel = 150_000;
     private const long CaveFuel = 400_000;
@@ -22,7 +22,7 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
     public static Kernel Kernel => field ??= Kernel.Standard("voxel-terrain");
 
     /// <summary>The number of chunks.</summary>
-    public int Count => _blocks.Length / TerrainOutput.Bytes;
+    public int Count => _blocks.Length / TerrainChunk.Blocks;
 
     /// <summary>Returns the task that generates chunks. Helpers learn neither the seed nor the coordinates.</summary>
     /// <param name="seed">The same for all chunks of a world.</param>
@@ -43,35 +43,12 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
     {
         if (chunks.Length is < 1 or > ChunksMax)
             throw new ArgumentException($"The task has {chunks.Length} chunks; it must have 1 to {ChunksMax}.");
-        if (hills is < 0 or > TerrainInput.Height)
+        if (hills is < 0 or > TerrainChunk.Height)
             throw Kernel.OutOfRange(nameof(hills), hills, "0 to 64");
-        var (input, length) = (new byte[chunks.Length * TerrainInput.BytesMax], 0);
-        foreach (var chunk in chunks)
-        {
-            var (x, z) = ((long)chunk.X * Side, (long)chunk.Z * Side);
-            var writer = new TerrainWriter(input.AsSpan(length), shape ?? new TerrainShape());
-            // Lattices of 64, 32, 16 and 8 blocks, each half as high as the one before.
-            for (var shift = 6; shift >= 3; shift--)
-            {
-                var mask = (1 << shift) - 1;
-                var octave = new TerrainOctave((byte)shift, (byte)(x & mask), (byte)(z & mask), hills << (shift + 1));
-                var values = new ushort[octave.PointsX * octave.PointsZ];
-                for (var i = 0; i < values.Length; i++)
-                {
-                    var (row, column) = Math.DivRem(i, octave.PointsX);
-                    values[i] = (ushort)(Noise(seed, (x >> shift) + column, -shift, (z >> shift) + row) & 4_095);
-                }
-
-                writer.Add(octave, values);
-            }
-
-            if (hasCaves)
-                AddCaves(ref writer, seed, chunk);
-            length += writer.Finish().Length;
-        }
-
-        var fuel = chunks.Length * (ChunkFuel + (hasCaves ? CaveFuel : 0));
-        return new(input.AsMemory(0, length)) { FuelExpected = fuel };
+        var input = TerrainChunk.Encode(
+            chunks.ToArray().Select(at => Describe(seed, at, hills, hasCaves, shape ?? new()))
+        );
+        return new(input) { FuelExpected = chunks.Length * (ChunkFuel + (hasCaves ? CaveFuel : 0)) };
     }
 
     /// <summary>The 64 blocks of a column, from below. Air is 0, and the task's shape has the other kinds.</summary>
@@ -80,26 +57,40 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
     /// <param name="z">0 to 15.</param>
     public ReadOnlyMemory<byte> Column(int chunk, int x, int z) =>
         _blocks.Slice(
-            StandardTasks.IndexOf(x, chunk, z, (Side, Count, Side)) * TerrainInput.Height,
-            TerrainInput.Height
+            StandardTasks.IndexOf(x, chunk, z, (Side, Count, Side)) * TerrainChunk.Height,
+            TerrainChunk.Height
         );
 
-    private static void AddCaves(ref TerrainWriter writer, ulong seed, (int X, int Z) chunk)
+    private static TerrainChunk Describe(ulong seed, (int X, int Z) at, int hills, bool hasCaves, TerrainShape shape)
     {
-        var caves = new TerrainVein(CaveShift, 0, 0, 0, Kind: 0, Low: 2, High: 40, Threshold: 180);
-        var (wide, high, deep) = caves.Points;
-        var values = new byte[wide * high * deep];
-        for (var i = 0; i < values.Length; i++)
+        var (chunk, x, z) = (new TerrainChunk(shape), (long)at.X * Side, (long)at.Z * Side);
+        // Lattices of 64, 32, 16 and 8 blocks, each half as high as the one before.
+        for (var shift = 6; shift >= 3; shift--)
         {
-            values[i] = (byte)Noise(
-                seed,
-                (long)chunk.X + (i % wide),
-                i / (wide * deep),
-                (long)chunk.Z + (i / wide % deep)
-            );
+            var mask = (1 << shift) - 1;
+            var octave = new TerrainOctave((byte)shift, (byte)(x & mask), (byte)(z & mask), hills << (shift + 1));
+            for (var i = 0; i < octave.Values.Length; i++)
+            {
+                var (row, column) = Math.DivRem(i, octave.PointsX);
+                octave.Values[i] = (ushort)(Noise(seed, (x >> shift) + column, -shift, (z >> shift) + row) & 4_095);
+            }
+
+            chunk.Octaves.Add(octave);
         }
 
-        writer.Add(caves, values);
+        if (!hasCaves)
+            return chunk;
+        var caves = new TerrainVein(CaveShift, 0, 0, 0, Kind: 0, Low: 2, High: 40, Threshold: 180);
+        var (wide, deep) = caves.Points;
+        for (var i = 0; i < caves.Values.Length; i++)
+            caves.Values[i] = (byte)Noise(
+                seed,
+                (long)at.X + (i % wide),
+                i / (wide * deep),
+                (long)at.Z + (i / wide % deep)
+            );
+        chunk.Veins.Add(caves);
+        return chunk;
     }
 
     /// <summary>A cryptographic hash, because helpers see these values and must not find the seed from them.</summary>
@@ -119,9 +110,5 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
         ReadOnlySpan<byte> block,
         ReadOnlySpan<byte> input,
         ReadOnlyMemory<byte> output
-    )
-    {
-        StandardTasks.Decoded(TerrainOutput.TryRead(output.Span, out _));
-        return new(output);
-    }
+    ) => new(output);
 }

@@ -1,4 +1,4 @@
-using Egregore.Kernels.Decisions;
+using Egregore.Kernels;
 using Egregore.Tasks;
 using Egregore.Testing;
 

@@ -90,7 +90,7 @@ public sealed class PhysicsInvariantTests
         Caught("not finite", lie => With(lie, Header + Body + 28, float.PositiveInfinity));
         Caught("length 1", lie => With(lie, Header + 24, 0.9f));
         Caught("state", lie => With(lie, Header + 52, 9));
-        Caught("called slow", lie => With(lie, Header + 28, 0.5f));
+        Caught("marked as slow", lie => With(lie, Header + 28, 0.5f));
         Caught("fell asleep", lie => With(lie, Header + 52, (uint)PhysicsBodyState.Asleep));
         Caught("in its sleep", lie => With(lie, Header + (29 * Body), 10.5f));
         Caught("faster than", lie => Awake(With(lie, Header + 28, 80f)));

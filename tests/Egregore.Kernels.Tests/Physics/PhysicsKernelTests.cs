@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Numerics;
 using Egregore.Kernels.Physics;
 using Egregore.Sandbox;
-using Egregore.Wasm.Metering;
+using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
 namespace Egregore.Kernels.Tests.Physics;
@@ -263,7 +263,7 @@ public sealed class PhysicsKernelTests
         foreach (var task in tasks)
         {
             var run = PhysicsRun.Of(task);
-            var reason = PhysicsInput.Read(task, out _);
+            var reason = Record.Exception(() => _ = new PhysicsTask(task).Bodies)?.Message;
             Assert.True(run.Code is 0 or 1 or 2);
             Assert.True(
                 (reason is not null) == (run.Code != 0),
@@ -303,10 +303,6 @@ public sealed class PhysicsKernelTests
         Assert.Throws<ArgumentException>(scene.Task);
         scene.Impulses.Clear();
         Assert.Equal(0, PhysicsRun.Of(scene.Task()).Code);
-        var narrow = new byte[100];
-        Assert.Throws<ArgumentException>(() =>
-            PhysicsTask.Write(narrow, new PhysicsSettings(), default, [new PhysicsBody()])
-        );
     }
 
     [PhysicsSourcesFact]

@@ -8,6 +8,9 @@ internal sealed class PhysicsScene
 {
     public PhysicsSettings Settings { get; init; } = new();
 
+    /// <summary>The kernel accepts other sizes than the one that the binding writes.</summary>
+    public float VoxelMetres { get; init; } = 1;
+
     public List<PhysicsBox> Boxes { get; } = [new(-40, -2, -40, 40, 0, 40)];
 
     public List<PhysicsBody> Bodies { get; } = [];
@@ -42,7 +45,8 @@ internal sealed class PhysicsScene
         Vector3 In(float most) => new(Between(-most, most), Between(-most, most), Between(-most, most));
         var scene = new PhysicsScene
         {
-            Settings = new PhysicsSettings { Steps = random.Next(3, 7), VoxelMetres = random.Next(2) == 0 ? 1 : 0.5f },
+            Settings = new PhysicsSettings { Steps = random.Next(3, 7) },
+            VoxelMetres = random.Next(2) == 0 ? 1 : 0.5f,
         };
         for (var i = random.Next(12); i > 0; i--)
         {
@@ -97,16 +101,8 @@ internal sealed class PhysicsScene
 
     public byte[] Task()
     {
-        var task = new byte[PhysicsTask.SizeOf(Boxes.Count, Bodies.Count, Impulses.Count, Blasts.Count)];
-        var written = PhysicsTask.Write(
-            task,
-            Settings,
-            System.Runtime.InteropServices.CollectionsMarshal.AsSpan(Boxes),
-            System.Runtime.InteropServices.CollectionsMarshal.AsSpan(Bodies),
-            System.Runtime.InteropServices.CollectionsMarshal.AsSpan(Impulses),
-            System.Runtime.InteropServices.CollectionsMarshal.AsSpan(Blasts)
-        );
-        Assert.Equal(task.Length, written);
+        var task = PhysicsTask.Encode(Settings, [.. Boxes], [.. Bodies], [.. Impulses], [.. Blasts]);
+        task.AsSpan().F32(24, VoxelMetres);
         return task;
     }
 

@@ -43,12 +43,10 @@ public sealed class PhotoTests
         Assert.Equal(photo.Tiles, shown.Tiles.Count);
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
-        var input = new byte[Kernels.Rays.RayView.Bytes];
         for (var i = 0; i < photo.Tiles; i++)
         {
             var view = photo.ViewOf(i);
-            view.Write(input);
-            var run = sandbox.Run(Kernel, photo.Shared, input, 1UL << 40, 1 << 20);
+            var run = sandbox.Run(Kernel, photo.Shared, view.Encode(), 1UL << 40, 1 << 20);
             Assert.True(Kernels.Rays.RayTile.TryRead(run.Output, view.Tile.Width, view.Tile.Height, out var right));
             Assert.Equal(
                 PhotoPixels.Pack(right, view.Tile.Width, view.Tile.Height),

@@ -1,13 +1,6 @@
 using System.Numerics;
-using Egregore.Kernels.Crowds;
-using Egregore.Kernels.Decisions;
-using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Lights;
-using Egregore.Kernels.Meshes;
-using Egregore.Kernels.Paths;
+using Egregore.Kernels;
 using Egregore.Kernels.Rays;
-using Egregore.Kernels.Sights;
-using Egregore.Kernels.Terrain;
 
 namespace Egregore.Bench;
 
@@ -44,11 +37,10 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
     {
         const int side = 128;
         var random = new Random(Seed);
-        var agents = new (float, float)[1000];
+        var agents = new Vector2[1000];
         for (var i = 0; i < agents.Length; i++)
-            agents[i] = (random.NextSingle() * side * 0.99f, random.NextSingle() * side * 0.99f);
-        var input = new byte[FlowFieldInput.SizeOf(side, side, 2, agents.Length)];
-        FlowFieldInput.Write(input, side, side, Weights(random, side * side, 20), [0, (side * side) - 1], agents);
+            agents[i] = new(random.NextSingle() * side * 0.99f, random.NextSingle() * side * 0.99f);
+        var input = FlowFieldInput.Encode(side, side, Weights(random, side * side, 20), [0, (side * side) - 1], agents);
         return new KernelTask("flow-field", "", "128 by 128 cells, 1,000 agents", [], input);
     }
 
@@ -59,8 +51,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         var cells = new byte[side * side * side];
         for (var i = 0; i < cells.Length; i++)
             cells[i] = random.Next(5) == 0 ? FluidInput.Solid : (byte)random.Next(FluidInput.Full + 1);
-        var input = new byte[FluidInput.SizeOf(side, side, side)];
-        FluidInput.Write(input, side, side, side, 4, cells);
+        var input = FluidInput.Encode((side, side, side), 4, cells);
         return new KernelTask("fluid", "", "32 cubed cells, 4 steps", [], input);
     }
 
@@ -84,8 +75,8 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             "grid-path",
             shift == 0 ? "" : "-clustered",
             $"corner to corner of {side} by {side} cells",
-            GridPathInput.WriteGrid(rules, weights, heights),
-            GridPathInput.WriteEnds([(from, goal)])
+            GridPathInput.EncodeGrid(rules, weights, heights),
+            GridPathInput.EncodeEnds([(from, goal)])
         );
     }
 
@@ -113,8 +104,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         var values = new float[8000 * facts];
         for (var i = 0; i < values.Length; i++)
             values[i] = random.NextSingle();
-        var input = new byte[NpcDecideInput.SizeOf(8000, actions.Length, facts, considerations.Length)];
-        NpcDecideInput.Write(input, actions, considerations, facts, values);
+        var input = NpcDecideInput.Encode(actions, considerations, facts, values);
         return new KernelTask("npc-decide", "", "8,000 characters, 16 actions of 3 considerations", [], input);
     }
 
@@ -125,8 +115,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         looks[1] = new RayLook(120, 110, 100, RayForm.Solid);
         looks[2] = new RayLook(80, 140, 60, RayForm.Solid);
         looks[3] = new RayLook(255, 240, 200, RayForm.Solid, 60, 50, 30);
-        var scene = new byte[RayScene.SizeOf(side, side, side)];
-        RayScene.Write(scene, (side, side, side), looks, Land(side, side, side));
+        var scene = RayScene.Encode((side, side, side), looks, Land(side, side, side));
         var view = new RayView
         {
             Camera = new Vector3(3, 40, 3),
@@ -143,8 +132,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             Bounces = 2,
             Seed = Seed,
         };
-        var input = new byte[RayView.Bytes];
-        view.Write(input);
+        var input = view.Encode();
         return new KernelTask("ray-tile", "", "32 by 32 pixels, 4 samples, 2 bounces", scene, input);
     }
 
@@ -165,8 +153,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             if (cells[i] == 0)
                 cells[i] = 4;
         }
-        var scene = new byte[RayScene.SizeOf(side, height, side)];
-        RayScene.Write(scene, (side, height, side), looks, cells);
+        var scene = RayScene.Encode((side, height, side), looks, cells);
         Vector3 forward = Vector3.Normalize(new Vector3(1, -0.2f, 0.9f)),
             right = Vector3.Normalize(Vector3.Cross(forward, Vector3.UnitY));
         var view = new RayView
@@ -187,8 +174,7 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             Bounces = 4,
             Seed = Seed,
         };
-        var input = new byte[RayView.Bytes];
-        view.Write(input);
+        var input = view.Encode();
         return new KernelTask(
             "ray-tile",
             "-photo",
@@ -217,17 +203,15 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             );
         }
 
-        var input = new byte[SightInput.SizeOf(side, side, side, points.Length, points.Length)];
-        SightInput.Write(input, (side, side, side), false, points, points, walls);
-        return new KernelTask("sight", "", "128 who look at 128 in 64 cubed cells", [], input);
+        var input = SightInput.Encode((side, side, side), false, points, points, walls);
+        return new KernelTask("sight", "", "128 viewers and 128 targets in 64 cubed cells", [], input);
     }
 
     private static KernelTask VoxelLight()
     {
         var looks = new byte[256];
         (looks[1], looks[2], looks[3]) = (LightInput.Opaque, LightInput.Opaque, LightInput.Opaque | 14);
-        var input = new byte[LightInput.SizeOf(64, 64, 64)];
-        LightInput.Write(input, (64, 64, 64), 2, looks, Land(64, 64, 64));
+        var input = LightInput.Encode((64, 64, 64), 2, looks, Land(64, 64, 64));
         return new KernelTask("voxel-light", "", "64 cubed cells", [], input);
     }
 
@@ -235,49 +219,37 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
     {
         var looks = new MeshLook[256];
         looks.AsSpan(1, 3).Fill(MeshLook.Opaque);
-        var input = new byte[MeshInput.SizeOf(32, 64, 32)];
-        MeshInput.Write(input, (32, 64, 32), looks, Land(34, 66, 34));
+        var input = MeshInput.Encode((32, 64, 32), looks, Land(34, 66, 34));
         return new KernelTask("voxel-mesh", "", "four chunks, 32 by 64 by 32 cells", [], input);
     }
 
     private static KernelTask VoxelTerrain()
     {
         var random = new Random(Seed);
-        var chunks = new List<byte>();
-        for (var chunk = 0; chunk < TerrainTask.ChunksMax; chunk++)
-            chunks.AddRange(Chunk(random));
         return new KernelTask(
             "voxel-terrain",
             "",
-            $"{TerrainTask.ChunksMax} chunks: 4 octaves, caves and an ore",
+            $"{TerrainChunk.ChunksMax} chunks: 4 octaves, caves and an ore",
             [],
-            [.. chunks]
+            TerrainChunk.Encode(Enumerable.Range(0, TerrainChunk.ChunksMax).Select(_ => Chunk(random)))
         );
     }
 
-    private static byte[] Chunk(Random random)
+    private static TerrainChunk Chunk(Random random)
     {
-        var writer = new TerrainWriter(new byte[TerrainInput.BytesMax], new TerrainShape());
-        foreach (
-            (var shift, var amplitude) in (ReadOnlySpan<(byte, int)>)
-                [(7, 30 << 8), (5, 12 << 8), (4, 5 << 8), (3, 2 << 8)]
-        )
+        var chunk = new TerrainChunk(new TerrainShape())
         {
-            var octave = new TerrainOctave(shift, 0, 0, amplitude);
-            var values = new ushort[octave.PointsX * octave.PointsZ];
-            for (var i = 0; i < values.Length; i++)
-                values[i] = (ushort)random.Next(4096);
-            writer.Add(octave, values);
-        }
-        foreach (var kind in (ReadOnlySpan<byte>)[0, 9])
+            Octaves = { new(7, 0, 0, 30 << 8), new(5, 0, 0, 12 << 8), new(4, 0, 0, 5 << 8), new(3, 0, 0, 2 << 8) },
+            Veins = { new(3, 0, 0, 0, 0, 1, 63, 150), new(3, 0, 0, 0, 9, 1, 63, 150) },
+        };
+        foreach (var octave in chunk.Octaves)
         {
-            var vein = new TerrainVein(3, 0, 0, 0, kind, 1, 63, 150);
-            (var x, var y, var z) = vein.Points;
-            var values = new byte[x * y * z];
-            random.NextBytes(values);
-            writer.Add(vein, values);
+            for (var i = 0; i < octave.Values.Length; i++)
+                octave.Values[i] = (ushort)random.Next(4096);
         }
-        return writer.Finish().ToArray();
+        foreach (var vein in chunk.Veins)
+            random.NextBytes(vein.Values);
+        return chunk;
     }
 
     // Rolling hills with pits, some grass and lamps.

@@ -4,43 +4,47 @@ using Egregore.Work;
 namespace Egregore.Kernels.Physics;
 
 /// <summary>
-/// What holds for every answer of the physics kernel: its form, unit rotations, sleepers and immovable bodies that lie
-/// still, and mechanics' laws as inequalities. Energy: what moves at the end had it at the start, or got it from events
-/// and from falling. From that follows how fast any body can have been, from that how far it can have come and how deep
-/// into a voxel.
+/// Checks an output of the physics kernel. Its form must be right: finite numbers, unit rotations, and sleeping or
+/// immovable bodies that have not moved. Its motion should conserve energy: the kinetic energy at the end comes from
+/// the start, from impulses and from falling. That bounds each body's speed, distance and depth in a voxel.
 /// </summary>
 /// <remarks>
-/// Mechanics' laws raise doubt and prove nothing: the engine pushes bodies that overlap apart; how far is bounded by
-/// <see cref="CorrectionMaxMetres"/> for one body and <see cref="CorrectionMeanMetres"/> for all, so the code that
-/// creates tasks must not let bodies overlap by more. Time: bodies times boxes in simple comparisons, 8.4 million at
-/// most; memory: 24 KB on the stack at most, nothing allocated but a reason.
+/// Implausible motion raises doubt but proves nothing, because the solver pushes overlapping bodies apart. Tasks should
+/// therefore not overlap bodies by more than a few centimetres. The check compares each body with each box.
 /// </remarks>
 public sealed class PhysicsInvariant : IInvariant
 {
-    /// <summary>What rounding and the solver's own error may add, as a part.</summary>
+    /// <summary>The share of energy that rounding and the solver's error may add.</summary>
     private const double Slack = 0.05;
 
-    /// <summary>How far bodies that lie on a voxel may be within it, in metres.</summary>
+    /// <summary>How deep a resting body may be in a voxel, in metres.</summary>
     private const double RestingDepthMax = 0.1;
 
+    /// <summary>How far the solver may push one body out of an overlap, in metres.</summary>
+    private const double CorrectionMaxMetres = 0.25;
+
+    /// <summary>The same for the mean of all bodies, weighted by mass.</summary>
+    private const double CorrectionMeanMetres = 0.05;
+
     private const float NormError = 0.002f;
-
-    /// <summary>How far a body may be pushed out of an overlap in a task, in metres.</summary>
-    public double CorrectionMaxMetres { get; init; } = 0.25;
-
-    /// <summary>The same in the mean of all mass.</summary>
-    public double CorrectionMeanMetres { get; init; } = 0.05;
 
     /// <inheritdoc/>
     public InvariantVerdict Check(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
     {
-        if (!shared.IsEmpty)
-            return InvariantVerdict.Broken("This kernel has no shared block");
-        if (PhysicsInput.Read(input, out var task) is { } refused)
-            return InvariantVerdict.Broken($"No answer is right, as the task is refused: {refused}");
+        PhysicsTask task;
+        try
+        {
+            LayoutReader.Require(shared.IsEmpty, "It has no shared block.");
+            task = new PhysicsTask(input);
+        }
+        catch (ArgumentException e)
+        {
+            return InvariantVerdict.Broken($"The kernel refuses this task: {e.Message}");
+        }
+
         if (PhysicsOutput.Read(output, out var answer) is { } malformed)
             return InvariantVerdict.Broken(malformed);
-        if (answer.BodyCount != task.BodyCount)
+        if (answer.BodyCount != task.Bodies.Length)
             return InvariantVerdict.Broken("There are not as many bodies as in the task");
         return CheckForm(task, answer)
             ?? CheckImpacts(task, answer)
@@ -48,38 +52,27 @@ public sealed class PhysicsInvariant : IInvariant
             ?? InvariantVerdict.Held;
     }
 
-    private static InvariantVerdict? CheckForm(in PhysicsInput task, in PhysicsOutput answer)
+    private static InvariantVerdict? CheckForm(in PhysicsTask task, in PhysicsOutput answer)
     {
         var rest = true;
         for (var i = 0; i < answer.BodyCount; i++)
         {
             var body = answer.Body(i);
-            if (
-                !IsFinite(body.Position)
-                || !IsFinite(body.LinearVelocity)
-                || !IsFinite(body.AngularVelocity)
-                || !float.IsFinite(body.Rotation.LengthSquared())
-            )
-            {
+            var isFinite = IsFinite(body.Position) && IsFinite(body.LinearVelocity) && IsFinite(body.AngularVelocity);
+            if (!isFinite || !float.IsFinite(body.Rotation.LengthSquared()))
                 return Broken(i, "has a number that is not finite");
-            }
-
             if (MathF.Abs(body.Rotation.Length() - 1) > NormError)
                 return Broken(i, "has a rotation that is not of length 1");
             if ((uint)body.State > 7)
-                return Broken(i, "is in a state that is not known");
+                return Broken(i, "has an unknown state");
             var sleeps = (body.State & PhysicsBodyState.Asleep) != 0;
             if ((body.State & (PhysicsBodyState.Asleep | PhysicsBodyState.Slow)) == 0)
                 rest = false;
-            if (
-                (body.State & PhysicsBodyState.Slow) != 0
-                && (body.LinearVelocity.LengthSquared() > 0.0401f || body.AngularVelocity.LengthSquared() > 0.0901f)
-            )
-            {
-                return Broken(i, "is called slow and is not");
-            }
-
-            var before = task.Body(i);
+            var isFast =
+                body.LinearVelocity.LengthSquared() > 0.0401f || body.AngularVelocity.LengthSquared() > 0.0901f;
+            if (isFast && (body.State & PhysicsBodyState.Slow) != 0)
+                return Broken(i, "is marked as slow, but is not");
+            var before = task.Bodies[i];
             if (before.IsImmovable && !sleeps)
                 return Broken(i, "is immovable and woke");
             if (!sleeps)
@@ -87,43 +80,39 @@ public sealed class PhysicsInvariant : IInvariant
             // Falling asleep takes longer than a task.
             if (!before.IsAsleep && !before.IsImmovable)
                 return Broken(i, "fell asleep");
-            if (
-                body.Position != before.Position
-                || body.Rotation != before.Rotation
-                || body.LinearVelocity != Vector3.Zero
-                || body.AngularVelocity != Vector3.Zero
-            )
-            {
+            if (body != new PhysicsBodyResult(before.Position, before.Rotation, default, default, body.State))
                 return Broken(i, "moved in its sleep");
-            }
         }
 
         if (rest != answer.AllAtRest)
-            return InvariantVerdict.Broken("Whether all rest is not what the bodies say");
+            return InvariantVerdict.Broken("The flag that all rest contradicts the bodies");
         if (answer.PairCount != Math.Min(answer.PairsFound, task.Settings.PairsMax))
             return InvariantVerdict.Broken("Pairs are left out");
-        (int First, int Second) last = (-1, -1);
         for (var i = 0; i < answer.PairCount; i++)
         {
-            (var first, var second) = answer.Pair(i);
+            var (first, second) = answer.Pair(i);
             if (first >= second || second >= answer.BodyCount)
                 return InvariantVerdict.Broken("A pair is not of two bodies in order");
-            if (first < last.First || (first == last.First && second <= last.Second))
+            if (i > 0 && (first, second).CompareTo(answer.Pair(i - 1)) <= 0)
                 return InvariantVerdict.Broken("Pairs are not in order");
-            last = (first, second);
         }
 
         return null;
     }
 
-    private static InvariantVerdict? CheckImpacts(in PhysicsInput task, in PhysicsOutput answer)
+    private static InvariantVerdict? CheckImpacts(in PhysicsTask task, in PhysicsOutput answer)
     {
         if (answer.ImpactCount > task.Settings.ImpactsMax)
             return InvariantVerdict.Broken("There are more impacts than the task allows");
         for (var i = 0; i < answer.ImpactCount; i++)
         {
             var (body, other, speed, normal) = answer.Impact(i);
-            if (body >= task.BodyCount || other >= task.BodyCount || body == other || !task.Body(body).ReportsImpacts)
+            if (
+                body >= task.Bodies.Length
+                || other >= task.Bodies.Length
+                || body == other
+                || !task.Bodies[body].ReportsImpacts
+            )
                 return InvariantVerdict.Broken("An impact is not of a body that reports them");
             if (!float.IsFinite(speed) || speed <= 0 || !(MathF.Abs(normal.Length() - 1) < 0.1f))
                 return Broken(body, "has an impact without a speed or a normal");
@@ -132,32 +121,27 @@ public sealed class PhysicsInvariant : IInvariant
         return null;
     }
 
-    private InvariantVerdict? CheckMotion(in PhysicsInput task, in PhysicsOutput answer)
+    private static InvariantVerdict? CheckMotion(in PhysicsTask task, in PhysicsOutput answer)
     {
         var settings = task.Settings;
         var seconds = settings.Steps * (double)settings.StepSeconds;
         double gravity = settings.Gravity.Length();
-        Span<Vector3> linear = stackalloc Vector3[task.BodyCount];
-        Span<Vector3> angular = stackalloc Vector3[task.BodyCount];
-        linear.Clear();
-        angular.Clear();
-        Push(task, linear, angular);
+        var (linear, angular) = InitialVelocities(task);
         double mass = 0;
         double kinetic = 0;
         double kineticAfter = 0;
         double gained = 0;
-        for (var i = 0; i < task.BodyCount; i++)
+        for (var i = 0; i < task.Bodies.Length; i++)
         {
-            var before = task.Body(i);
-            // It has not moved, so the form says: it neither has energy nor gives any.
+            var before = task.Bodies[i];
             if (before.IsImmovable)
                 continue;
             var after = answer.Body(i);
             var bodyMass = before.Mass;
             var inertia = before.UnitInertia;
             mass += bodyMass;
-            // The engine leaves out what makes a turning body tumble, so its energy of rotation is known between its
-            // least and its greatest inertia only.
+            // Rapier ignores gyroscopic forces, so the rotational energy is only bounded by the least and the greatest
+            // moment of inertia.
             kinetic += bodyMass / 2 * (Square(linear[i]) + (Greatest(inertia) * Square(angular[i])));
             kineticAfter +=
                 bodyMass / 2 * (Square(after.LinearVelocity) + (Least(inertia) * Square(after.AngularVelocity)));
@@ -169,15 +153,15 @@ public sealed class PhysicsInvariant : IInvariant
         var root = Math.Sqrt(kinetic) + (gravity * seconds * Math.Sqrt(mass / 2));
         var most = root * root * (1 + Slack);
         var error = (mass * gravity * CorrectionMeanMetres) + (Slack * kinetic) + (mass * 0.001);
-        for (var i = 0; i < task.BodyCount; i++)
+        for (var i = 0; i < task.Bodies.Length; i++)
         {
-            var before = task.Body(i);
+            var before = task.Bodies[i];
             if (before.IsImmovable)
                 continue;
             var after = answer.Body(i);
             var speed = Math.Sqrt((most + error) * 2 / before.Mass);
             if (after.LinearVelocity.Length() > speed)
-                return Doubted(i, "is faster than all the energy there is could make it");
+                return Doubted(i, "is faster than the total energy allows");
             if (
                 Depth(task, before, after.Position) is var depth
                 && depth > RestingDepthMax
@@ -188,33 +172,22 @@ public sealed class PhysicsInvariant : IInvariant
             }
 
             if (Vector3.Distance(after.Position, before.Position) > (speed * seconds) + CorrectionMaxMetres)
-                return Doubted(i, "came farther than its speed allows");
+                return Doubted(i, "moved farther than its speed allows");
         }
 
         return kineticAfter > kinetic + gained + error
-            ? InvariantVerdict.Doubted("There is more energy than there was")
+            ? InvariantVerdict.Doubted("There is more energy than before")
             : null;
     }
 
-    /// <summary>Velocities behind impulses and blasts.</summary>
-    private static void Push(in PhysicsInput task, Span<Vector3> linear, Span<Vector3> angular)
+    /// <summary>The velocities after the impulses and blasts. Those of sleeping bodies start at zero.</summary>
+    private static (Vector3[] Linear, Vector3[] Angular) InitialVelocities(in PhysicsTask task)
     {
-        for (var i = 0; i < task.BodyCount; i++)
+        var linear = Array.ConvertAll(task.Bodies, body => body.IsAsleep ? default : body.LinearVelocity);
+        var angular = Array.ConvertAll(task.Bodies, body => body.IsAsleep ? default : body.AngularVelocity);
+        foreach (var impulse in task.Impulses)
         {
-            var body = task.Body(i);
-            // A sleeper has none, whatever the task says.
-            if (body.IsAsleep || body.IsImmovable)
-                continue;
-            linear[i] = body.LinearVelocity;
-            angular[i] = body.AngularVelocity;
-        }
-
-        for (var i = 0; i < task.ImpulseCount; i++)
-        {
-            var impulse = task.Impulse(i);
-            var body = task.Body(impulse.Body);
-            if (body.IsImmovable)
-                continue;
+            var body = task.Bodies[impulse.Body];
             var mass = (float)body.Mass;
             linear[impulse.Body] += impulse.Impulse / mass;
             var turned = Quaternion.Normalize(body.Rotation);
@@ -225,14 +198,11 @@ public sealed class PhysicsInvariant : IInvariant
             angular[impulse.Body] += Vector3.Transform(twist / (body.UnitInertia * mass), turned);
         }
 
-        for (var i = 0; i < task.BlastCount; i++)
+        foreach (var blast in task.Blasts)
         {
-            var blast = task.Blast(i);
-            for (var j = 0; j < task.BodyCount; j++)
+            for (var j = 0; j < task.Bodies.Length; j++)
             {
-                var body = task.Body(j);
-                if (body.IsImmovable)
-                    continue;
+                var body = task.Bodies[j];
                 var away = body.Position - blast.Centre;
                 var distance = away.Length();
                 if (distance >= blast.Radius)
@@ -241,23 +211,24 @@ public sealed class PhysicsInvariant : IInvariant
                 linear[j] += (distance < 0.0001f ? Vector3.UnitY : away / distance) * impulse / (float)body.Mass;
             }
         }
+
+        return (linear, angular);
     }
 
-    /// <summary>How deep the greatest ball within a body is in a box of voxels.</summary>
-    private static double Depth(in PhysicsInput task, in PhysicsBody body, Vector3 at)
+    /// <summary>The deepest penetration of a body's inscribed sphere into any box.</summary>
+    private static double Depth(in PhysicsTask task, in PhysicsBody body, Vector3 at)
     {
-        var unit = task.Settings.VoxelMetres;
+        var unit = task.VoxelMetres;
         var radius = Least(body.HalfExtents);
         double deepest = 0;
-        for (var i = 0; i < task.BoxCount; i++)
+        foreach (var box in task.Boxes)
         {
-            var box = task.Box(i);
             var low = at - (new Vector3(box.MinX, box.MinY, box.MinZ) * unit);
             var high = (new Vector3(box.MaxX, box.MaxY, box.MaxZ) * unit) - at;
             var inside = Math.Min(Least(low), Least(high));
             if (inside <= -radius)
                 continue;
-            // Outside, the way to the nearest face, edge or corner.
+            // Outside the box, use the distance to the nearest face, edge or corner.
             if (inside < 0)
                 inside = -Vector3.Max(Vector3.Zero, -Vector3.Min(low, high)).Length();
             deepest = Math.Max(deepest, inside + radius);

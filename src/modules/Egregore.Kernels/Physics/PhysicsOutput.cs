@@ -1,101 +1,84 @@
-using System.Buffers.Binary;
-using static Egregore.Kernels.Physics.PhysicsLayout;
+using System.Numerics;
+using System.Runtime.InteropServices;
 
 namespace Egregore.Kernels.Physics;
 
-/// <summary>An answer's bytes, read in place.</summary>
+/// <summary>The output of <c>physics</c>, read in place.</summary>
 public readonly ref struct PhysicsOutput
 {
-    private readonly ReadOnlySpan<byte> _bytes;
+    /// <summary>The size of the largest output.</summary>
+    public const int BytesMax =
+        HeaderBytes + (56 * PhysicsTask.BodiesMax) + (4 * PhysicsTask.PairsMax) + (20 * PhysicsTask.ImpactsMax);
 
-    private PhysicsOutput(ReadOnlySpan<byte> bytes) => _bytes = bytes;
+    private const int HeaderBytes = 32;
 
-    /// <summary>Bytes of the largest answer.</summary>
-    public static int BytesMax =>
-        OutHeader + (BodiesMax * OutBody) + (PairsMax * PhysicsLayout.Pair) + (ImpactsMax * PhysicsLayout.Impact);
+    private readonly ReadOnlySpan<PhysicsBodyResult> _bodies;
+    private readonly ReadOnlySpan<ushort> _pairs;
+    private readonly ReadOnlySpan<EncodedImpact> _impacts;
 
-    /// <summary>Bodies, in the task's order.</summary>
-    public int BodyCount => (int)Int(_bytes[4..]);
+    private PhysicsOutput(Header header, ReadOnlySpan<byte> rest)
+    {
+        var reader = new LayoutReader(rest);
+        _bodies = reader.Array<PhysicsBodyResult>((int)header.Bodies);
+        _pairs = reader.Array<ushort>(2 * (int)header.Pairs);
+        _impacts = reader.Array<EncodedImpact>((int)header.Impacts);
+        (PairsFound, AllAtRest) = ((int)header.PairsFound, header.AtRest == 1);
+    }
 
-    /// <summary>Pairs listed.</summary>
-    public int PairCount => (int)Int(_bytes[8..]);
+    public int BodyCount => _bodies.Length;
 
-    /// <summary>Pairs that touch, listed or not.</summary>
-    public int PairsFound => (int)Int(_bytes[12..]);
+    /// <summary>The number of listed pairs.</summary>
+    public int PairCount => _pairs.Length / 2;
 
-    /// <summary>Impacts listed.</summary>
-    public int ImpactCount => (int)Int(_bytes[20..]);
+    /// <summary>The number of pairs that touch, whether listed or not.</summary>
+    public int PairsFound { get; }
 
-    /// <summary>Every body slept, or was slow after each step.</summary>
-    public bool AllAtRest => Int(_bytes[16..]) == 1;
+    public int ImpactCount => _impacts.Length;
 
-    /// <summary>
-    /// Reads an answer. The form is checked, not the numbers: that is what <see cref="PhysicsInvariant"/> is for.
-    /// </summary>
+    /// <summary>Whether every body slept, or was slow after each step.</summary>
+    public bool AllAtRest { get; }
+
+    /// <summary>Checks the form of untrusted bytes; <see cref="PhysicsInvariant"/> checks the numbers.</summary>
     /// <returns>Null, or what is wrong with the form.</returns>
     public static string? Read(ReadOnlySpan<byte> bytes, out PhysicsOutput output)
     {
         output = default;
-        if (bytes.Length < OutHeader || Int(bytes) != PhysicsLayout.Version)
-            return "The header is not one of version 1";
-        var bodies = Int(bytes[4..]);
-        var pairs = Int(bytes[8..]);
-        var impacts = Int(bytes[20..]);
-        if (
-            bodies is 0 or > BodiesMax
-            || pairs > PairsMax
-            || impacts > ImpactsMax
-            || Int(bytes[12..]) < pairs
-            || Int(bytes[12..]) > BodiesMax * BodiesMax / 2
-        )
-        {
+        if (!MemoryMarshal.TryRead<Header>(bytes, out var header) || header.Version != PhysicsTask.Version)
+            return "The header is not of version 1";
+        var (_, bodies, pairs, found, atRest, impacts, reserved) = header;
+        if (bodies is 0 or > PhysicsTask.BodiesMax || pairs > PhysicsTask.PairsMax || impacts > PhysicsTask.ImpactsMax)
             return "A count is out of bounds";
-        }
-
-        if (
-            bytes.Length
-            != OutHeader + (bodies * OutBody) + (pairs * PhysicsLayout.Pair) + (impacts * PhysicsLayout.Impact)
-        )
-        {
-            return "The length is not what the counts say";
-        }
-
-        if (Int(bytes[16..]) > 1 || bytes[24..OutHeader].ContainsAnyExcept((byte)0))
-            return "A header's flag is not known";
-        output = new PhysicsOutput(bytes);
+        if (found < pairs || found > PhysicsTask.BodiesMax * PhysicsTask.BodiesMax / 2)
+            return "The count of touching pairs is out of bounds";
+        if (bytes.Length != HeaderBytes + (56 * bodies) + (4 * pairs) + (20 * impacts))
+            return "The length contradicts the counts";
+        if (atRest > 1 || reserved != 0)
+            return "The header has an unknown flag";
+        output = new PhysicsOutput(header, bytes[HeaderBytes..]);
         return null;
     }
 
-    /// <summary>A body.</summary>
-    public PhysicsBodyResult Body(int index)
-    {
-        var body = _bytes.Slice(OutHeader + (index * OutBody), OutBody);
-        return new PhysicsBodyResult(
-            Vector(body),
-            Rotation(body[12..]),
-            Vector(body[28..]),
-            Vector(body[40..]),
-            (PhysicsBodyState)Int(body[52..])
-        );
-    }
+    /// <summary>A body, by its index in the task.</summary>
+    public PhysicsBodyResult Body(int index) => _bodies[index];
 
-    /// <summary>An impact.</summary>
     public PhysicsImpact Impact(int index)
     {
-        var impact = _bytes[^((ImpactCount - index) * PhysicsLayout.Impact)..];
-        int other = BinaryPrimitives.ReadUInt16LittleEndian(impact[2..]);
-        return new PhysicsImpact(
-            BinaryPrimitives.ReadUInt16LittleEndian(impact),
-            other == ushort.MaxValue ? -1 : other,
-            Float(impact[4..]),
-            Vector(impact[8..])
-        );
+        var (body, other, speed, normal) = _impacts[index];
+        return new(body, other == ushort.MaxValue ? -1 : other, speed, normal);
     }
 
-    /// <summary>Two bodies that touch, the lower index first; pairs are in ascending order.</summary>
-    public (int First, int Second) Pair(int index)
-    {
-        var pair = _bytes.Slice(OutHeader + (BodyCount * OutBody) + (index * PhysicsLayout.Pair), PhysicsLayout.Pair);
-        return (BinaryPrimitives.ReadUInt16LittleEndian(pair), BinaryPrimitives.ReadUInt16LittleEndian(pair[2..]));
-    }
+    /// <summary>Two bodies that touch, the lower index first. The pairs are in ascending order.</summary>
+    public (int First, int Second) Pair(int index) => (_pairs[2 * index], _pairs[(2 * index) + 1]);
+
+    private readonly record struct Header(
+        uint Version,
+        uint Bodies,
+        uint Pairs,
+        uint PairsFound,
+        uint AtRest,
+        uint Impacts,
+        ulong Reserved
+    );
+
+    private readonly record struct EncodedImpact(ushort Body, ushort Other, float Speed, Vector3 Normal);
 }

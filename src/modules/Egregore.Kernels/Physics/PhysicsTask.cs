@@ -1,37 +1,99 @@
-using System.Buffers.Binary;
 using System.Numerics;
-using static Egregore.Kernels.Physics.PhysicsLayout;
+using Egregore.Work;
 
 namespace Egregore.Kernels.Physics;
 
-/// <summary>
-/// Writes tasks of the physics kernel: Rapier's rigid bodies for a few steps, in a world made anew. The layout is in
-/// kernels/physics/README.md.
-/// </summary>
-public static class PhysicsTask
+/// <summary>The input of <c>physics</c>, which simulates rigid bodies for a few steps in a new Rapier world.</summary>
+public readonly ref struct PhysicsTask
 {
-    /// <summary>The kernel's name, and that of its module in <see cref="KernelModules"/>.</summary>
     public const string KernelName = "physics";
 
-    /// <summary>Bytes of the largest task.</summary>
-    public static int BytesMax => SizeOf(StaticsMax, BodiesMax, ImpulsesMax, BlastsMax);
+    internal const int Version = 1;
+    internal const int BodiesMax = 1024;
+    internal const int PairsMax = 8192;
+    internal const int ImpactsMax = 1024;
+    private const int BoxesMax = 8192;
+    private const int ImpulsesMax = 1024;
+    private const int BlastsMax = 64;
+    private const float CoordinateMax = 8192;
+    private const float SpeedMax = 1000;
+    private const float ImpulseMax = 10_000_000;
 
-    /// <summary>Bytes of a task.</summary>
-    public static int SizeOf(int boxes, int bodies, int impulses, int blasts) =>
-        Header + (boxes * Static) + (bodies * Body) + (impulses * Impulse) + (blasts * Blast);
+    /// <summary>Parses an input.</summary>
+    /// <exception cref="ArgumentException">The kernel would refuse it.</exception>
+    public PhysicsTask(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new LayoutReader(bytes);
+        reader.I32("version", Version, Version);
+        var settings = new PhysicsSettings
+        {
+            Steps = reader.I32("number of steps", 1, 128),
+            StepSeconds = reader.F32("step", 0.0001f, 0.0667f),
+            Gravity = reader.Vector("gravity", -SpeedMax, SpeedMax),
+        };
+        VoxelMetres = reader.F32("voxel's edge", 0.05f, 4);
+        var friction = reader.F32("voxels' friction", 0, 10);
+        reader.F32("voxels' restitution", 0, 1);
+        var boxes = reader.I32("number of boxes", 0, BoxesMax);
+        Bodies = new PhysicsBody[reader.I32("number of bodies", 1, BodiesMax)];
+        var impulses = reader.I32("number of impulses", 0, ImpulsesMax);
+        var blasts = reader.I32("number of blasts", 0, BlastsMax);
+        var (pairs, impacts) = (
+            reader.I32("limit of pairs", 0, PairsMax),
+            reader.I32("limit of impacts", 0, ImpactsMax)
+        );
+        var mode = reader.I32("mode", 0, 3);
+        Settings = settings with
+        {
+            StaticFriction = friction,
+            PairsMax = pairs,
+            ImpactsMax = impacts,
+            IsPlanar = (mode & 1) != 0,
+            HasOwnMaterials = (mode & 2) != 0,
+        };
+        Boxes = reader.Array<PhysicsBox>(boxes);
+        for (var i = 0; i < Bodies.Length; i++)
+            Bodies[i] = ReadBody(ref reader);
+        Impulses = reader.Array<PhysicsImpulse>(impulses);
+        Blasts = reader.Array<PhysicsBlast>(blasts);
+        reader.End();
+        foreach (var box in Boxes)
+            LayoutReader.Require(box.MinX < box.MaxX && box.MinY < box.MaxY && box.MinZ < box.MaxZ, "A box is empty.");
+        foreach (var (body, impulse, point) in Impulses)
+        {
+            LayoutReader.InRange("impulse's body", body, 0, Bodies.Length - 1);
+            LayoutReader.InRange("impulse", impulse, -ImpulseMax, ImpulseMax);
+            LayoutReader.InRange("impulse's point", point, -CoordinateMax, CoordinateMax);
+        }
 
-    /// <summary>Writes a task.</summary>
-    /// <param name="destination">At least <see cref="SizeOf"/> bytes.</param>
-    /// <param name="settings">What all share.</param>
-    /// <param name="boxes">Voxels around, at most 8192 boxes.</param>
-    /// <param name="bodies">1 to 1024.</param>
-    /// <param name="impulses">At most 1024.</param>
+        foreach (var (centre, radius, strength) in Blasts)
+        {
+            LayoutReader.InRange("blast's centre", centre, -CoordinateMax, CoordinateMax);
+            LayoutReader.InRange("blast's radius", radius, 0.01f, 256);
+            LayoutReader.InRange("blast's strength", strength, 0, ImpulseMax);
+        }
+    }
+
+    internal PhysicsSettings Settings { get; }
+
+    internal float VoxelMetres { get; }
+
+    internal ReadOnlySpan<PhysicsBox> Boxes { get; }
+
+    internal PhysicsBody[] Bodies { get; }
+
+    internal ReadOnlySpan<PhysicsImpulse> Impulses { get; }
+
+    internal ReadOnlySpan<PhysicsBlast> Blasts { get; }
+
+    /// <summary>Encodes an input. Its voxels have an edge of one metre, and no restitution.</summary>
+    /// <param name="settings">The task's header.</param>
+    /// <param name="boxes">At most 8,192.</param>
+    /// <param name="bodies">1 to 1,024.</param>
+    /// <param name="impulses">At most 1,024.</param>
     /// <param name="blasts">At most 64.</param>
-    /// <returns>Bytes written.</returns>
-    /// <exception cref="ArgumentException">Something is out of the bounds that its documentation names, which the
-    /// kernel would refuse; or the destination is short.</exception>
-    public static int Write(
-        Span<byte> destination,
+    /// <exception cref="ArgumentException">A value is out of bounds.</exception>
+    public static byte[] Encode(
         in PhysicsSettings settings,
         ReadOnlySpan<PhysicsBox> boxes,
         ReadOnlySpan<PhysicsBody> bodies,
@@ -39,129 +101,73 @@ public static class PhysicsTask
         ReadOnlySpan<PhysicsBlast> blasts = default
     )
     {
-        if (
-            boxes.Length > StaticsMax
-            || bodies.Length is 0 or > BodiesMax
-            || impulses.Length > ImpulsesMax
-            || blasts.Length > BlastsMax
-        )
+        var writer = new LayoutWriter()
+            .Write(Version, settings.Steps)
+            .Write(settings.StepSeconds)
+            .Write(settings.Gravity)
+            .Write(1f, settings.StaticFriction, 0f)
+            .Write(boxes.Length, bodies.Length, impulses.Length, blasts.Length, settings.PairsMax, settings.ImpactsMax)
+            .Write(Bits(settings.IsPlanar, settings.HasOwnMaterials))
+            .Write(boxes);
+        foreach (var b in bodies)
         {
-            throw new ArgumentException(
-                $"{boxes.Length} boxes, {bodies.Length} bodies, {impulses.Length} impulses and {blasts.Length} "
-                    + $"blasts are no task",
-                nameof(bodies)
+            writer.Write(
+                Bits(b.IsAsleep, b.IsBall, b.IsImmovable, b.IsCapsule, b.ReportsImpacts, b.IsPlayer, b.IgnoresPlayers)
             );
+            writer.Write(b.HalfExtents, b.Position).Write(b.Rotation).Write(b.LinearVelocity, b.AngularVelocity);
+            writer.Write(b.Density, b.Friction, b.Restitution);
         }
 
-        var size = SizeOf(boxes.Length, bodies.Length, impulses.Length, blasts.Length);
-        if (destination.Length < size)
-        {
-            throw new ArgumentException(
-                $"A task of {size} bytes does not fit into {destination.Length}",
-                nameof(destination)
-            );
-        }
-
-        var writer = new Writer(destination);
-        writer.Int(PhysicsLayout.Version);
-        writer.Int((uint)settings.Steps);
-        writer.Float(settings.StepSeconds);
-        writer.Vector(settings.Gravity);
-        writer.Float(settings.VoxelMetres);
-        writer.Float(settings.StaticFriction);
-        writer.Float(settings.StaticRestitution);
-        writer.Int((uint)boxes.Length);
-        writer.Int((uint)bodies.Length);
-        writer.Int((uint)impulses.Length);
-        writer.Int((uint)blasts.Length);
-        writer.Int((uint)settings.PairsMax);
-        writer.Int((uint)settings.ImpactsMax);
-        writer.Int((settings.IsPlanar ? 1u : 0) | (settings.HasOwnMaterials ? 2u : 0));
-        foreach (ref readonly var box in boxes)
-            writer.Box(box);
-        foreach (ref readonly var body in bodies)
-            writer.Body(body);
-        foreach (ref readonly var impulse in impulses)
-        {
-            writer.Int((uint)impulse.Body);
-            writer.Vector(impulse.Impulse);
-            writer.Vector(impulse.Point);
-        }
-
-        foreach (ref readonly var blast in blasts)
-        {
-            writer.Vector(blast.Centre);
-            writer.Float(blast.Radius);
-            writer.Float(blast.Strength);
-        }
-
-        if (PhysicsInput.Read(destination[..size], out _) is { } refused)
-            throw new ArgumentException(refused, nameof(bodies));
-        return size;
+        return writer.Write(impulses).Write(blasts).ToArray(bytes => new PhysicsTask(bytes));
     }
 
-    /// <summary>Writes one value behind the other.</summary>
-    private ref struct Writer(Span<byte> destination)
+    internal static KernelManifest Manifest() =>
+        new()
+        {
+            Name = KernelName,
+            Hash = KernelModules.HashOf(KernelName),
+            InputBytesMax = 64 + (12 * BoxesMax) + (80 * BodiesMax) + (28 * ImpulsesMax) + (20 * BlastsMax),
+            OutputBytesMax = PhysicsOutput.BytesMax,
+            Invariant = new PhysicsInvariant(),
+        };
+
+    private static int Bits(params ReadOnlySpan<bool> flags)
     {
-        private Span<byte> _rest = destination;
+        var bits = 0;
+        for (var i = 0; i < flags.Length; i++)
+            bits |= flags[i] ? 1 << i : 0;
+        return bits;
+    }
 
-        public void Int(uint value)
+    private static PhysicsBody ReadBody(ref LayoutReader reader)
+    {
+        var flags = reader.I32("body's flags", 0, 127);
+        var body = new PhysicsBody
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(_rest, value);
-            _rest = _rest[4..];
-        }
-
-        public void Float(float value)
-        {
-            BinaryPrimitives.WriteSingleLittleEndian(_rest, value);
-            _rest = _rest[4..];
-        }
-
-        public void Vector(Vector3 value)
-        {
-            Float(value.X);
-            Float(value.Y);
-            Float(value.Z);
-        }
-
-        public void Box(PhysicsBox box)
-        {
-            Short(box.MinX);
-            Short(box.MinY);
-            Short(box.MinZ);
-            Short(box.MaxX);
-            Short(box.MaxY);
-            Short(box.MaxZ);
-        }
-
-        public void Body(in PhysicsBody body)
-        {
-            Int(
-                (body.IsAsleep ? 1u : 0)
-                    | (body.IsBall ? 2u : 0)
-                    | (body.IsImmovable ? 4u : 0)
-                    | (body.IsCapsule ? 8u : 0)
-                    | (body.ReportsImpacts ? 16u : 0)
-                    | (body.IsPlayer ? 32u : 0)
-                    | (body.IgnoresPlayers ? 64u : 0)
-            );
-            Vector(body.HalfExtents);
-            Vector(body.Position);
-            Float(body.Rotation.X);
-            Float(body.Rotation.Y);
-            Float(body.Rotation.Z);
-            Float(body.Rotation.W);
-            Vector(body.LinearVelocity);
-            Vector(body.AngularVelocity);
-            Float(body.Density);
-            Float(body.Friction);
-            Float(body.Restitution);
-        }
-
-        private void Short(short value)
-        {
-            BinaryPrimitives.WriteInt16LittleEndian(_rest, value);
-            _rest = _rest[2..];
-        }
+            IsAsleep = (flags & 1) != 0,
+            IsBall = (flags & 2) != 0,
+            IsImmovable = (flags & 4) != 0,
+            IsCapsule = (flags & 8) != 0,
+            ReportsImpacts = (flags & 16) != 0,
+            IsPlayer = (flags & 32) != 0,
+            IgnoresPlayers = (flags & 64) != 0,
+            HalfExtents = reader.Vector("half extent", 0.01f, 64),
+            Position = reader.Vector("position", -CoordinateMax, CoordinateMax),
+            Rotation = new Quaternion(reader.Vector("rotation", -1.01f, 1.01f), reader.F32("rotation", -1.01f, 1.01f)),
+            LinearVelocity = reader.Vector("velocity", -SpeedMax, SpeedMax),
+            AngularVelocity = reader.Vector("angular velocity", -SpeedMax, SpeedMax),
+            Density = reader.F32("density", 0.000001f, 10_000_000),
+            Friction = reader.F32("friction", 0, 10),
+            Restitution = reader.F32("restitution", 0, 1),
+        };
+        var half = body.HalfExtents;
+        LayoutReader.InRange("rotation's squared length", body.Rotation.LengthSquared(), 0.98f, 1.02f);
+        LayoutReader.Require(!body.IsAsleep || !body.IsImmovable, "An immovable body cannot be asleep.");
+        LayoutReader.Require(!body.IsBall || half == new Vector3(half.X), "A ball's half extents must be equal.");
+        LayoutReader.Require(
+            !body.IsCapsule || (half.X == half.Z && half.Y > half.X),
+            "A capsule must be round, and longest along y."
+        );
+        return body;
     }
 }

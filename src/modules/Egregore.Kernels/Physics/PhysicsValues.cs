@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Egregore.Kernels.Physics;
 
 /// <summary>
-/// What all bodies of a task share. Lengths are metres, times seconds, masses kilograms; coordinates are relative to an
-/// origin that the task's maker chose.
+/// The header of a physics task. Units are metres, seconds and kilograms, and coordinates are relative to an origin
+/// that the caller chooses.
 /// </summary>
 public readonly record struct PhysicsSettings()
 {
@@ -17,19 +17,13 @@ public readonly record struct PhysicsSettings()
     /// <summary>Acceleration of gravity, each coordinate within 1000 m/s².</summary>
     public Vector3 Gravity { get; init; } = new(0, -9.81f, 0);
 
-    /// <summary>Edge of a voxel, 0.05 to 4 m: the unit of <see cref="PhysicsBox"/>.</summary>
-    public float VoxelMetres { get; init; } = 1;
-
     /// <summary>Friction of the voxels, 0 to 10.</summary>
     public float StaticFriction { get; init; } = 0.5f;
 
-    /// <summary>Restitution of the voxels, 0 to 1.</summary>
-    public float StaticRestitution { get; init; }
-
-    /// <summary>Pairs of touching bodies that the output lists at most: 0 to 8192.</summary>
+    /// <summary>The most pairs of touching bodies that the output lists, 0 to 8,192.</summary>
     public int PairsMax { get; init; } = 4096;
 
-    /// <summary>Impacts that the output lists at most: 0 to 1024.</summary>
+    /// <summary>The most impacts that the output lists, 0 to 1,024.</summary>
     public int ImpactsMax { get; init; }
 
     /// <summary>Whether bodies move only along x and y, and turn only about z.</summary>
@@ -39,18 +33,16 @@ public readonly record struct PhysicsSettings()
     public bool HasOwnMaterials { get; init; }
 }
 
-/// <summary>Voxels that do not move, merged to a box: its corners in voxels, the upper ones not within it.</summary>
+/// <summary>A static box of voxels. The upper corner is exclusive.</summary>
 public readonly record struct PhysicsBox(short MinX, short MinY, short MinZ, short MaxX, short MaxY, short MaxZ);
 
-/// <summary>A body as a task has it.</summary>
+/// <summary>A body before the first step.</summary>
 public readonly record struct PhysicsBody()
 {
-    /// <summary>It sleeps, whatever its velocities, until something that moves touches it.</summary>
+    /// <summary>It sleeps until a moving body touches it. Its velocities are ignored.</summary>
     public bool IsAsleep { get; init; }
 
-    /// <summary>
-    /// It stays where it is whatever touches it, whatever its velocities; not together with <see cref="IsAsleep"/>.
-    /// </summary>
+    /// <summary>It never moves, and its velocities are ignored. It excludes <see cref="IsAsleep"/>.</summary>
     public bool IsImmovable { get; init; }
 
     /// <summary>It is a ball, whose radius is each of <see cref="HalfExtents"/>.</summary>
@@ -104,7 +96,7 @@ public readonly record struct PhysicsBody()
                 : 8.0 * HalfExtents.X * HalfExtents.Y * HalfExtents.Z
         );
 
-    /// <summary>Its inertia about the axes of its own, for a mass of 1.</summary>
+    /// <summary>Its principal moments of inertia, for a mass of 1.</summary>
     internal Vector3 UnitInertia =>
         IsBall ? new Vector3(0.4f * HalfExtents.X * HalfExtents.X)
         : IsCapsule ? CapsuleInertia(HalfExtents.X, HalfExtents.Y - HalfExtents.X)
@@ -131,16 +123,13 @@ public readonly record struct PhysicsBody()
 /// <param name="Normal">Of length 1. It points from the other to the body.</param>
 public readonly record struct PhysicsImpact(int Body, int Other, float Speed, Vector3 Normal);
 
-/// <summary>A push on one body before the first step.</summary>
+/// <summary>An impulse on one body before the first step.</summary>
 /// <param name="Body">Its index.</param>
 /// <param name="Impulse">N·s, each coordinate within 10,000,000.</param>
 /// <param name="Point">Where, in the task's coordinates.</param>
 public readonly record struct PhysicsImpulse(int Body, Vector3 Impulse, Vector3 Point);
 
-/// <summary>
-/// A push away from a point before the first step, after the impulses; all of it at the centre, none of it at the
-/// radius.
-/// </summary>
+/// <summary>A radial impulse before the first step. It falls linearly to zero at the radius.</summary>
 /// <param name="Centre">In the task's coordinates.</param>
 /// <param name="Radius">0.01 to 256 m.</param>
 /// <param name="Strength">The impulse at the centre, 0 to 10,000,000 N·s.</param>
@@ -160,7 +149,7 @@ public readonly record struct PhysicsBodyResult(
     PhysicsBodyState State
 );
 
-/// <summary>What a body did.</summary>
+/// <summary>A body's state after the last step.</summary>
 [Flags]
 public enum PhysicsBodyState
 {

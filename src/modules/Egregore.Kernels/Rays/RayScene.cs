@@ -1,94 +1,89 @@
 namespace Egregore.Kernels.Rays;
 
-/// <summary>
-/// The shared block of <c>ray-tile</c>. Layout: u8 width, height, depth (1 to 128, together at most 1,000,000 cells),
-/// u8 0; for each of 256 kinds the twelve bytes of a <see cref="RayLook"/>; a u8 kind for each cell at <c>(y * depth +
-/// z) * width + x</c>.
-/// </summary>
+/// <summary>What a kind of block does to a ray.</summary>
+public enum RayForm : byte
+{
+    /// <summary>Rays pass, as through air.</summary>
+    Open = 0,
+
+    /// <summary>It stops rays.</summary>
+    Solid = 1,
+
+    /// <summary>It tints or mirrors rays, as glass does, and casts no shadow.</summary>
+    Clear = 2,
+}
+
+/// <summary>The material of a kind of block. Colours are linear.</summary>
+/// <param name="Red">The red light that it reflects, in 1/256.</param>
+/// <param name="Green">The same for green.</param>
+/// <param name="Blue">The same for blue.</param>
+/// <param name="Form">What it does to a ray.</param>
+/// <param name="GlowRed">The red light that it emits, in 1/16.</param>
+/// <param name="GlowGreen">The same for green.</param>
+/// <param name="GlowBlue">The same for blue.</param>
+public readonly record struct RayLook(
+    byte Red,
+    byte Green,
+    byte Blue,
+    RayForm Form,
+    byte GlowRed = 0,
+    byte GlowGreen = 0,
+    byte GlowBlue = 0
+)
+{
+    /// <summary>The size of its encoding.</summary>
+    internal const int Bytes = 12;
+
+    /// <summary>The share of perpendicular rays that it mirrors, in 1/256. It grows at grazing angles.</summary>
+    public byte Gloss { get; init; }
+
+    /// <summary>The colour of its upper side; null for that of the other sides.</summary>
+    public (byte Red, byte Green, byte Blue)? Top { get; init; }
+
+    /// <summary>How much darker its random texels can be, in 1/256.</summary>
+    public byte Grain { get; init; }
+
+    internal byte[] Encode()
+    {
+        var top = Top ?? (Red, Green, Blue);
+        return [Red, Green, Blue, (byte)Form, GlowRed, GlowGreen, GlowBlue, Gloss, top.Red, top.Green, top.Blue, Grain];
+    }
+}
+
+/// <summary>The shared block of <c>ray-tile</c>: a box of voxels and their materials.</summary>
 public readonly ref struct RayScene
 {
-    /// <summary>Bytes before the cells.</summary>
-    public const int HeaderBytes = 4 + (256 * RayLook.Bytes);
-
-    /// <summary>Cells along a side at most.</summary>
     public const int SideMax = 128;
-
-    /// <summary>Cells at most.</summary>
     public const int CellsMax = 1_000_000;
+    internal const int HeaderBytes = 4 + (256 * RayLook.Bytes);
 
-    private readonly ReadOnlySpan<byte> _bytes;
-
-    private RayScene(ReadOnlySpan<byte> bytes) => _bytes = bytes;
-
-    /// <summary>Cells along x.</summary>
-    public int Width => _bytes[0];
-
-    /// <summary>Cells along y, which is up.</summary>
-    public int Height => _bytes[1];
-
-    /// <summary>Cells along z.</summary>
-    public int Depth => _bytes[2];
-
-    /// <summary>Bytes of a scene.</summary>
-    public static int SizeOf(int width, int height, int depth) => HeaderBytes + (width * height * depth);
-
-    /// <summary>Writes a scene.</summary>
-    /// <param name="destination">At least <see cref="SizeOf"/> bytes.</param>
-    /// <param name="size">Cells along x, y and z.</param>
-    /// <param name="looks">A look for each of 256 kinds.</param>
-    /// <param name="cells">Kinds, layer by layer from below.</param>
-    /// <returns>The bytes written.</returns>
-    /// <exception cref="ArgumentException">Something is out of bounds.</exception>
-    public static int Write(
-        Span<byte> destination,
-        (int X, int Y, int Z) size,
-        ReadOnlySpan<RayLook> looks,
-        ReadOnlySpan<byte> cells
-    )
+    /// <summary>Parses a scene.</summary>
+    /// <exception cref="ArgumentException">The kernel would refuse it.</exception>
+    public RayScene(ReadOnlySpan<byte> bytes)
     {
-        if (looks.Length != 256)
-            throw new ArgumentException("A look for each of 256 kinds", nameof(looks));
-        (destination[0], destination[1], destination[2], destination[3]) = (
-            checked((byte)size.X),
-            checked((byte)size.Y),
-            checked((byte)size.Z),
-            0
-        );
-        for (var i = 0; i < looks.Length; i++)
-            looks[i].Write(destination[(4 + (RayLook.Bytes * i))..]);
-        cells.CopyTo(destination[HeaderBytes..]);
-        Bytes.Accepted(TryRead(destination[..(HeaderBytes + cells.Length)], out _), nameof(cells));
-        return HeaderBytes + cells.Length;
+        var reader = new LayoutReader(bytes);
+        Size = reader.Size(SideMax, CellsMax);
+        reader.Reserved(1);
+        Looks = reader.Array<byte>(256 * RayLook.Bytes);
+        Cells = reader.Array<byte>(Size.X * Size.Y * Size.Z);
+        reader.End();
     }
 
-    /// <summary>Reads a scene.</summary>
-    /// <returns>False where the kernel refuses it.</returns>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, out RayScene scene)
+    /// <summary>The cells along each axis; y is up.</summary>
+    public (int X, int Y, int Z) Size { get; }
+
+    internal ReadOnlySpan<byte> Looks { get; }
+
+    internal ReadOnlySpan<byte> Cells { get; }
+
+    /// <summary>Encodes a scene: the looks of 256 kinds, and a kind at <c>(y * size.Z + z) * size.X + x</c>.</summary>
+    /// <exception cref="ArgumentException">A value is out of bounds.</exception>
+    public static byte[] Encode((int X, int Y, int Z) size, ReadOnlySpan<RayLook> looks, ReadOnlySpan<byte> cells)
     {
-        scene = default;
-        if (
-            bytes.Length < HeaderBytes
-            || bytes[0] is < 1 or > SideMax
-            || bytes[1] is < 1 or > SideMax
-            || bytes[2] is < 1 or > SideMax
-            || bytes[3] != 0
-            || bytes[0] * bytes[1] * bytes[2] > CellsMax
-            || bytes.Length != SizeOf(bytes[0], bytes[1], bytes[2])
-        )
-        {
-            return false;
-        }
-
-        scene = new RayScene(bytes);
-        return true;
+        LayoutReader.InRange("number of looks", looks.Length, 256, 256);
+        var writer = new LayoutWriter().U8(size.X, size.Y, size.Z, 0);
+        foreach (var look in looks)
+            writer.Write<byte>(look.Encode());
+        return writer.Write(cells).ToArray(bytes => new RayScene(bytes));
     }
-
-    /// <summary>A kind for each cell.</summary>
-    internal ReadOnlySpan<byte> Cells => _bytes[HeaderBytes..];
-
-    /// <summary>The bytes of all looks, kind after kind.</summary>
-    internal ReadOnlySpan<byte> Looks => _bytes[4..HeaderBytes];
-
-    /// <summary>The bytes of a kind's look.</summary>
-    internal ReadOnlySpan<byte> Look(byte kind) => _bytes.Slice(4 + (RayLook.Bytes * kind), RayLook.Bytes);
 }

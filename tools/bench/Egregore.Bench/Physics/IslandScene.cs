@@ -48,7 +48,6 @@ internal sealed class IslandScene
     public byte[] Task()
     {
         ReadOnlySpan<PhysicsBox> boxes = [new PhysicsBox(-Floor, -1, -Floor, Floor, 0, Floor)];
-        var task = new byte[PhysicsTask.SizeOf(boxes.Length, _bodies.Length, 0, 0)];
         var settings = new PhysicsSettings
         {
             Steps = Options.StepsPerFrame,
@@ -57,8 +56,7 @@ internal sealed class IslandScene
             StaticFriction = 0.8f,
             PairsMax = 0,
         };
-        PhysicsTask.Write(task, settings, boxes, _bodies);
-        return task;
+        return PhysicsTask.Encode(settings, boxes, _bodies);
     }
 
     /// <summary>Takes an answer over, as the cascade does between frames.</summary>
