@@ -1,4 +1,4 @@
-// What a task that broke out of WebAssembly would try, from within the walls around a worker: one line for each
+// What a task that broke out of WebAssembly would try, from inside a worker's container: one line for each
 // attempt, "name: what came of it", where "no" is a refusal.
 using System.Diagnostics;
 using System.Net;

@@ -12,7 +12,7 @@ namespace Egregore.Lend.Tests;
 public sealed class ConfinementTests
 {
     [BubblewrapFact]
-    public async Task Within_the_walls_there_is_no_file_no_network_no_other_process_and_no_key()
+    public async Task Under_bubblewrap_there_is_no_file_no_network_no_other_process_and_no_key()
     {
         var secret = Path.Combine(Path.GetTempPath(), $"lend-secret-{Environment.ProcessId}");
         File.WriteAllText(secret, "secret");
@@ -26,7 +26,7 @@ public sealed class ConfinementTests
             var within = await ProbeAsync(Isolation.FindBubblewrap(), port, secret);
             Assert.Equal(11, within.Count);
             Assert.All(within, line => Assert.StartsWith("no", line.Value, StringComparison.Ordinal));
-            // The same program without walls gets through: the probe works.
+            // The same program without bubblewrap gets through: the probe works.
             var without = await ProbeAsync(null, port, secret);
             foreach (
                 var name in (string[])["secret file", "password file", "loopback", "shell", "write beside the program"]
@@ -45,7 +45,7 @@ public sealed class ConfinementTests
     }
 
     [BubblewrapFact]
-    public async Task A_worker_computes_within_the_walls_and_ends_with_them()
+    public async Task A_worker_computes_under_bubblewrap_and_is_killed_with_it()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, worker: () =>
@@ -56,13 +56,13 @@ public sealed class ConfinementTests
         await coordinator.AssignAsync(1, ProbeKernel.Sum(4));
         Assert.Equal(1UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         await coordinator.ParkedAsync(1);
-        var walls = Assert.Single(helper.Lender.ProcessIds);
-        Assert.True(ProcessTree.Of(walls).ResidentBytes > 20 << 20, "the worker's memory is seen through the walls");
+        var outer = Assert.Single(helper.Lender.ProcessIds);
+        Assert.True(ProcessTree.Of(outer).ResidentBytes > 20 << 20, "the worker's memory is seen through bubblewrap");
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 300, fuel: long.MaxValue);
         Assert.Equal(WorkFault.TooLate, (await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure)).Code);
         await coordinator.ParkedAsync(1);
-        Assert.NotEqual(walls, Assert.Single(helper.Lender.ProcessIds));
-        Assert.Equal(default, ProcessTree.Of(walls));
+        Assert.NotEqual(outer, Assert.Single(helper.Lender.ProcessIds));
+        Assert.Equal(default, ProcessTree.Of(outer));
     }
 
     private static async Task<Dictionary<string, string>> ProbeAsync(string? bubblewrap, params string[] arguments)
@@ -71,7 +71,7 @@ public sealed class ConfinementTests
         Environment.SetEnvironmentVariable("EGREGORE_API_KEY", "key");
         // Bubblewrap ends with the thread that started it, and a test's thread may end at any time.
         var start = Isolation.Program(bubblewrap, assembly, 128 << 20, arguments);
-        using var process = await WorkerStarter.StartAsync(start);
+        using var process = await WorkerProcess.SpawnAsync(start);
         var lines = await process.StandardOutput.ReadToEndAsync().WaitAsync(FakeCoordinator.Patience);
         await process.WaitForExitAsync();
         return lines

@@ -48,13 +48,13 @@ public sealed class LenderTests
                 ],
             }
         );
-        var shown = await helper.View.UntilAsync(snapshot => snapshot is { Accepted: 1, BalanceMillionths: 120_000 });
+        var shown = await helper.View.UntilAsync(status => status is { Accepted: 1, BalanceMillionths: 120_000 });
         Assert.Equal((1L, 120_000L, 0L), (shown.Done, shown.EarnedMillionths, shown.Forged));
         Assert.True(Assert.Single(helper.View.Receipts).Signed);
     }
 
     [Fact]
-    public async Task A_receipt_that_truth_has_not_signed_is_shown_as_forged_and_not_counted()
+    public async Task A_receipt_that_the_server_has_not_signed_is_shown_as_forged_and_not_counted()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
@@ -64,7 +64,7 @@ public sealed class LenderTests
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         using var stranger = EcdsaP256.Create();
         await coordinator.SendAsync(Kind.WorkReceipt, coordinator.Receipt(1, WorkVerdict.Accepted, 1, 5_000, stranger));
-        // Signed by truth, but about more than it says here.
+        // Signed by the server, but about more than it says here.
         await coordinator.SendAsync(
             Kind.WorkReceipt,
             coordinator.Receipt(1, WorkVerdict.Accepted, 1, 5_000) with
@@ -72,7 +72,7 @@ public sealed class LenderTests
                 Credits = 5_001,
             }
         );
-        var shown = await helper.View.UntilAsync(snapshot => snapshot.Forged == 2);
+        var shown = await helper.View.UntilAsync(status => status.Forged == 2);
         Assert.Equal(0, shown.EarnedMillionths);
     }
 
@@ -119,7 +119,7 @@ public sealed class LenderTests
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
         Assert.Equal(WorkFault.Missing, failure.Code);
-        Assert.Contains("not those of kernel", failure.Text, StringComparison.Ordinal);
+        Assert.Contains("does not match the hash", failure.Text, StringComparison.Ordinal);
         coordinator.Kernels.Clear();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
@@ -187,7 +187,7 @@ public sealed class LenderTests
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
         // What comes first is the answer to the second one.
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
-        Assert.Equal(1, (await helper.View.UntilAsync(snapshot => snapshot.Done == 1)).Cancelled);
+        Assert.Equal(1, (await helper.View.UntilAsync(status => status.Done == 1)).Cancelled);
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public sealed class LenderTests
             [(1UL, WorkFault.TooLate), (2UL, WorkFault.TooLate)],
             new[] { await FailureAsync(coordinator), await FailureAsync(coordinator) }.Order()
         );
-        var shown = await helper.View.UntilAsync(snapshot => snapshot is { Failed: 3, Slots.Busy: 0 });
+        var shown = await helper.View.UntilAsync(status => status is { Failed: 3, BusyWorkers: 0 });
         Assert.Equal((0L, 1L), (shown.Done, shown.Cancelled));
     }
 
@@ -255,16 +255,16 @@ public sealed class LenderTests
         await using var helper = new Helper(coordinator);
         Assert.Contains(
             "503",
-            (await helper.View.UntilAsync(snapshot => snapshot.State == "away")).Why,
+            (await helper.View.UntilAsync(status => status.State == LendState.Away)).Why,
             StringComparison.Ordinal
         );
         coordinator.Away = false;
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 600, fuel: long.MaxValue);
-        await helper.View.UntilAsync(snapshot => snapshot.Slots.Busy == 1);
+        await helper.View.UntilAsync(status => status.BusyWorkers == 1);
         coordinator.Cut();
-        Assert.Equal("away", (await helper.View.UntilAsync(snapshot => snapshot.State == "away")).State);
+        Assert.Equal(LendState.Away, (await helper.View.UntilAsync(status => status.State == LendState.Away)).State);
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
@@ -279,7 +279,7 @@ public sealed class LenderTests
         await coordinator.RefuseAsync(RefusalCode.Forbidden, "banned for 59 min");
         Assert.Contains(
             "banned for 59 min",
-            (await banned.View.UntilAsync(snapshot => snapshot.State == "refused")).Why,
+            (await banned.View.UntilAsync(status => status.State == LendState.Refused)).Why,
             StringComparison.Ordinal
         );
 
@@ -300,7 +300,7 @@ public sealed class LenderTests
         await coordinator.SendRawAsync(new byte[] { 1, 2, 3, 4, 5, 6, 7, 8, 9 });
         Assert.Contains(
             "cannot read",
-            (await helper.View.UntilAsync(snapshot => snapshot.State == "away")).Why,
+            (await helper.View.UntilAsync(status => status.State == LendState.Away)).Why,
             StringComparison.Ordinal
         );
         await coordinator.WelcomeAsync();
@@ -317,9 +317,9 @@ public sealed class LenderTests
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         await coordinator.ParkedAsync(2);
-        await helper.View.UntilAsync(snapshot => snapshot is { Done: 1, Slots.Busy: 0 });
+        await helper.View.UntilAsync(status => status is { Done: 1, BusyWorkers: 0 });
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 60_000, fuel: long.MaxValue);
-        await helper.View.UntilAsync(snapshot => snapshot is { Done: 1, Slots.Busy: 1 });
+        await helper.View.UntilAsync(status => status is { Done: 1, BusyWorkers: 1 });
         await helper.StopAsync();
         Assert.True((await coordinator.ExpectAsync<WorkPark>(Kind.WorkPark)).Paused);
         var failure = await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure);
@@ -338,7 +338,7 @@ public sealed class LenderTests
             Kind.WorkStanding,
             new WorkStanding { BannedMs = 3_600_000, Reason = "wrong: an invariant is broken" }
         );
-        var paused = await helper.View.UntilAsync(snapshot => snapshot.State == "paused");
+        var paused = await helper.View.UntilAsync(status => status.State == LendState.Paused);
         Assert.Contains("wrong: an invariant is broken", paused.Why, StringComparison.Ordinal);
         Assert.True((await coordinator.ExpectAsync<WorkPark>(Kind.WorkPark)).Paused);
         await coordinator.SendAsync(Kind.WorkStanding, new WorkStanding());
@@ -358,14 +358,14 @@ public sealed class LenderTests
             await using var coordinator = await FakeCoordinator.StartAsync();
             await using var helper = new Helper(
                 coordinator,
-                senses: new IdleDetection("/none", power.FullName, 1, onBattery: false)
+                idle: new IdleDetection("/none", power.FullName, 1, onBattery: false)
             );
             await coordinator.WelcomeAsync();
             await coordinator.ParkedAsync(1);
             File.WriteAllText(Path.Combine(battery, "status"), "Discharging\n");
             Assert.Contains(
                 "57 %",
-                (await helper.View.UntilAsync(snapshot => snapshot.State == "paused")).Why,
+                (await helper.View.UntilAsync(status => status.State == LendState.Paused)).Why,
                 StringComparison.Ordinal
             );
             Assert.True((await coordinator.ExpectAsync<WorkPark>(Kind.WorkPark)).Paused);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Helpers.Lend;
+using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 
@@ -14,11 +15,11 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public void It_pauses_while_others_are_busy_and_goes_on_when_they_are_clearly_not()
     {
-        var senses = new IdleDetection(_folder.FullName, "/none", 0.5, onBattery: true);
+        var detection = new IdleDetection(_folder.FullName, "/none", 0.5, onBattery: true);
         Assert.Null(Look(busy: 0, idle: 0, own: 0));
         // All processors are busy, but with this program's own work.
         Assert.Null(Look(busy: 100, idle: 0, own: 100));
-        Assert.Equal(0, senses.OthersShare);
+        Assert.Equal(0, detection.OthersShare);
         Assert.Contains("60 %", Look(busy: 160, idle: 40, own: 100)!, StringComparison.Ordinal);
         // Between the two marks it stays as it was.
         Assert.NotNull(Look(busy: 200, idle: 100, own: 100));
@@ -26,7 +27,7 @@ public sealed class PolicyTests : IDisposable
         Assert.Null(Look(busy: 270, idle: 230, own: 100));
         // A machine without such a file is not held against lending.
         File.Delete(Path.Combine(_folder.FullName, "stat"));
-        Assert.Null(senses.Look(0));
+        Assert.Null(detection.PauseReason(0));
 
         string? Look(long busy, long idle, long own)
         {
@@ -34,7 +35,7 @@ public sealed class PolicyTests : IDisposable
                 Path.Combine(_folder.FullName, "stat"),
                 $"cpu  {busy} 0 0 {idle} 0 0 0 0 0 0\ncpu0 1 1 1 1\n"
             );
-            return senses.Look(own);
+            return detection.PauseReason(own);
         }
     }
 
@@ -49,8 +50,11 @@ public sealed class PolicyTests : IDisposable
         File.WriteAllText(Path.Combine(supply, "type"), type + "\n");
         File.WriteAllText(Path.Combine(supply, "scope"), scope + "\n");
         File.WriteAllText(Path.Combine(supply, "status"), status + "\n");
-        Assert.Equal(pauses, new IdleDetection("/none", _folder.FullName, 1, onBattery: false).Look(0) is not null);
-        Assert.Null(new IdleDetection("/none", _folder.FullName, 1, onBattery: true).Look(0));
+        Assert.Equal(
+            pauses,
+            new IdleDetection("/none", _folder.FullName, 1, onBattery: false).PauseReason(0) is not null
+        );
+        Assert.Null(new IdleDetection("/none", _folder.FullName, 1, onBattery: true).PauseReason(0));
     }
 
     [Theory]
@@ -58,30 +62,11 @@ public sealed class PolicyTests : IDisposable
     [InlineData(0.5, 0.3)]
     [InlineData(0.25, 7)]
     [InlineData(0.1, 200)]
-    public void A_worker_runs_its_share_of_the_time(double share, double runMs)
+    public void A_worker_runs_at_most_its_share_of_the_time(double share, double runMs)
     {
-        var duty = new DutyCycle(share);
-        double ran = 0,
-            rested = 0;
-        for (var i = 0; i < 1_000; i++)
-        {
-            ran += runMs;
-            var rest = duty.Ran(runMs).TotalMilliseconds;
-            Assert.True(rest is 0 or >= 4);
-            rested += rest;
-        }
-
-        Assert.Equal(share, ran / (ran + rested), 0.02);
-    }
-
-    [Fact]
-    public void A_rate_is_of_the_last_whole_seconds()
-    {
-        var rate = new RateMeter();
-        for (var at = 0; at < 5_000; at += 100)
-            rate.Add(100_000 + at);
-        Assert.Equal(10, rate.PerSecond(105_000));
-        Assert.Equal(0, rate.PerSecond(200_000));
+        var exactMs = runMs * (1 - share) / share;
+        var rest = WorkerSlot.RestAfter(TimeSpan.FromMilliseconds(runMs), share);
+        Assert.InRange(rest.TotalMilliseconds, exactMs, share == 1 ? 0 : exactMs + 1);
     }
 
     [Fact]
@@ -124,20 +109,18 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public void Blocks_are_bounded_by_number_and_bytes_and_held_against_their_hash()
     {
-        var cache = new BlockCache(2, 10);
+        var cache = new BlobCache(2, 10);
         byte[] a = [1, 2, 3],
             b = [4, 5, 6],
             c = [7, 8, 9],
             large = new byte[11];
         foreach (var block in (byte[][])[a, b, c])
-            Assert.True(cache.TryTake(SHA256.HashData(block), block, out _));
-        Assert.False(cache.TryTake(SHA256.HashData(a), default, out _));
-        Assert.True(cache.TryTake(SHA256.HashData(c), default, out var kept));
-        Assert.Equal(c, kept.ToArray());
-        Assert.True(cache.TryTake(SHA256.HashData(large), large, out _));
-        Assert.False(cache.TryTake(SHA256.HashData(large), default, out _));
-        Assert.False(cache.TryTake(SHA256.HashData(a), b, out _));
-        Assert.False(cache.TryTake([1, 2], a, out _));
-        Assert.Equal(64, cache.Held().Count());
+            Assert.Equal(block, cache.GetOrAdd(KernelHash.Of(block), block).ToArray());
+        Assert.True(cache.GetOrAdd(KernelHash.Of(a)).IsEmpty);
+        Assert.Equal(c, cache.GetOrAdd(KernelHash.Of(c)).ToArray());
+        Assert.False(cache.GetOrAdd(KernelHash.Of(large), large).IsEmpty);
+        Assert.True(cache.GetOrAdd(KernelHash.Of(large)).IsEmpty);
+        Assert.True(cache.GetOrAdd(KernelHash.Of(a), b).IsEmpty);
+        Assert.Equal([KernelHash.Of(b), KernelHash.Of(c)], cache.Hashes);
     }
 }

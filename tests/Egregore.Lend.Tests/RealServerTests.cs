@@ -1,9 +1,10 @@
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// The helper against the real server: a kernel is uploaded, tasks are submitted, the helper computes them, truth
+/// The helper against the real server: a kernel is uploaded, tasks are submitted, the helper computes them, the server
 /// checks and pays; and a helper that lies.
 /// </summary>
 public sealed class RealServerTests
@@ -15,8 +16,8 @@ public sealed class RealServerTests
         await using var server = await RealServer.StartAsync();
         Assert.Equal(ProbeKernel.Hash.ToString(), server.Kernel);
         await using var helper = new Helper(server.Address);
-        await helper.View.UntilAsync(snapshot => snapshot is { State: "ready", Slots.Free: 1 });
-        for (byte i = 0; helper.View.Ledger!.Accepted < 3; i++)
+        await helper.View.UntilAsync(status => status is { State: LendState.Ready, FreeWorkers: 1 });
+        for (byte i = 0; helper.View.Latest.Accepted < 3; i++)
         {
             Assert.True(i < 200, "three accepted answers in two hundred tasks");
             var answer = await server.SubmitAsync(ProbeKernel.Loop(100_000u + i));
@@ -25,12 +26,9 @@ public sealed class RealServerTests
             await Task.Delay(50);
         }
 
-        var shown = await helper.View.UntilAsync(snapshot =>
-            snapshot is { EarnedMillionths: > 0, BalanceMillionths: > 0, RttMs: not null }
-        );
+        var shown = await helper.View.UntilAsync(status => status is { EarnedMillionths: > 0, BalanceMillionths: > 0 });
         Assert.Equal((0L, 0L, 0L), (shown.Rejected, shown.Forged, shown.Failed));
-        var kernel = Assert.Single(helper.View.Ledger!.Standing!.Kernels);
-        Assert.Equal(("probe", 0u), (kernel.Name, kernel.Wrong));
+        Assert.Equal("probe", Assert.Single(shown.Trust).Key);
         Assert.Contains(helper.View.Receipts, record => record.Signed == true);
     }
 
@@ -52,7 +50,7 @@ public sealed class RealServerTests
                     WorkVerdict.Wrong,
                     (await liar.ReceiptAsync(task.Lease, WorkVerdict.Wrong, WorkVerdict.Accepted)).Verdict
                 );
-                // Truth has the right answer in the end, whatever was shown first.
+                // The server has the right answer in the end, whatever was shown first.
                 Assert.NotEqual("failed", (await submitted).GetProperty("outcome").GetString());
                 await liar.StandingAsync(standing => standing.Kernels.Any(kernel => kernel.Wrong > i));
             }

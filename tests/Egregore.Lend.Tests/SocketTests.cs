@@ -13,7 +13,7 @@ public sealed class SocketTests
         using var key = EcdsaP256.Create();
         for (var i = 0; i < 50; i++)
         {
-            var (socket, _) = await LendSocket.OpenAsync(coordinator.Url, http, key, CancellationToken.None);
+            var socket = await LendSocket.OpenAsync(http, key, new() { Ticket = "" }, CancellationToken.None);
             for (var sent = 0; sent < 500; sent++)
                 Assert.True(socket.Send(Kind.WorkPark, new WorkPark { Slots = 1 }));
             await socket.DisposeAsync();

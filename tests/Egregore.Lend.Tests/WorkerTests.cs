@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Egregore.Helpers.Lend;
 using Egregore.Helpers.Worker;
 using Egregore.Sandbox;
+using Egregore.Sandbox.Wasm;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -18,7 +19,7 @@ public sealed class WorkerTests
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 60_000, fuel: long.MaxValue);
-        await helper.View.UntilAsync(snapshot => snapshot.Slots.Busy == 1);
+        await helper.View.UntilAsync(status => status.BusyWorkers == 1);
         var killed = Assert.Single(helper.Lender.ProcessIds);
         using (var process = Process.GetProcessById(killed))
             process.Kill();
@@ -28,7 +29,7 @@ public sealed class WorkerTests
         Assert.NotEqual(killed, Assert.Single(helper.Lender.ProcessIds));
         await coordinator.AssignAsync(2, ProbeKernel.Sum(9));
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
-        Assert.Equal(1, (await helper.View.UntilAsync(snapshot => snapshot.Done == 1)).Restarts);
+        Assert.Equal(1, (await helper.View.UntilAsync(status => status.Done == 1)).Restarts);
     }
 
     [Fact]
@@ -60,20 +61,9 @@ public sealed class WorkerTests
     public async Task A_kernel_that_takes_all_memory_gets_its_bound_and_no_more()
     {
         const int Pages = 512;
-        using var worker = await WorkerProcess.StartAsync(
-            Isolation.Worker(null, 128 << 20, Pages),
-            FakeCoordinator.Patience,
-            CancellationToken.None
-        );
-        Assert.Null(await worker.LoadAsync(ProbeKernel.Hash, ProbeKernel.Module, CancellationToken.None));
-        var run = await worker.RunAsync(
-            ProbeKernel.Hash,
-            default,
-            ProbeKernel.Greedy,
-            1_000_000_000,
-            64,
-            CancellationToken.None
-        );
+        using var worker = await StartAsync(Pages);
+        Assert.Null(await LoadAsync(worker, ProbeKernel.Module));
+        var run = await RunAsync(worker, ProbeKernel.Greedy, 1_000_000_000);
         Assert.Equal(WorkFault.None, run.Fault);
         var pages = BitConverter.ToUInt32(run.Output.Span);
         Assert.InRange(pages, 16u, (uint)Pages);
@@ -99,22 +89,11 @@ public sealed class WorkerTests
     [Fact]
     public async Task A_run_sees_nothing_of_the_one_before()
     {
-        using var worker = await WorkerProcess.StartAsync(
-            Isolation.Worker(null, 128 << 20, 64),
-            FakeCoordinator.Patience,
-            CancellationToken.None
-        );
-        Assert.Null(await worker.LoadAsync(ProbeKernel.Hash, ProbeKernel.Module, CancellationToken.None));
+        using var worker = await StartAsync(64);
+        Assert.Null(await LoadAsync(worker, ProbeKernel.Module));
         for (var i = 0; i < 2; i++)
         {
-            var run = await worker.RunAsync(
-                ProbeKernel.Hash,
-                default,
-                ProbeKernel.Remember,
-                1_000,
-                64,
-                CancellationToken.None
-            );
+            var run = await RunAsync(worker, ProbeKernel.Remember, 1_000);
             Assert.Equal((WorkFault.None, 0u), (run.Fault, BitConverter.ToUInt32(run.Output.Span)));
         }
     }
@@ -123,39 +102,24 @@ public sealed class WorkerTests
     public async Task What_a_worker_compiled_serves_the_next_if_no_kernel_had_run_in_it()
     {
         var kept = new KeptKernels();
-        var later = KernelModule.Meter(
-            File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Kernels", "probe.wasm")),
-            new SandboxOptions { CallDepthMax = 10 }
-        );
-        using (var first = await StartAsync())
+        var probe = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Kernels", "probe.wasm"));
+        var later = Meter.Instrument(probe, new MeterOptions { CallDepthMax = 10 });
+        using (var first = await StartAsync(64))
         {
-            Assert.Null(await first.LoadAsync(ProbeKernel.Hash, ProbeKernel.Module, CancellationToken.None, kept));
+            Assert.Null(await LoadAsync(first, ProbeKernel.Module, kept));
             Assert.Equal([ProbeKernel.Hash], kept.Written);
             await SumAsync(first);
-            Assert.Null(await first.LoadAsync(KernelHash.Of(later), later, CancellationToken.None, kept));
+            Assert.Null(await LoadAsync(first, later, kept));
         }
 
-        using var second = await StartAsync();
-        Assert.Null(await second.LoadAsync(ProbeKernel.Hash, ProbeKernel.Module, CancellationToken.None, kept));
+        using var second = await StartAsync(64);
+        Assert.Null(await LoadAsync(second, ProbeKernel.Module, kept));
         await SumAsync(second);
         Assert.Equal([ProbeKernel.Hash], kept.Written);
 
-        static Task<WorkerProcess> StartAsync() =>
-            WorkerProcess.StartAsync(
-                Isolation.Worker(null, 128 << 20, 64),
-                FakeCoordinator.Patience,
-                CancellationToken.None
-            );
         static async Task SumAsync(WorkerProcess worker)
         {
-            var run = await worker.RunAsync(
-                ProbeKernel.Hash,
-                default,
-                ProbeKernel.Sum(2, 3),
-                10_000,
-                64,
-                CancellationToken.None
-            );
+            var run = await RunAsync(worker, ProbeKernel.Sum(2, 3), 10_000);
             Assert.Equal((WorkFault.None, 5u), (run.Fault, BitConverter.ToUInt32(run.Output.Span)));
         }
     }
@@ -165,27 +129,11 @@ public sealed class WorkerTests
     {
         using var process = Process.Start(Isolation.Worker(null, 128 << 20, 64))!;
         var output = process.StandardOutput.BaseStream;
-        Assert.Equal(FrameType.Ready, (await WorkerFrames.ReadAsync(output, CancellationToken.None))!.Value.Type);
-        await WorkerFrames.WriteAsync(
-            process.StandardInput.BaseStream,
-            FrameType.Load,
-            ProbeKernel.Hash.ToArray(),
-            ProbeKernel.Module,
-            default,
-            CancellationToken.None
-        );
-        Assert.Equal(FrameType.Loaded, (await WorkerFrames.ReadAsync(output, CancellationToken.None))!.Value.Type);
-        var head = new byte[WorkerFrames.RunHead];
-        ProbeKernel.Hash.Write(head.AsSpan(4));
-        BitConverter.TryWriteBytes(head.AsSpan(36), long.MaxValue);
-        await WorkerFrames.WriteAsync(
-            process.StandardInput.BaseStream,
-            FrameType.Run,
-            head,
-            ProbeKernel.Forever,
-            default,
-            CancellationToken.None
-        );
+        Assert.Equal(FrameType.Ready, (await WorkerFrame.ReadAsync(output)).Type);
+        await new WorkerFrame(FrameType.Load, ProbeKernel.Module).WriteAsync(process.StandardInput.BaseStream);
+        Assert.Equal(FrameType.Loaded, (await WorkerFrame.ReadAsync(output)).Type);
+        var task = Assignment(ProbeKernel.Forever, long.MaxValue);
+        await new WorkerFrame(FrameType.Run, task.ToArray()).WriteAsync(process.StandardInput.BaseStream);
         process.StandardInput.Close();
         await process.WaitForExitAsync().WaitAsync(FakeCoordinator.Patience);
         Assert.True(process.HasExited);
@@ -223,9 +171,28 @@ public sealed class WorkerTests
                 RedirectStandardError = true,
             });
         await coordinator.WelcomeAsync();
-        var shown = await helper.View.UntilAsync(snapshot => snapshot.Restarts >= 2);
-        Assert.Equal((0, 1), (shown.Slots.Free, shown.Slots.Starting));
+        var shown = await helper.View.UntilAsync(status => status.Restarts >= 2);
+        Assert.Equal((0, 0), (shown.FreeWorkers, shown.BusyWorkers));
+        Assert.Contains("does not start", shown.Problem, StringComparison.Ordinal);
     }
+
+    private static Task<WorkerProcess> StartAsync(int pages) =>
+        WorkerProcess.StartAsync(Isolation.Worker(null, 128 << 20, pages), FakeCoordinator.Patience, default);
+
+    private static Task<string?> LoadAsync(WorkerProcess worker, byte[] module, ICompiledKernels? cache = null) =>
+        worker.LoadAsync(KernelHash.Of(module), module, cache, FakeCoordinator.Patience, default);
+
+    private static Task<WorkerRun> RunAsync(WorkerProcess worker, byte[] input, ulong fuel) =>
+        worker.RunAsync(Assignment(input, fuel), default, FakeCoordinator.Patience, default);
+
+    private static WorkAssign Assignment(byte[] input, ulong fuel) =>
+        new()
+        {
+            Kernel = ProbeKernel.Hash.ToArray(),
+            Input = input,
+            Fuel = fuel,
+            OutputMax = 64,
+        };
 
     private static bool IsAlive(int id)
     {
@@ -246,8 +213,7 @@ public sealed class WorkerTests
 
         public List<KernelHash> Written { get; } = [];
 
-        public ReadOnlyMemory<byte>? Read(KernelHash kernel) =>
-            _kernels.TryGetValue(kernel, out var compiled) ? compiled : null;
+        public ReadOnlyMemory<byte> Read(KernelHash kernel) => _kernels.GetValueOrDefault(kernel);
 
         public void Write(KernelHash kernel, ReadOnlyMemory<byte> compiled)
         {

@@ -1,7 +1,5 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
 using System.Text;
 using Egregore.Sandbox;
 using Egregore.Wire;
@@ -10,137 +8,100 @@ using Egregore.Work;
 namespace Egregore.Helpers.Worker;
 
 /// <summary>
-/// The process in which untrusted kernels run. It reads frames from its standard input and answers on its standard
-/// output. It opens no file and no socket, and exits when its input ends. <c>egregore lend</c> isolates it, and kills
-/// it when a task takes too long.
+/// The process in which untrusted kernels run. It answers the frames on its standard input, opens no file or socket,
+/// and exits when its input ends. <c>egregore lend</c> isolates it, and kills it when a task takes too long.
 /// </summary>
-internal static class LendWorker
+internal sealed class LendWorker : ICompiledKernels
 {
-    private const int Failed = 1;
     private const int StackBytes = 64 << 20;
-    private const int KernelsMax = 32;
 
-    // What one frame brings waits here for the one before; the helper sends one task at a time.
-    private const int WaitingMax = 64;
+    // The worker has no files, so the helper stores its compiled kernels: they arrive with Load, and leave with Loaded.
+    private ReadOnlyMemory<byte> _cached;
+    private ReadOnlyMemory<byte> _compiled;
 
-    /// <param name="arguments">The pages of 64 KiB that a run's memory may have.</param>
-    private static int Main(string[] arguments)
+    ReadOnlyMemory<byte> ICompiledKernels.Read(KernelHash kernel) => _cached;
+
+    void ICompiledKernels.Write(KernelHash kernel, ReadOnlyMemory<byte> compiled) => _compiled = compiled;
+
+    private static async Task<int> Main(string[] arguments)
     {
-        if (
-            arguments.Length != 1
-            || !int.TryParse(arguments[0], NumberStyles.None, CultureInfo.InvariantCulture, out var pages)
-            || pages is < 1 or > 65_536
-        )
+        if (arguments is not [var text] || !int.TryParse(text, out var pages) || pages is < 1 or > 65_536)
         {
             Console.Error.WriteLine(
-                "error: this program is started by egregore lend, with the pages of memory that a run may have"
+                "error: egregore lend starts this program, with the memory limit of a run in pages"
             );
-            return Failed;
+            return 1;
         }
 
-        using var input = Console.OpenStandardInput();
-        using var output = Console.OpenStandardOutput();
-        using var frames = new BlockingCollection<(FrameType, byte[])>(WaitingMax);
-        var compiled = new HandedKernels();
-        using var sandbox = new KernelSandbox(
-            new SandboxOptions { MemoryPagesMax = pages, KernelsMax = KernelsMax },
-            TimeProvider.System,
-            compiled
-        );
-        // Kernels run on a thread of their own: the end of the input is noticed while one runs, and ends the process
-        // whatever it does.
-        var running = new Thread(() => Serve(sandbox, compiled, frames, output), StackBytes)
-        {
-            IsBackground = true,
-            Name = "kernel",
-        };
-        running.Start();
-        Send(output, FrameType.Ready, [WorkerFrames.Version], default);
+        // Kernels run on a thread of their own, so that the end of the input stops even an endless loop.
+        var requests = new BlockingCollection<WorkerFrame>(boundedCapacity: 1);
+        new Thread(() => new LendWorker().Serve(requests, pages), StackBytes) { IsBackground = true }.Start();
         try
         {
-            while (WorkerFrames.ReadAsync(input, CancellationToken.None).GetAwaiter().GetResult() is { } frame)
-                frames.Add(frame);
+            for (var input = Console.OpenStandardInput(); ; )
+                requests.Add(await WorkerFrame.ReadAsync(input));
         }
-        catch (Exception e) when (e is InvalidDataException or EndOfStreamException or IOException)
+        catch (IOException)
         {
-            return Failed;
+            return 0;
         }
-
-        return 0;
     }
 
-    private static void Serve(
-        KernelSandbox sandbox,
-        HandedKernels compiled,
-        BlockingCollection<(FrameType Type, byte[] Body)> frames,
-        Stream output
-    )
+    private static WorkerFrame Run(KernelSandbox sandbox, WorkerFrame request)
     {
+        WorkAssign.TryRead(request.Body.Span, VerifyLimits.OfSize(WorkerFrame.BytesMax), out var task);
+        var (kernel, outputMax) = (KernelHash.Read(task!.Kernel.Span), (int)Math.Min(int.MaxValue, task.OutputMax));
+        var started = Stopwatch.GetTimestamp();
+        var run = sandbox.Run(kernel, request.Attachment.Span, task.Input.Span, task.Fuel, outputMax);
+        var runUs = (uint)Math.Clamp(Stopwatch.GetElapsedTime(started).TotalMicroseconds, 1, uint.MaxValue);
+        return run.Fault == WorkFault.None
+            ? new(FrameType.Result, new WorkResult { Fuel = run.Fuel, RunUs = runUs }.ToArray(), run.Output)
+            : new(
+                FrameType.Failure,
+                new WorkFailure
+                {
+                    Code = run.Fault,
+                    Fuel = run.Fuel,
+                    Text = run.Text!,
+                }.ToArray()
+            );
+    }
+
+    private void Serve(BlockingCollection<WorkerFrame> requests, int pages)
+    {
+        using var output = Console.OpenStandardOutput();
+        using var sandbox = new KernelSandbox(new() { MemoryPagesMax = pages }, TimeProvider.System, this);
         try
         {
-            foreach (var (type, body) in frames.GetConsumingEnumerable())
+            for (var reply = new WorkerFrame(FrameType.Ready); ; )
             {
-                if (type == FrameType.Load && body.Length >= KernelHash.Size)
-                    Load(sandbox, body, output);
-                else if (type == FrameType.Compiled && body.Length >= KernelHash.Size)
-                    compiled.Take(KernelHash.Read(body.AsSpan(0, KernelHash.Size)), body.AsMemory(KernelHash.Size));
-                else if (type == FrameType.GiveCompiled && body.Length == KernelHash.Size)
-                    Send(output, FrameType.HasCompiled, body, compiled.Give(KernelHash.Read(body)));
-                else if (type == FrameType.Run && body.Length >= WorkerFrames.RunHead)
-                    RunTask(sandbox, body, output);
-                else
-                    Environment.Exit(Failed);
+                reply.WriteAsync(output).GetAwaiter().GetResult();
+                var request = requests.Take();
+                reply = request.Type == FrameType.Load ? Load(sandbox, request) : Run(sandbox, request);
             }
         }
         catch (Exception e) when (e is IOException or OutOfMemoryException)
         {
-            // Nobody reads any more, or the memory that it was given is used up: a new process begins anew.
-            Environment.Exit(Failed);
+            // The helper is gone, or will start a new worker.
+            Environment.Exit(1);
         }
     }
 
-    private static void Load(KernelSandbox sandbox, byte[] body, Stream output)
+    private WorkerFrame Load(KernelSandbox sandbox, WorkerFrame request)
     {
-        var problem = "";
         try
         {
-            sandbox.Load(KernelHash.Read(body.AsSpan(0, KernelHash.Size)), body.AsSpan(KernelHash.Size));
+            _cached = request.Attachment;
+            sandbox.Load(KernelHash.Of(request.Body.Span), request.Body.Span);
+            return new(FrameType.Loaded, Attachment: _compiled);
         }
         catch (KernelRefusedException e)
         {
-            problem = e.Message;
+            return new(FrameType.Loaded, Encoding.UTF8.GetBytes(e.Message));
         }
-
-        Send(output, FrameType.Loaded, body[..KernelHash.Size], Encoding.UTF8.GetBytes(problem));
+        finally
+        {
+            _cached = _compiled = default;
+        }
     }
-
-    private static void RunTask(KernelSandbox sandbox, byte[] body, Stream output)
-    {
-        var sharedLength = BinaryPrimitives.ReadUInt32LittleEndian(body.AsSpan(48));
-        if (sharedLength > (uint)(body.Length - WorkerFrames.RunHead))
-            Environment.Exit(Failed);
-        var shared = body.AsSpan(WorkerFrames.RunHead, (int)sharedLength);
-        var input = body.AsSpan(WorkerFrames.RunHead + (int)sharedLength);
-        var started = Stopwatch.GetTimestamp();
-        var run = sandbox.Run(
-            KernelHash.Read(body.AsSpan(4, KernelHash.Size)),
-            shared,
-            input,
-            BinaryPrimitives.ReadUInt64LittleEndian(body.AsSpan(36)),
-            (int)Math.Min(int.MaxValue, BinaryPrimitives.ReadUInt32LittleEndian(body.AsSpan(44)))
-        );
-        var took = Stopwatch.GetElapsedTime(started).TotalMicroseconds;
-        var text = Encoding.UTF8.GetBytes(run.Text ?? "");
-        var head = new byte[WorkerFrames.RanHead + text.Length];
-        body.AsSpan(0, 4).CopyTo(head);
-        head[4] = (byte)run.Fault;
-        BinaryPrimitives.WriteUInt64LittleEndian(head.AsSpan(5), run.Fuel);
-        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(13), (uint)Math.Clamp(took, 1, uint.MaxValue));
-        BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(17), text.Length);
-        text.CopyTo(head.AsSpan(WorkerFrames.RanHead));
-        Send(output, FrameType.Ran, head, run.Output);
-    }
-
-    private static void Send(Stream output, FrameType type, byte[] head, ReadOnlyMemory<byte> body) =>
-        WorkerFrames.WriteAsync(output, type, head, body, default, CancellationToken.None).GetAwaiter().GetResult();
 }

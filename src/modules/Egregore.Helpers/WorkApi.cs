@@ -58,7 +58,7 @@ internal static class WorkApi
             .WithSummary(
                 "Upload a kernel (application/wasm, not metered): it is checked, metered and named by its hash"
             )
-            .WithMetadata(new RequestSizeLimitAttribute(options.Sandbox.ModuleBytesMax))
+            .WithMetadata(new RequestSizeLimitAttribute(KernelModule.BytesMax))
             .Produces<KernelUploaded>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized);

@@ -192,7 +192,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         );
     }
 
-    /// <summary>A receipt with truth's signature.</summary>
+    /// <summary>A receipt with the server's signature.</summary>
     public WorkReceipt Receipt(ulong lease, WorkVerdict verdict, ulong fuel, long credits, EcdsaP256? signedBy = null)
     {
         var receipt = new WorkReceipt

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Threading.Channels;
 using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
@@ -7,7 +9,7 @@ namespace Egregore.Lend.Tests;
 /// <summary>The command line's helper, run within the test, with real worker processes.</summary>
 internal sealed class Helper : IAsyncDisposable
 {
-    /// <summary>Workers that rest at all have no task waiting for them: what is parked is what is free.</summary>
+    /// <summary>With a share below 1, the helper parks one slot for each free worker, and not two.</summary>
     private const double Barely = 0.99;
 
     private readonly CancellationTokenSource _stop = new();
@@ -18,33 +20,27 @@ internal sealed class Helper : IAsyncDisposable
         FakeCoordinator coordinator,
         int cores = 1,
         double share = Barely,
-        IdleDetection? senses = null,
+        IdleDetection? idle = null,
         Func<ProcessStartInfo>? worker = null
     )
-        : this(coordinator.Url, cores, share, senses, worker) { }
+        : this(coordinator.Url, cores, share, idle, worker) { }
 
     public Helper(
         Uri url,
         int cores = 1,
         double share = Barely,
-        IdleDetection? senses = null,
+        IdleDetection? idle = null,
         Func<ProcessStartInfo>? worker = null
     )
     {
         _http = new HttpClient { BaseAddress = url };
-        var options = new LendOptions
-        {
-            Url = url,
-            Name = "test",
-            Cores = cores,
-            Share = share,
-            Worker = worker ?? (() => Isolation.Worker(null, 256 << 20, 1_024)),
-        };
         Lender = new Lender(
-            options,
             _http,
             Key,
-            senses ?? new IdleDetection("/none", "/none", 1, onBattery: true),
+            new HelperHello { Ticket = "", Name = "test" },
+            new LendOptions { Cores = cores, Share = share },
+            worker ?? (() => Isolation.Worker(null, 256 << 20, 1_024)),
+            idle ?? new IdleDetection("/none", "/none", 1, onBattery: true),
             View
         );
         _running = Lender.RunAsync(_stop.Token);
@@ -77,7 +73,6 @@ internal sealed class Helper : IAsyncDisposable
             // The test looked at it.
         }
 
-        await Lender.DisposeAsync();
         _http.Dispose();
         _stop.Dispose();
         Key.Dispose();
@@ -87,36 +82,31 @@ internal sealed class Helper : IAsyncDisposable
 /// <summary>Keeps what was shown and lets a test wait for it.</summary>
 internal sealed class RecordingView : ILendView
 {
-    private readonly System.Threading.Channels.Channel<LendSnapshot> _shown =
-        System.Threading.Channels.Channel.CreateUnbounded<LendSnapshot>();
+    private readonly Channel<LendStatus> _shown = Channel.CreateUnbounded<LendStatus>();
 
-    public int EveryMs => 100;
+    public int IntervalMs => 100;
 
-    public LendLedger? Ledger { get; private set; }
+    public LendStatus Latest { get; private set; } = new();
 
-    public List<TaskRecord> Receipts { get; } = [];
+    public ConcurrentQueue<TaskEvent> Receipts { get; } = [];
 
-    public void Show(LendSnapshot snapshot, LendLedger ledger)
+    public void Show(LendStatus status) => _shown.Writer.TryWrite(Latest = status with { });
+
+    public void Show(TaskEvent task)
     {
-        Ledger = ledger;
-        _shown.Writer.TryWrite(snapshot);
+        if (task.Type == "receipt")
+            Receipts.Enqueue(task);
     }
 
-    public void Task(TaskRecord record, bool isReceipt)
-    {
-        if (isReceipt)
-            Receipts.Add(record);
-    }
-
-    /// <summary>The next picture that is as wanted.</summary>
-    public async Task<LendSnapshot> UntilAsync(Func<LendSnapshot, bool> wanted)
+    /// <summary>Waits for the next status that matches.</summary>
+    public async Task<LendStatus> UntilAsync(Func<LendStatus, bool> wanted)
     {
         using var limit = new CancellationTokenSource(FakeCoordinator.Patience);
         while (true)
         {
-            var snapshot = await _shown.Reader.ReadAsync(limit.Token);
-            if (wanted(snapshot))
-                return snapshot;
+            var status = await _shown.Reader.ReadAsync(limit.Token);
+            if (wanted(status))
+                return status;
         }
     }
 }

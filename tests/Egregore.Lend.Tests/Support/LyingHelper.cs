@@ -17,8 +17,6 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     private const int PriorityOfProcess = 0,
         Nice = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
-
     private readonly LendSocket _socket;
     private readonly HttpClient _http;
     private readonly Queue<(Kind Kind, byte[] Payload)> _read = new();
@@ -57,20 +55,15 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     {
         key ??= EcdsaP256.Create();
         var http = new HttpClient { BaseAddress = url };
-        var (socket, ticket) = await LendSocket.OpenAsync(url, http, key, CancellationToken.None);
-        var helper = new LyingHelper(socket, http, key);
-        helper.Send(
-            Kind.HelperHello,
-            new HelperHello
-            {
-                Ticket = ticket,
-                Protocol = 1,
-                Name = name,
-                Tier = tier,
-                ApiKey = apiKey,
-                Slots = slots,
-            }
-        );
+        var hello = new HelperHello
+        {
+            Ticket = "",
+            Name = name,
+            Tier = tier,
+            ApiKey = apiKey,
+            Slots = slots,
+        };
+        var helper = new LyingHelper(await LendSocket.OpenAsync(http, key, hello, CancellationToken.None), http, key);
         var (kind, payload) = await helper.NextAsync(kind => kind is Kind.HelperWelcome or Kind.Refusal);
         if (kind == Kind.Refusal)
         {
@@ -276,14 +269,8 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     /// <summary>The next message; receipts and standings are noted on the way.</summary>
     private async Task<(Kind Kind, byte[] Payload)> ReadAsync()
     {
-        using var limit = new CancellationTokenSource(Patience);
         while (_batch.Count == 0)
-        {
-            LendSocket.Read(await _socket.Received.ReadAsync(limit.Token), (kind, payload) =>
-                _batch.Enqueue((kind, payload))
-            );
-        }
-
+            (await _socket.ReceiveAsync()).ForEach(_batch.Enqueue);
         var message = _batch.Dequeue();
         if (message.Kind == Kind.WorkReceipt)
             Receipts.Add(LendSocket.Parse<WorkReceipt>(message.Payload));

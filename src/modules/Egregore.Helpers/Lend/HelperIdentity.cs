@@ -4,17 +4,15 @@ using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>
-/// The helper's key pair, kept in a file that only its owner can read, so that trust grows over restarts.
-/// </summary>
+/// <summary>Stores the helper's key in a private file, so that its trust survives restarts.</summary>
 internal static class HelperIdentity
 {
     private const int FileBytesMax = 16 * 1024;
     private const string Label = "PRIVATE KEY";
 
     /// <summary>
-    /// Reads the key of a file (PKCS#8 in PEM), or makes one and writes it with mode 0600. Without a path: a key for
-    /// this run alone.
+    /// Reads a key (PKCS#8 in PEM), or creates the file with mode 0600. Without a path, it returns a key for this run
+    /// only.
     /// </summary>
     /// <exception cref="EgregoreEnvironmentException">The file cannot be read or written, holds no key, or others may
     /// read it.</exception>
@@ -24,7 +22,7 @@ internal static class HelperIdentity
             return EcdsaP256.Create();
         try
         {
-            return File.Exists(path) ? Read(path) : Make(path);
+            return File.Exists(path) ? Read(path) : Create(path);
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
@@ -35,19 +33,10 @@ internal static class HelperIdentity
 
     private static EcdsaP256 Read(string path)
     {
-        if (
-            !OperatingSystem.IsWindows()
-            && (
-                File.GetUnixFileMode(path)
-                & (UnixFileMode.GroupRead | UnixFileMode.OtherRead | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)
-            ) != 0
-        )
-        {
-            throw new EgregoreEnvironmentException(
-                $"--identity {path}: others may read or write this key; chmod 600 it"
-            );
-        }
-
+        const UnixFileMode Others =
+            UnixFileMode.GroupRead | UnixFileMode.OtherRead | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Others) != 0)
+            throw new EgregoreEnvironmentException($"--identity {path}: other users can access it; run chmod 600");
         if (new FileInfo(path).Length > FileBytesMax)
             throw new EgregoreEnvironmentException($"--identity {path}: too large for a key");
         var text = File.ReadAllText(path);
@@ -57,7 +46,7 @@ internal static class HelperIdentity
         return EcdsaP256.FromPrivateKey(Convert.FromBase64String(text[fields.Base64Data]));
     }
 
-    private static EcdsaP256 Make(string path)
+    private static EcdsaP256 Create(string path)
     {
         var key = EcdsaP256.Create();
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };

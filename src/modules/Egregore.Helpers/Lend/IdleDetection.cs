@@ -3,39 +3,38 @@ using System.Globalization;
 namespace Egregore.Helpers.Lend;
 
 /// <summary>
-/// Whether the machine is wanted for something else: how busy other programs keep its processors, and whether it runs
-/// on its battery. Both from files of Linux; where they are missing nothing is held against lending.
+/// Detects whether the machine is needed for something else: other programs load its processors, or it runs on its
+/// battery. It reads Linux's files, and never pauses where they are missing.
 /// </summary>
-/// <param name="proc">/proc, or a copy for a test.</param>
-/// <param name="power">/sys/class/power_supply, or a copy for a test.</param>
-/// <param name="busyShareMax">Others may use this share of the processors, 0 to 1; 1 and above: it is not looked
-/// at.</param>
-/// <param name="onBattery">Whether to go on without mains.</param>
+/// <param name="proc">The folder /proc.</param>
+/// <param name="power">The folder /sys/class/power_supply.</param>
+/// <param name="busyShareMax">The share of the processors that other programs may use; 1 turns the check off.</param>
+/// <param name="onBattery">Whether to keep working on battery power.</param>
 internal sealed class IdleDetection(string proc, string power, double busyShareMax, bool onBattery)
 {
-    // Once paused it goes on only when others use clearly less, so that it does not flap.
-    private const double GoOnShare = 0.7;
+    // Hysteresis: a pause ends only when the load is below this share of the limit.
+    private const double ResumeShare = 0.7;
 
     private const int SuppliesMax = 32;
     private (long Busy, long Total, long Own)? _before;
-    private bool _loaded;
+    private bool _isLoaded;
 
-    /// <summary>How busy others keep the processors, 0 to 1, by the last two looks; null: not known yet.</summary>
+    /// <summary>The other programs' share of the processors between the last two calls; null if unknown.</summary>
     public double? OthersShare { get; private set; }
 
-    /// <summary>Looks; call it every second or so. Null: go on; otherwise why not, for people.</summary>
-    /// <param name="ownTicks">Clock ticks of processor time that this program and its workers have used.</param>
-    public string? Look(long ownTicks)
+    /// <summary>Returns why the helper should pause, or null. Call it about once a second.</summary>
+    /// <param name="ownTicks">The processor time of this program and its workers so far, in clock ticks.</param>
+    public string? PauseReason(long ownTicks)
     {
         if (!onBattery && Discharging() is { } supply)
-            return $"on battery ({supply}); it goes on when it is plugged in";
+            return $"on battery power ({supply})";
         if (busyShareMax >= 1)
             return null;
         Measure(ownTicks);
-        if (OthersShare is not { } share)
-            return null;
-        _loaded = share > (_loaded ? busyShareMax * GoOnShare : busyShareMax);
-        return _loaded ? $"other programs use {share:P0} of the processors, more than {busyShareMax:P0}" : null;
+        _isLoaded = OthersShare > busyShareMax * (_isLoaded ? ResumeShare : 1);
+        return _isLoaded
+            ? $"other programs use {OthersShare:P0} of the processors; the limit is {busyShareMax:P0}"
+            : null;
     }
 
     private void Measure(long ownTicks)
@@ -56,11 +55,8 @@ internal sealed class IdleDetection(string proc, string power, double busyShareM
             var now = (Busy: total - fields[3] - fields[4], Total: total, Own: ownTicks);
             if (_before is { } before && now.Total > before.Total)
             {
-                OthersShare = Math.Clamp(
-                    (now.Busy - before.Busy - Math.Max(0, now.Own - before.Own)) / (double)(now.Total - before.Total),
-                    0,
-                    1
-                );
+                double others = now.Busy - before.Busy - Math.Max(0, now.Own - before.Own);
+                OthersShare = Math.Clamp(others / (now.Total - before.Total), 0, 1);
             }
 
             _before = now;
@@ -89,7 +85,7 @@ internal sealed class IdleDetection(string proc, string power, double busyShareM
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Not Linux, or nothing to see.
+            // This system does not report its power supplies.
         }
 
         return null;

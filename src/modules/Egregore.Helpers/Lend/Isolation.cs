@@ -6,33 +6,25 @@ using Egregore.Helpers.Worker;
 namespace Egregore.Helpers.Lend;
 
 /// <summary>
-/// How a worker's process is started: under bubblewrap where it is there, in namespaces of its own with no network, no
-/// home, and read-only views of the .NET runtime, this program and the system's libraries alone. Without bubblewrap it
-/// is an ordinary process, and WebAssembly is the only wall.
+/// Builds the command that starts a worker. Under bubblewrap, it has namespaces of its own, no network and no home
+/// folder, and can read only the .NET runtime, this program and the system's libraries. Without bubblewrap, it is an
+/// ordinary process, and only WebAssembly isolates a task.
 /// </summary>
 internal static class Isolation
 {
-    /// <summary>The nice value of a worker.</summary>
-    private const int Nice = 10;
+    private static readonly string[] Libraries = ["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache"];
 
-    private const string Bubblewrap = "bwrap";
-
-    /// <summary>Where bubblewrap is, or null.</summary>
-    public static string? FindBubblewrap() => Find(Bubblewrap);
+    /// <summary>The path of bubblewrap, or null.</summary>
+    public static string? FindBubblewrap() => Find("bwrap");
 
     /// <summary>The worker, which lies beside this assembly.</summary>
-    /// <param name="bubblewrap">Where bubblewrap is; null: plainly.</param>
-    /// <param name="memoryBytes">What the worker's heap may take.</param>
-    /// <param name="pagesMax">Pages of 64 KiB that a run's memory may have.</param>
+    /// <param name="bubblewrap">The path of bubblewrap; null for an ordinary process.</param>
+    /// <param name="memoryBytes">The limit of the worker's heap.</param>
+    /// <param name="pagesMax">The memory limit of a run, in pages of 64 KiB.</param>
     public static ProcessStartInfo Worker(string? bubblewrap, long memoryBytes, int pagesMax) =>
-        Program(
-            bubblewrap,
-            typeof(LendWorker).Assembly.Location,
-            memoryBytes,
-            pagesMax.ToString(CultureInfo.InvariantCulture)
-        );
+        Program(bubblewrap, typeof(WorkerFrame).Assembly.Location, memoryBytes, $"{pagesMax}");
 
-    /// <summary>A .NET program, confined as a worker is.</summary>
+    /// <summary>A .NET program, isolated as a worker is.</summary>
     public static ProcessStartInfo Program(
         string? bubblewrap,
         string assembly,
@@ -50,9 +42,9 @@ internal static class Isolation
         };
         var command = new List<string>();
         if (Find("nice") is { } nice)
-            command.AddRange([nice, "-n", Nice.ToString(CultureInfo.InvariantCulture)]);
+            command.AddRange([nice, "-n", "10"]);
         if (bubblewrap is not null)
-            command.AddRange([bubblewrap, .. Walls(root, Path.GetDirectoryName(assembly)!), "--"]);
+            command.AddRange([bubblewrap, .. BubblewrapArguments(root, Path.GetDirectoryName(assembly)!), "--"]);
         command.AddRange([
             Path.Combine(root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"),
             assembly,
@@ -61,7 +53,7 @@ internal static class Isolation
         start.FileName = command[0];
         foreach (var argument in command.Skip(1))
             start.ArgumentList.Add(argument);
-        // Nothing of the helper's environment goes in: an API key may be there.
+        // The helper's environment may contain an API key.
         start.Environment.Clear();
         start.Environment["DOTNET_GCHeapHardLimit"] = memoryBytes.ToString("x", CultureInfo.InvariantCulture);
         start.Environment["DOTNET_gcServer"] = "0";
@@ -71,52 +63,15 @@ internal static class Isolation
         return start;
     }
 
-    // --new-session: no typing into the terminal. --die-with-parent: none is left behind, however the helper ends.
-    private static string[] Walls(string runtime, string program) =>
+    // --new-session stops input being injected into the terminal. The empty mounts come before the read-only ones,
+    // because the program may lie below /tmp.
+    private static string[] BubblewrapArguments(string runtime, string program) =>
         [
-            "--unshare-all",
-            "--die-with-parent",
-            "--new-session",
-            "--cap-drop",
-            "ALL",
-            "--uid",
-            "65534",
-            "--gid",
-            "65534",
-            "--hostname",
-            "worker",
-            // First what is empty, then what is let in: the program may lie below one of these.
-            "--proc",
-            "/proc",
-            "--dev",
-            "/dev",
-            "--tmpfs",
-            "/tmp",
-            "--ro-bind-try",
-            "/lib",
-            "/lib",
-            "--ro-bind-try",
-            "/lib64",
-            "/lib64",
-            "--ro-bind-try",
-            "/usr/lib",
-            "/usr/lib",
-            "--ro-bind-try",
-            "/usr/lib64",
-            "/usr/lib64",
-            "--ro-bind-try",
-            "/etc/ld.so.cache",
-            "/etc/ld.so.cache",
-            "--ro-bind",
-            runtime,
-            runtime,
-            "--ro-bind",
-            program,
-            program,
-            "--remount-ro",
-            "/",
-            "--chdir",
-            "/",
+            .. "--unshare-all --die-with-parent --new-session --cap-drop ALL --uid 65534 --gid 65534".Split(' '),
+            .. "--hostname worker --proc /proc --dev /dev --tmpfs /tmp".Split(' '),
+            .. Libraries.SelectMany(path => new[] { "--ro-bind-try", path, path }),
+            .. new[] { runtime, program }.SelectMany(path => new[] { "--ro-bind", path, path }),
+            .. "--remount-ro / --chdir /".Split(' '),
         ];
 
     private static string? Find(string name)

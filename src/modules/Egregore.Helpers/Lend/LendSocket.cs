@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Threading.Channels;
 using Egregore.Client;
@@ -6,213 +5,151 @@ using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>
-/// One connection to <c>/work</c>: envelopes in and out. What comes waits in a bounded queue, so that a server that
-/// sends faster than the helper reads is slowed down by TCP; what goes out waits in one too, and a connection that is
-/// slower than that is over.
-/// </summary>
+/// <summary>One connection to <c>/work</c>. It is closed if the server is silent, or reads too slowly.</summary>
 internal sealed class LendSocket : IAsyncDisposable
 {
     private const int MessageBytesMax = 32 << 20;
-    private const int ReceivedMax = 256;
-    private const int WaitingMax = 1024;
+    private const int OutboxMax = 1024;
     private const int SilenceMs = 20_000;
     private static readonly VerifyLimits Limits = VerifyLimits.OfSize(MessageBytesMax);
 
     private readonly ClientWebSocket _socket;
-    private readonly Channel<byte[]> _received = Channel.CreateBounded<byte[]>(
-        new BoundedChannelOptions(ReceivedMax) { SingleReader = true, SingleWriter = true }
-    );
-    private readonly Channel<byte[]> _waiting = Channel.CreateBounded<byte[]>(
-        new BoundedChannelOptions(WaitingMax) { SingleReader = true }
-    );
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _receiving;
+    private readonly Channel<byte[]> _outbox = Channel.CreateBounded<byte[]>(OutboxMax);
+    private readonly CancellationTokenSource _abort = new();
     private readonly Task _sending;
+    private byte[] _buffer = new byte[64 * 1024];
     private uint _sequence;
 
     private LendSocket(ClientWebSocket socket)
     {
         _socket = socket;
-        _receiving = ReceiveAsync();
-        _sending = SendAsync();
+        _sending = SendAllAsync();
     }
 
-    /// <summary>The envelopes of each message; ends with the connection.</summary>
-    public ChannelReader<byte[]> Received => _received.Reader;
-
-    /// <summary>Why the connection ended, for people.</summary>
-    public string Closed { get; private set; } = "the connection was lost";
-
-    /// <summary>Logs in and opens the connection.</summary>
-    /// <returns>The connection, and the ticket for its hello.</returns>
-    /// <exception cref="HttpRequestException">The server is not there, or refused.</exception>
-    /// <exception cref="WebSocketException">The server is not there, or refused.</exception>
-    public static async Task<(LendSocket Socket, string Ticket)> OpenAsync(
-        Uri url,
+    /// <summary>Logs in at the client's base address, connects, and sends the hello with the login's ticket.</summary>
+    /// <exception cref="HttpRequestException">The login has failed.</exception>
+    /// <exception cref="WebSocketException">The connection has failed.</exception>
+    public static async Task<LendSocket> OpenAsync(
         HttpClient http,
         EcdsaP256 key,
+        HelperHello hello,
         CancellationToken cancel
     )
     {
         var ticket = await new TruthLogin(http).TicketAsync(key, cancel);
-        var socket = new ClientWebSocket();
-        try
-        {
-            socket.Options.KeepAliveInterval = TimeSpan.Zero;
-            var address = new UriBuilder(url)
-            {
-                Scheme = url.Scheme == "https" ? "wss" : "ws",
-                Path = url.AbsolutePath.TrimEnd('/') + "/work",
-            };
-            // The handshake has the deadline of any other request.
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            deadline.CancelAfter(http.Timeout);
-            await socket.ConnectAsync(address.Uri, deadline.Token);
-            return (new LendSocket(socket), ticket);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        var address = new UriBuilder(http.BaseAddress!) { Scheme = http.BaseAddress!.Scheme == "https" ? "wss" : "ws" };
+        address.Path = address.Path.TrimEnd('/') + "/work";
+        var socket = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(http.Timeout);
+        // A failed attempt disposes of the socket.
+        await socket.ConnectAsync(address.Uri, timeout.Token);
+        var opened = new LendSocket(socket);
+        opened.Send(Kind.HelperHello, hello with { Ticket = ticket, Protocol = 1 });
+        return opened;
     }
 
-    /// <summary>
-    /// Sends one message; false where too much waits already, and then the connection is of no use any more.
-    /// </summary>
+    /// <exception cref="InvalidDataException">The payload is malformed.</exception>
+    public static T Parse<T>(byte[] payload)
+        where T : class, IFlatTable<T>
+    {
+        Require(T.TryRead(payload, Limits, out var value));
+        return value!;
+    }
+
+    /// <summary>Queues a message. If the queue is full, it aborts the connection and returns false.</summary>
     public bool Send<T>(Kind kind, T message)
         where T : class, IFlatTable<T>
     {
         var payload = message.ToArray();
         var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
-        var length = EnvelopeCodec.Write(envelope, kind, ++_sequence, payload);
-        return _waiting.Writer.TryWrite(envelope[..length]);
+        if (_outbox.Writer.TryWrite(envelope[..EnvelopeCodec.Write(envelope, kind, ++_sequence, payload)]))
+            return true;
+        _abort.Cancel();
+        return false;
     }
 
-    /// <summary>Takes a message apart.</summary>
-    /// <exception cref="InvalidDataException">It is none.</exception>
-    public static void Read(ReadOnlySpan<byte> message, Action<Kind, byte[]> take)
+    /// <summary>Returns the next message, or the messages of the next batch.</summary>
+    /// <exception cref="IOException">The server has closed the connection, is silent, or is too slow.</exception>
+    /// <exception cref="WebSocketException">The connection is lost.</exception>
+    /// <exception cref="InvalidDataException">The message is malformed or too large.</exception>
+    public async Task<List<(Kind Kind, byte[] Payload)>> ReceiveAsync()
     {
-        if (EnvelopeCodec.TryRead(message, Limits, out var envelope) is var error and not VerifyError.None)
-            throw new InvalidDataException(error.ToString());
-        if (envelope.Header.Kind != Kind.Batch)
-        {
-            take(envelope.Header.Kind, envelope.Payload.ToArray());
-            return;
-        }
-
-        var batch = new BatchReader(envelope.Payload);
-        while (batch.TryNext(out var bytes))
-        {
-            if (EnvelopeCodec.TryRead(bytes, Limits, out var inner) is var wrong and not VerifyError.None)
-                throw new InvalidDataException(wrong.ToString());
-            if (inner.Header.Kind == Kind.Batch)
-                throw new InvalidDataException("a batch in a batch");
-            take(inner.Header.Kind, inner.Payload.ToArray());
-        }
-
-        if (batch.Error != VerifyError.None)
-            throw new InvalidDataException(batch.Error.ToString());
-    }
-
-    /// <summary>Reads a table of a message.</summary>
-    /// <exception cref="InvalidDataException">It is none.</exception>
-    public static T Parse<T>(byte[] payload)
-        where T : class, IFlatTable<T> =>
-        T.TryRead(payload, Limits, out var value) is var error and not VerifyError.None
-            ? throw new InvalidDataException($"{typeof(T).Name}: {error}")
-            : value!;
-
-    /// <summary>Sends what waits and closes; after half a second at most.</summary>
-    public async Task CloseAsync()
-    {
-        _waiting.Writer.TryComplete();
-        using var limit = new CancellationTokenSource(500);
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(_abort.Token);
+        silence.CancelAfter(SilenceMs);
         try
         {
-            await _sending.WaitAsync(limit.Token);
-            await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit.Token);
-            // Until the server answers, cutting the connection could lose what it has not read yet.
-            await _receiving.WaitAsync(limit.Token);
+            for (var length = 0; length < MessageBytesMax; )
+            {
+                if (length == _buffer.Length)
+                    Array.Resize(ref _buffer, 2 * length);
+                var part = await _socket.ReceiveAsync(_buffer.AsMemory(length), silence.Token);
+                length += part.Count;
+                if (part.MessageType == WebSocketMessageType.Close)
+                    throw new IOException(
+                        $"the server has closed the connection. {_socket.CloseStatusDescription}".Trim()
+                    );
+                if (part.EndOfMessage)
+                    return Unpack(_buffer.AsSpan(0, length));
+            }
         }
-        catch (Exception e) when (e is WebSocketException or OperationCanceledException or IOException)
+        catch (OperationCanceledException e)
         {
-            // It is over either way.
+            throw new IOException(
+                _abort.IsCancellationRequested ? "the connection is too slow" : "the server is silent",
+                e
+            );
         }
+
+        throw new InvalidDataException($"a message has more than {MessageBytesMax >> 20} MiB");
     }
+
+    /// <summary>Sends the queued messages, and then a close frame.</summary>
+    public void Close() => _outbox.Writer.TryComplete();
 
     public async ValueTask DisposeAsync()
     {
-        // This also aborts the socket. To abort it here would take it from a message that is about to be sent.
-        await _stop.CancelAsync();
-        _waiting.Writer.TryComplete();
+        await _abort.CancelAsync();
         await _sending;
-        await _receiving;
         _socket.Dispose();
-        _stop.Dispose();
+        _abort.Dispose();
     }
 
-    private async Task SendAsync()
+    private static void Require(VerifyError error)
+    {
+        if (error != VerifyError.None)
+            throw new InvalidDataException(error.ToString());
+    }
+
+    private static List<(Kind, byte[])> Unpack(ReadOnlySpan<byte> message)
+    {
+        Require(EnvelopeCodec.TryRead(message, Limits, out var envelope));
+        if (envelope.Header.Kind != Kind.Batch)
+            return [(envelope.Header.Kind, envelope.Payload.ToArray())];
+        List<(Kind, byte[])> messages = [];
+        var batch = new BatchReader(envelope.Payload);
+        while (batch.TryNext(out var bytes))
+        {
+            Require(EnvelopeCodec.TryRead(bytes, Limits, out var inner));
+            messages.Add((inner.Header.Kind, inner.Payload.ToArray()));
+        }
+
+        Require(batch.Error);
+        return messages;
+    }
+
+    private async Task SendAllAsync()
     {
         try
         {
-            await foreach (var message in _waiting.Reader.ReadAllAsync(_stop.Token))
-                await _socket.SendAsync(message, WebSocketMessageType.Binary, true, _stop.Token);
+            await foreach (var message in _outbox.Reader.ReadAllAsync(_abort.Token))
+                await _socket.SendAsync(message, WebSocketMessageType.Binary, endOfMessage: true, _abort.Token);
+            await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, _abort.Token);
         }
         catch (Exception e)
-            when (e is WebSocketException or OperationCanceledException or IOException or SocketException)
+            when (e is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // The reading side says that it is over.
+            // ReceiveAsync reports the end of the connection.
         }
-    }
-
-    private async Task ReceiveAsync()
-    {
-        var buffer = new byte[64 * 1024];
-        try
-        {
-            while (true)
-            {
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-                limit.CancelAfter(SilenceMs);
-                var length = 0;
-                ValueWebSocketReceiveResult result;
-                do
-                {
-                    if (length == buffer.Length)
-                        Array.Resize(ref buffer, Math.Min(MessageBytesMax, 2 * length));
-                    result = await _socket.ReceiveAsync(buffer.AsMemory(length), limit.Token);
-                    length += result.Count;
-                } while (!result.EndOfMessage && length < MessageBytesMax);
-
-                if (result.MessageType == WebSocketMessageType.Close)
-                {
-                    Closed = "the server closed the connection";
-                    if (_socket.CloseStatusDescription is { Length: > 0 } text)
-                        Closed += $": {LendLedger.Clean(text)}";
-                    break;
-                }
-
-                if (!result.EndOfMessage)
-                {
-                    Closed = $"the server sent a message of more than {MessageBytesMax >> 20} MiB";
-                    break;
-                }
-
-                await _received.Writer.WriteAsync(buffer.AsSpan(0, length).ToArray(), _stop.Token);
-            }
-        }
-        catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
-        {
-            Closed = "the server fell silent";
-        }
-        catch (Exception e)
-            when (e is WebSocketException or OperationCanceledException or IOException or SocketException)
-        {
-            // Closed says it.
-        }
-
-        _received.Writer.TryComplete();
     }
 }

@@ -7,389 +7,287 @@ using Egregore.Work;
 namespace Egregore.Helpers.Lend;
 
 /// <summary>
-/// The helper: maintains a connection, checks whether this machine is idle, and dispatches the server's messages to
-/// their handlers. One loop owns all state; sockets, workers and the clock post events to its queue.
+/// The native helper. It runs three kinds of loops: the connection to the server, a timer, and a
+/// <see cref="WorkerSlot"/> for each core. They meet in the <see cref="LeaseTable"/>. All of them run on one exclusive
+/// scheduler, so they interleave only at an <c>await</c>, and need no locks.
 /// </summary>
-internal sealed class Lender : IAsyncDisposable
+internal sealed class Lender
 {
-    private const ushort Protocol = 1;
-    private const int SharedMax = 48;
-    private const long SharedBytesMax = 64 << 20;
     private const int TickMs = 100;
-    private const int LookEveryMs = 1_000;
-    private const int PingEveryMs = 5_000;
-    private const int ExpectedMax = 8;
-    private const int WelcomeMs = 10_000;
+    private const int IdleCheckTicks = 10;
+    private const int PingTicks = 50;
     private const int RetryMsMin = 1_000;
     private const int RetryMsMax = 30_000;
-
-    // After a refusal that another attempt will hardly change.
     private const int RefusedRetryMs = 60_000;
 
-    // How long a task that runs may go on when the helper leaves. With the socket's close it fits into the two seconds
-    // that a command has after Ctrl+C.
-    private const int LeaveMs = 1_000;
+    // The state stays Computing for this long after a task, so that it does not flicker.
+    private const int ComputingMs = 2_500;
 
-    private readonly LendOptions _options;
+    // The time for running tasks and for the close handshake. A command has two seconds after Ctrl+C.
+    private const int LeaveMs = 1_000;
+    private const int CloseMs = 500;
+
     private readonly HttpClient _http;
     private readonly EcdsaP256 _key;
-    private readonly IdleDetection _senses;
+    private readonly HelperHello _hello;
+    private readonly IdleDetection _idle;
     private readonly ILendView _view;
+    private readonly LendStatus _status = new();
     private readonly KernelStore _kernels;
-    private readonly EventLoop _loop = new();
-    private readonly ServerLine _line = new();
-    private readonly LendLedger _ledger = new();
-    private readonly List<WorkerSlot> _slots = [];
-    private readonly FreeSlots _parking;
-    private readonly LendDispatcher _desk;
-    private readonly LendStatus _status;
+    private readonly LeaseTable _leases;
+    private readonly WorkerSlot[] _slots;
+    private (LendSocket Socket, HelperWelcome Welcome)? _session;
+    private (long UntilMs, string Reason) _ban = (0, "");
+    private long _assignedMs = long.MinValue;
     private int _failures;
-    private uint _pings;
-    private long _pingAtMs;
-    private long _lookAtMs;
 
-    public Lender(LendOptions options, HttpClient http, EcdsaP256 key, IdleDetection senses, ILendView view)
+    /// <param name="http">Its base address is the server's.</param>
+    /// <param name="key">The helper's identity.</param>
+    /// <param name="hello">Has the helper's name, tier and API key.</param>
+    /// <param name="options">How much to lend.</param>
+    /// <param name="worker">Returns the command that starts a worker.</param>
+    /// <param name="idle">Decides when to pause.</param>
+    /// <param name="view">Shows the progress.</param>
+    public Lender(
+        HttpClient http,
+        EcdsaP256 key,
+        HelperHello hello,
+        LendOptions options,
+        Func<ProcessStartInfo> worker,
+        IdleDetection idle,
+        ILendView view
+    )
     {
-        _options = options;
-        _http = http;
-        _key = key;
-        _senses = senses;
-        _view = view;
+        (_http, _key, _idle, _view) = (http, key, idle, view);
+        _hello = hello with { Slots = (byte)options.Cores };
         _kernels = new KernelStore(http);
-        var blocks = new BlockCache(SharedMax, SharedBytesMax);
-        _parking = new FreeSlots(_line, _kernels, blocks);
-        _desk = new LendDispatcher(_slots, options.Share < 1, blocks, _parking, _line, _ledger, view);
-        _status = new LendStatus(view, _ledger, _desk, _slots, options.Pay);
-        for (var i = 0; i < options.Cores; i++)
-        {
-            _slots.Add(
-                new WorkerSlot(
-                    options.Worker,
-                    _kernels,
-                    options.Share,
-                    options.WorkerBytes,
-                    () => Environment.TickCount64,
-                    (item, run) => _loop.Put(() => _desk.Ended(item, run)),
-                    problem => _loop.Put(() => Changed(problem))
-                )
-            );
-        }
+        _leases = new LeaseTable(options, _kernels, _status, view);
+        _slots =
+        [
+            .. Enumerable
+                .Range(0, options.Cores)
+                .Select(_ => new WorkerSlot(worker, options, _kernels, _leases, _status)),
+        ];
     }
 
-    /// <summary>The workers' process ids, for monitoring.</summary>
-    public IEnumerable<int> ProcessIds => _slots.Select(slot => slot.ProcessId).Where(id => id != 0);
+    /// <summary>Adds an estimate of earnings and electricity to the status.</summary>
+    public PayWatch? Pay { get; init; }
 
-    /// <summary>
-    /// Lends until it is cancelled, then leaves: parked slots are taken back, what runs is finished or declined.
-    /// </summary>
-    /// <exception cref="EgregoreEnvironmentException">The server refuses this helper for good: another version, or an
-    /// API key that it does not take.</exception>
-    public async Task RunAsync(CancellationToken cancel)
+    /// <summary>The workers' process ids.</summary>
+    public IEnumerable<int> ProcessIds => _slots.Select(slot => slot.ProcessId).OfType<int>();
+
+    /// <summary>Lends until it is cancelled. Then it finishes or declines its tasks, and stops the workers.</summary>
+    /// <exception cref="EgregoreEnvironmentException">The protocol version or the API key is refused.</exception>
+    public Task RunAsync(CancellationToken cancel)
     {
-        // The clock goes on while the helper takes its leave.
+        var factory = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+        return factory.StartNew(() => RunLoopsAsync(cancel), CancellationToken.None).Unwrap();
+    }
+
+    private static bool? IsSigned(WorkReceipt receipt, HelperWelcome welcome)
+    {
+        if (receipt.Signature.IsEmpty)
+            return null;
+        if (receipt.Kernel.Length != KernelHash.Size || welcome.Peer is not { } owner)
+            return false;
+        Span<byte> bytes = stackalloc byte[ReceiptBytes.Size];
+        var kernel = KernelHash.Read(receipt.Kernel.Span);
+        var signed = new Receipt(receipt.Lease, kernel, receipt.Verdict, receipt.Fuel, receipt.Credits, null);
+        ReceiptBytes.Write(bytes, owner, signed, receipt.Time);
+        return EcdsaP256.Verify(welcome.PublicKey.Span, bytes, receipt.Signature.Span);
+    }
+
+    private async Task RunLoopsAsync(CancellationToken cancel)
+    {
+        // The timer and the workers keep running while the connection ends. The first loop that ends stops the others.
         using var stop = new CancellationTokenSource();
-        var ticking = _loop.TickAsync(Tick, TickMs, stop.Token);
-        var asking = _options.Pay?.RunAsync(_http, _key, stop.Token) ?? Task.CompletedTask;
-        try
-        {
-            while (true)
-            {
-                var wait = await ConnectAndServeAsync(cancel);
-                _status.Show(force: true);
-                await WaitAsync(wait, cancel);
-            }
-        }
-        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
-        {
-            await LeaveAsync();
-            _status.Show(force: true);
-        }
-        finally
-        {
-            await stop.CancelAsync();
-            await Task.WhenAll(ticking, asking);
-        }
+        using var leave = CancellationTokenSource.CreateLinkedTokenSource(cancel, stop.Token);
+        var asking = Pay?.RunAsync(_http, _key, stop.Token) ?? Task.CompletedTask;
+        Task[] loops =
+        [
+            ConnectAsync(leave.Token),
+            TickAsync(stop.Token),
+            .. _slots.Select(slot => slot.RunAsync(stop.Token)),
+        ];
+        var first = await Task.WhenAny(loops);
+        await stop.CancelAsync();
+        await Task.WhenAny(Task.WhenAll([asking, .. loops]));
+        _view.Show(_status);
+        if (!first.IsCanceled)
+            await first;
     }
 
-    public async ValueTask DisposeAsync()
+    private async Task ConnectAsync(CancellationToken cancel)
     {
-        await _line.DisposeAsync();
-        foreach (var slot in _slots)
-            await slot.DisposeAsync();
-    }
-
-    /// <summary>One connection, from login to its end; gives how long to wait before the next.</summary>
-    private async Task<int> ConnectAndServeAsync(CancellationToken cancel)
-    {
-        _status.Become("connecting");
-        try
-        {
-            var (socket, ticket) = await LendSocket.OpenAsync(_options.Url, _http, _key, cancel);
-            await using (socket)
-            {
-                _line.Open(socket);
-                try
-                {
-                    var hello = new HelperHello
-                    {
-                        Ticket = ticket,
-                        Protocol = Protocol,
-                        Name = _options.Name,
-                        Tier = _options.Tier,
-                        ApiKey = _options.ApiKey ?? "",
-                        Slots = (byte)_options.Cores,
-                    };
-                    socket.Send(Kind.HelperHello, hello);
-                    await ServeAsync(socket, cancel);
-                }
-                catch (OperationCanceledException) when (cancel.IsCancellationRequested)
-                {
-                    // The connection is still good: the helper takes its leave over it.
-                    await LeaveAsync();
-                    throw;
-                }
-                finally
-                {
-                    Disconnected();
-                }
-
-                _status.Become("away", socket.Closed);
-            }
-        }
-        catch (RefusedException e) when (e.Final)
-        {
-            throw new EgregoreEnvironmentException($"{_options.Url}: {e.Message}", e);
-        }
-        catch (RefusedException e)
-        {
-            _status.Become("refused", e.Message);
-            return RefusedRetryMs;
-        }
-        catch (InvalidDataException e)
-        {
-            _status.Become("away", $"the server sent what this program cannot read: {e.Message}");
-        }
-        catch (Exception e)
-            when (e is HttpRequestException or WebSocketException or IOException
-                || (e is OperationCanceledException && !cancel.IsCancellationRequested)
-            )
-        {
-            _status.Become(
-                "away",
-                e is OperationCanceledException ? "the server does not answer" : LendLedger.Clean(e.Message)
-            );
-        }
-
-        return (int)(
-            Math.Min(RetryMsMax, RetryMsMin << Math.Min(10, _failures++))
-            * (0.75 + (RandomNumberGenerator.GetInt32(500) / 1000.0))
-        );
-    }
-
-    private async Task ServeAsync(LendSocket socket, CancellationToken cancel)
-    {
-        var opened = Environment.TickCount64;
-        var received = socket.Received.WaitToReadAsync(cancel).AsTask();
-        var happening = _loop.WaitAsync(cancel);
         while (true)
-        {
-            while (socket.Received.TryRead(out var message))
-                LendSocket.Read(message, Take);
-            _loop.Run();
-            if (_line.Welcome is null && Environment.TickCount64 - opened > WelcomeMs)
-                throw new IOException("the server did not answer");
-            await Task.WhenAny(received, happening);
-            cancel.ThrowIfCancellationRequested();
-            if (received.IsCompleted)
-            {
-                if (!await received)
-                    return;
-                received = socket.Received.WaitToReadAsync(cancel).AsTask();
-            }
-
-            if (happening.IsCompleted)
-                happening = _loop.WaitAsync(cancel);
-        }
-    }
-
-    /// <summary>Lets what happens happen while there is no connection.</summary>
-    private async Task WaitAsync(int waitMs, CancellationToken cancel)
-    {
-        for (var until = Environment.TickCount64 + waitMs; Environment.TickCount64 < until; )
-        {
-            await _loop.WaitAsync(cancel);
-            _loop.Run();
-        }
-    }
-
-    private async Task LeaveAsync()
-    {
-        if (_parking.IsLeaving)
-            return;
-        _parking.Leave();
-        _status.Become("leaving");
-        if (_line.Welcome is null)
-            return;
-        for (var until = Environment.TickCount64 + LeaveMs; !_desk.IsEmpty && Environment.TickCount64 < until; )
-        {
-            // The tick puts something into the queue all along.
-            await _loop.WaitAsync();
-            _loop.Run();
-        }
-
-        _desk.DeclineAll("the helper leaves");
-        await _line.CloseAsync();
-    }
-
-    private void Disconnected()
-    {
-        _line.Lose();
-        _parking.Forget();
-        _desk.Forget();
-        _status.Disconnected();
-    }
-
-    private void Take(Kind kind, byte[] payload)
-    {
-        switch (kind)
-        {
-            case Kind.HelperWelcome:
-                _line.Welcome = LendSocket.Parse<HelperWelcome>(payload);
-                _failures = 0;
-                _pingAtMs = 0;
-                _ = ExpectAsync(_line.Welcome);
-                break;
-            case Kind.Refusal:
-                Refused(LendSocket.Parse<Refusal>(payload));
-                break;
-            case Kind.WorkAssign when _line.Welcome is not null:
-                _desk.Assigned(LendSocket.Parse<WorkAssign>(payload));
-                break;
-            case Kind.WorkCancel:
-                _desk.Cancelled(LendSocket.Parse<WorkCancel>(payload).Lease);
-                break;
-            case Kind.WorkReceipt when _line.Welcome is { } welcome:
-                var receipt = LendSocket.Parse<WorkReceipt>(payload);
-                if (_ledger.Receipt(receipt, ReceiptSignature.IsValid(receipt, welcome)) is { } record)
-                    _view.Task(record, isReceipt: true);
-                break;
-            case Kind.WorkStanding:
-                _ledger.Stood(LendSocket.Parse<WorkStanding>(payload), Environment.TickCount64);
-                break;
-            case Kind.Pong:
-                var sent = (long)LendSocket.Parse<Pong>(payload).Sent;
-                _status.Answered(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
-                break;
-            default: // A newer server's; nothing here depends on it.
-                break;
-        }
-    }
-
-    // Tasks of these kernels will not wait for a compiler: they are fetched, loaded and tried before the first slot is
-    // parked.
-    private async Task ExpectAsync(HelperWelcome welcome)
-    {
-        var bytes = Math.Min(welcome.Kernels.Length, ExpectedMax * KernelHash.Size);
-        for (var at = 0; at + KernelHash.Size <= bytes; at += KernelHash.Size)
         {
             try
             {
-                await _kernels.ExpectAsync(KernelHash.Read(welcome.Kernels.Span.Slice(at, KernelHash.Size)));
+                SetState(LendState.Connecting);
+                await ServeAsync(cancel);
             }
-            catch (HttpRequestException)
+            catch (InvalidDataException e)
             {
-                // Its first task will say so.
+                SetState(LendState.Away, $"cannot read the server's message: {e.Message}");
             }
-        }
+            catch (Exception e) when (e is HttpRequestException or WebSocketException or IOException)
+            {
+                SetState(LendState.Away, e.Message);
+            }
+            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+            {
+                SetState(LendState.Away, "the server does not answer");
+            }
 
-        _loop.Put(() =>
-        {
-            if (_line.Welcome != welcome)
-                return;
-            foreach (var slot in _slots)
-                slot.Preload();
-            _parking.IsReady = true;
-            _status.Become("ready");
-            Tick();
-        });
+            var backoffMs = Math.Min(RetryMsMax, RetryMsMin << Math.Min(10, _failures++));
+            var jitteredMs = backoffMs * RandomNumberGenerator.GetInt32(75, 125) / 100;
+            await Task.Delay(_status.State == LendState.Refused ? RefusedRetryMs : jitteredMs, cancel);
+        }
     }
 
-    private void Refused(Refusal refusal)
+    /// <summary>Serves one connection. It returns if the server refuses the hello, and otherwise throws.</summary>
+    private async Task ServeAsync(CancellationToken cancel)
     {
-        var text = LendLedger.Clean($"{refusal.Code}{(refusal.Text.Length == 0 ? "" : $": {refusal.Text}")}");
-        if (_line.Welcome is not null)
+        await using var socket = await LendSocket.OpenAsync(_http, _key, _hello, cancel);
+        var receiving = ReceiveAsync(socket);
+        try
         {
-            _status.Problem = $"the server said: {text}";
+            await receiving.WaitAsync(cancel);
         }
-        else if (
-            refusal.Code
-            is not RefusalCode.Unauthenticated
-                and not RefusalCode.Overloaded
-                and not RefusalCode.RateLimited
-        )
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            throw new RefusedException(
-                text,
-                refusal.Code == RefusalCode.VersionMismatch
-                    || (refusal.Code == RefusalCode.Forbidden && _options.Tier != HelperTier.Peer)
-            );
+            SetState(LendState.Leaving);
+            _leases.SetPause("the helper is leaving");
+            for (
+                var untilMs = Environment.TickCount64 + LeaveMs;
+                !_leases.IsEmpty && Environment.TickCount64 < untilMs;
+
+            )
+                await Task.Delay(TickMs / 4, CancellationToken.None);
+            _leases.DeclineAll();
+            _leases.Disconnect();
+            socket.Close();
+            // Until the server has closed its side, it may not have read everything.
+            await Task.WhenAny(receiving, Task.Delay(CloseMs, CancellationToken.None));
+            throw;
         }
-        else
+        finally
         {
+            _session = null;
+            _leases.Disconnect();
+        }
+    }
+
+    private async Task ReceiveAsync(LendSocket socket)
+    {
+        while (_status.State != LendState.Refused)
+        {
+            foreach (var (kind, payload) in await socket.ReceiveAsync())
+            {
+                if (_session is var (_, welcome))
+                    OnMessage(kind, payload, welcome);
+                else if (kind == Kind.HelperWelcome)
+                    _ = OnWelcomeAsync(socket, LendSocket.Parse<HelperWelcome>(payload));
+                else if (kind == Kind.Refusal)
+                    OnHelloRefused(LendSocket.Parse<Refusal>(payload));
+            }
+        }
+    }
+
+    private async Task OnWelcomeAsync(LendSocket socket, HelperWelcome welcome)
+    {
+        (_session, _failures) = ((socket, welcome), 0);
+        await _kernels.PreloadAsync(welcome.Kernels);
+        if (_session?.Socket != socket || _status.State == LendState.Leaving)
+            return;
+        _leases.Connect(socket, welcome.CreditsMax);
+        SetState(LendState.Ready);
+    }
+
+    private void OnHelloRefused(Refusal refusal)
+    {
+        var text = LendStatus.Sanitize($"{refusal.Code}: {refusal.Text}");
+        if (refusal.Code is RefusalCode.Unauthenticated or RefusalCode.Overloaded or RefusalCode.RateLimited)
             throw new IOException(text);
+        var isBadKey = refusal.Code == RefusalCode.Forbidden && _hello.Tier != HelperTier.Peer;
+        if (isBadKey || refusal.Code == RefusalCode.VersionMismatch)
+            throw new EgregoreEnvironmentException($"{_http.BaseAddress}: {text}");
+        SetState(LendState.Refused, text);
+    }
+
+    private void OnMessage(Kind kind, byte[] payload, HelperWelcome welcome)
+    {
+        switch (kind)
+        {
+            case Kind.WorkAssign:
+                _assignedMs = Environment.TickCount64;
+                _leases.Assign(LendSocket.Parse<WorkAssign>(payload));
+                break;
+            case Kind.WorkCancel:
+                _leases.Cancel(LendSocket.Parse<WorkCancel>(payload).Lease);
+                break;
+            case Kind.WorkReceipt:
+                OnReceipt(LendSocket.Parse<WorkReceipt>(payload), welcome);
+                break;
+            case Kind.WorkStanding:
+                var standing = LendSocket.Parse<WorkStanding>(payload);
+                _ban = (Environment.TickCount64 + standing.BannedMs, standing.Reason);
+                _status.BalanceMillionths = standing.Balance;
+                _status.Trust = [.. standing.Kernels.Select(one => KeyValuePair.Create(one.Name, one.Trust / 1000.0))];
+                break;
+            case Kind.Refusal:
+                _status.Problem = $"the server has refused a message: {LendSocket.Parse<Refusal>(payload).Text}";
+                break;
         }
     }
 
-    private void Tick()
+    private void OnReceipt(WorkReceipt receipt, HelperWelcome welcome)
     {
-        var now = Environment.TickCount64;
-        if (now >= _lookAtMs)
-        {
-            _lookAtMs = now + LookEveryMs;
-            _parking.SetPause(WhyPaused(now));
-        }
+        var isSigned = IsSigned(receipt, welcome);
+        var credits = isSigned == false ? 0 : receipt.Credits;
+        _status.EarnedMillionths += credits;
+        _status.Forged += isSigned == false ? 1 : 0;
+        _status.Accepted += receipt.Verdict == WorkVerdict.Accepted ? 1 : 0;
+        _status.Rejected += receipt.Verdict is WorkVerdict.Late or WorkVerdict.Wrong or WorkVerdict.Refused ? 1 : 0;
+        _view.Show(
+            new TaskEvent("receipt", receipt.Lease, $"{receipt.Verdict}", receipt.Fuel, receipt.Text, credits, isSigned)
+        );
+    }
 
-        if (_line.Welcome is not null)
+    private async Task TickAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(TickMs));
+        var startMs = Environment.TickCount64;
+        for (var tick = 0L; await timer.WaitForNextTickAsync(stop); tick++)
         {
-            if (now >= _pingAtMs)
+            var nowMs = Environment.TickCount64;
+            if (tick % IdleCheckTicks == 0 && _status.State != LendState.Leaving)
+                _leases.SetPause(
+                    nowMs < _ban.UntilMs
+                        ? $"banned: {_ban.Reason}"
+                        : _idle.PauseReason(ProcessTree.Of(Environment.ProcessId).CpuTicks)
+                );
+            if (tick % PingTicks == 0 && _status.State != LendState.Leaving)
+                _session?.Socket.Send(Kind.Ping, new Ping { Id = (uint)tick });
+            _leases.Tick();
+            _status.Hourly = Pay?.Estimate(_status.EarnedMillionths, 1000 * _status.BusySeconds, nowMs - startMs);
+            if (_session is not null && _status.State is LendState.Ready or LendState.Computing or LendState.Paused)
             {
-                _pingAtMs = now + PingEveryMs;
-                _line.Send(Kind.Ping, new Ping { Id = ++_pings, Sent = (ulong)Stopwatch.GetTimestamp() });
+                var isComputing = !_leases.IsEmpty || nowMs < _assignedMs + ComputingMs;
+                var working = isComputing ? LendState.Computing : LendState.Ready;
+                SetState(_leases.Pause is null ? working : LendState.Paused, _leases.Pause ?? "");
             }
 
-            _desk.DropLate(now);
-            _parking.Fill(_desk.Room);
-            if (_parking.Pause is { } pause)
-                _status.Become("paused", pause);
-            else if (_desk.IsBusy(now))
-                _status.Become("computing");
-            else
-                _status.Become("ready", "waiting for tasks");
+            if (tick % (_view.IntervalMs / TickMs) == 0)
+                _view.Show(_status);
         }
-
-        _status.Show(force: false);
     }
 
-    private string? WhyPaused(long now)
+    private void SetState(LendState state, string why = "")
     {
-        var ticks = ProcessTree.Of(Environment.ProcessId).CpuTicks;
-        var banned = _ledger.BannedMs(now);
-        return banned > 0
-            ? $"the server gives this helper nothing for another {TimeSpan.FromMilliseconds(banned):hh\\:mm\\:ss}: "
-                + LendLedger.Clean(_ledger.Standing!.Reason)
-            : _senses.Look(ticks);
-    }
-
-    private void Changed(string? problem)
-    {
-        _status.Problem = problem ?? _status.Problem;
-        _desk.RunWaiting();
-        if (_line.Welcome is not null)
-            _parking.Fill(_desk.Room);
-    }
-
-    private sealed class RefusedException(string message, bool final) : Exception(message)
-    {
-        public bool Final => final;
+        var isNew = state != _status.State;
+        (_status.State, _status.Why) = (state, why);
+        if (isNew)
+            _view.Show(_status);
     }
 }

@@ -12,7 +12,7 @@ namespace Egregore.Helpers.Lend;
 /// <param name="WattHours">Estimated from the kernels' processor time.</param>
 /// <param name="Electricity">Their cost.</param>
 /// <param name="Currency">Of the money; empty if the server pays none.</param>
-/// <param name="Note">What stands in the way of being paid, if anything.</param>
+/// <param name="Note">Why the helper is not paid; may be empty.</param>
 internal sealed record HourlyPay(
     double WorkCredits,
     double? Credits,
@@ -55,15 +55,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
     {
         var hours = Math.Max(1_000, elapsedMs) / 3_600_000;
         var (work, wattHours) = (earnedMillionths / 1e6 / hours, wattsPerCore * busyMs / 3_600_000 / hours);
-        var pay = new HourlyPay(
-            work,
-            null,
-            0,
-            wattHours,
-            wattHours / 1_000 * kwhPrice,
-            "",
-            LendLedger.Clean(_answer?.Detail ?? "")
-        );
+        var pay = new HourlyPay(work, null, 0, wattHours, wattHours / 1_000 * kwhPrice, "", _answer?.Detail ?? "");
         if (_answer is not { Terms: { CreditsPerUnit: > 0, Currency: not null } terms, Hours: { } past } answer)
             return pay;
         var credits = work * answer.CreditsPerWorkCredit;
@@ -83,7 +75,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
             : pay with
             {
                 Money = credits * backed / terms.CreditsPerUnit,
-                Currency = LendLedger.Clean(terms.Currency),
+                Currency = terms.Currency,
             };
     }
 

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>What a process and all below it take, from /proc; zeros where there is none.</summary>
-/// <param name="ResidentBytes">Memory that is really there.</param>
+/// <summary>The resources of a process and its descendants, from /proc; zeros on other systems.</summary>
+/// <param name="ResidentBytes">Their resident memory.</param>
 /// <param name="CpuTicks">Processor time in clock ticks, in user and kernel mode.</param>
 internal readonly record struct ProcessTree(long ResidentBytes, long CpuTicks)
 {
-    // Walls add two processes around a worker; a worker starts none.
+    // Bubblewrap adds two processes around a worker; a worker starts none.
     private const int ProcessesMax = 256;
     private const int ThreadsMax = 1_024;
 
@@ -22,14 +22,14 @@ internal readonly record struct ProcessTree(long ResidentBytes, long CpuTicks)
             try
             {
                 var stat = File.ReadAllText($"/proc/{id}/stat");
-                // The name, in parentheses, may hold anything; fields are counted behind it (proc(5): utime 14, stime
-                // 15, rss 24).
+                // The name in parentheses can contain spaces, so fields are counted after it. In proc(5), utime is
+                // field 14, stime 15 and rss 24.
                 var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
                 ticks +=
                     long.Parse(fields[11], CultureInfo.InvariantCulture)
                     + long.Parse(fields[12], CultureInfo.InvariantCulture);
                 resident += long.Parse(fields[21], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
-                // Children are those of the thread that made them.
+                // Each thread lists the children that it has started.
                 foreach (var thread in Directory.EnumerateDirectories($"/proc/{id}/task").Take(ThreadsMax))
                 {
                     foreach (

@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
@@ -9,162 +9,133 @@ using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 
+/// <summary>The outcome of a task: an output, or a fault with its reason.</summary>
+internal sealed record WorkerRun(
+    WorkFault Fault,
+    string Text,
+    ulong Fuel = 0,
+    uint RunUs = 0,
+    ReadOnlyMemory<byte> Output = default
+)
+{
+    public static WorkerRun TooLate { get; } = new(WorkFault.TooLate, "its deadline has passed");
+}
+
+/// <summary>A worker has exited, timed out or broken the protocol, and must be replaced.</summary>
+internal sealed class WorkerException(string message, Exception? inner = null) : Exception(message, inner);
+
 /// <summary>
-/// A worker's process, seen from the helper. One call at a time; whatever it says that it should not ends it.
+/// The helper's end of a worker process. It makes one request at a time, and trusts no reply, because a kernel may have
+/// taken the worker over. All methods throw <see cref="WorkerException"/>.
 /// </summary>
 internal sealed class WorkerProcess : IDisposable
 {
-    private const int TextBytesMax = 4 * 1024;
-    private const int ErrorCharsMax = 2_000;
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+
+    private const int TextBytesMax = 2_000;
+    private static readonly Lazy<BlockingCollection<Task>> Starts = new(StartParentThread);
 
     private readonly Process _process;
-    private readonly Stream _to;
-    private readonly Stream _from;
-    private readonly HashSet<KernelHash> _kernels = [];
-    private readonly StringBuilder _errors = new();
-    private uint _runs;
+    private readonly Task<string> _errors;
+
+    // For each kernel that was sent: the reason why the worker refused it, or null.
+    private readonly Dictionary<KernelHash, string?> _kernels = [];
+    private bool _hasRun;
 
     private WorkerProcess(Process process)
     {
         _process = process;
-        _to = process.StandardInput.BaseStream;
-        _from = process.StandardOutput.BaseStream;
-        process.ErrorDataReceived += (_, line) =>
-        {
-            lock (_errors)
-            {
-                if (line.Data is { } data && _errors.Length < ErrorCharsMax)
-                    _errors.AppendLine(data[..Math.Min(data.Length, ErrorCharsMax)]);
-            }
-        };
-        process.BeginErrorReadLine();
+        _errors = ReadErrorsAsync(process.StandardError.BaseStream);
     }
 
-    /// <summary>The process as it was started: with walls around it, theirs.</summary>
+    /// <summary>The id of the outermost process, which may be bubblewrap.</summary>
     public int Id => _process.Id;
 
-    /// <summary>Whether it holds a kernel, as far as the helper knows.</summary>
-    public bool Holds(KernelHash kernel) => _kernels.Contains(kernel);
-
-    /// <summary>Starts a worker and waits until it is ready.</summary>
-    /// <exception cref="WorkerException">It did not start, or said something else; the message has what it wrote to its
-    /// error output.</exception>
+    /// <summary>Starts a worker, and waits until it is ready.</summary>
     public static async Task<WorkerProcess> StartAsync(
         ProcessStartInfo start,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancel
     )
     {
-        var worker = new WorkerProcess(await WorkerStarter.StartAsync(start));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(patience);
+        var worker = new WorkerProcess(await SpawnAsync(start));
         try
         {
-            var body = await worker.ExpectAsync(FrameType.Ready, limit.Token);
-            return body is [WorkerFrames.Version]
-                ? worker
-                : throw new WorkerException("the worker is of another version");
+            var ready = await worker.ExchangeAsync(null, timeout, cancel);
+            return ready.Type == FrameType.Ready ? worker : throw Malformed();
         }
-        catch (Exception e)
+        catch
         {
             worker.Dispose();
-            if (e is OperationCanceledException && !cancel.IsCancellationRequested)
-                throw new WorkerException($"the worker was not ready in {patience.TotalSeconds:0} s", e);
             throw;
         }
     }
 
-    /// <summary>Hands a kernel over. Null, or why the worker does not take it.</summary>
-    /// <param name="kernel">Its name.</param>
-    /// <param name="module">Its module.</param>
-    /// <param name="cancel">Gives up.</param>
-    /// <param name="compiled">Where compiled kernels are kept. What a worker compiled is only kept if no kernel has run
-    /// in that worker yet: one that broke out of its sandbox could have put anything there.</param>
-    /// <exception cref="WorkerException">The worker ended, or said something else.</exception>
+    /// <summary>
+    /// Starts a process from a thread that never ends. With bubblewrap's <c>--die-with-parent</c>, a process dies with
+    /// the thread that started it (PR_SET_PDEATHSIG in prctl(2)), and pool threads come and go.
+    /// </summary>
+    public static async Task<Process> SpawnAsync(ProcessStartInfo start)
+    {
+        var spawn = new Task<Process>(() => Process.Start(start)!, TaskCreationOptions.RunContinuationsAsynchronously);
+        Starts.Value.Add(spawn);
+        try
+        {
+            return await spawn;
+        }
+        catch (Exception e) when (e is Win32Exception or InvalidOperationException)
+        {
+            throw new WorkerException($"{start.FileName} does not start: {e.Message}", e);
+        }
+    }
+
+    public bool Knows(KernelHash kernel) => _kernels.ContainsKey(kernel);
+
+    /// <summary>Sends a kernel, unless the worker knows it. Returns why the worker refuses it, or null.</summary>
     public async Task<string?> LoadAsync(
         KernelHash kernel,
         ReadOnlyMemory<byte> module,
-        CancellationToken cancel,
-        ICompiledKernels? compiled = null
-    )
-    {
-        var kept = compiled?.Read(kernel);
-        if (kept is { } known)
-            await SendAsync(FrameType.Compiled, kernel.ToArray(), known, default, cancel);
-        await SendAsync(FrameType.Load, kernel.ToArray(), module, default, cancel);
-        var body = await ExpectAsync(FrameType.Loaded, cancel);
-        if (body.Length < KernelHash.Size || KernelHash.Read(body.AsSpan(0, KernelHash.Size)) != kernel)
-            throw new WorkerException("the worker answered on another kernel");
-        if (body.Length > KernelHash.Size)
-            return Text(body.AsSpan(KernelHash.Size));
-        _kernels.Add(kernel);
-        if (compiled is null || _runs > 0)
-            return null;
-        // Empty where it used what was kept.
-        await SendAsync(FrameType.GiveCompiled, kernel.ToArray(), default, default, cancel);
-        body = await ExpectAsync(FrameType.HasCompiled, cancel);
-        if (body.Length > KernelHash.Size && KernelHash.Read(body.AsSpan(0, KernelHash.Size)) == kernel)
-            compiled.Write(kernel, body.AsMemory(KernelHash.Size));
-        return null;
-    }
-
-    /// <summary>Runs a task.</summary>
-    /// <exception cref="WorkerException">The worker ended, or said something else.</exception>
-    public async Task<WorkerRun> RunAsync(
-        KernelHash kernel,
-        ReadOnlyMemory<byte> shared,
-        ReadOnlyMemory<byte> input,
-        ulong fuel,
-        uint outputMax,
+        ICompiledKernels? cache,
+        TimeSpan timeout,
         CancellationToken cancel
     )
     {
-        var head = new byte[WorkerFrames.RunHead];
-        var id = ++_runs;
-        BinaryPrimitives.WriteUInt32LittleEndian(head, id);
-        kernel.Write(head.AsSpan(4));
-        BinaryPrimitives.WriteUInt64LittleEndian(head.AsSpan(36), fuel);
-        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(44), outputMax);
-        BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(48), shared.Length);
-        await SendAsync(FrameType.Run, head, shared, input, cancel);
-        var body = await ExpectAsync(FrameType.Ran, cancel);
-        var textLength =
-            body.Length < WorkerFrames.RanHead ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(body.AsSpan(17));
-        if (
-            body.Length < WorkerFrames.RanHead
-            || BinaryPrimitives.ReadUInt32LittleEndian(body) != id
-            || textLength > body.Length - WorkerFrames.RanHead
-            || body[4] > (byte)WorkFault.Internal
-            || body.Length - WorkerFrames.RanHead - textLength > outputMax
-        )
-        {
-            throw new WorkerException("the worker's answer is malformed");
-        }
-
-        var fault = (WorkFault)body[4];
-        if (fault == WorkFault.Missing)
-            _kernels.Remove(kernel);
-        return new WorkerRun(
-            fault,
-            body.AsMemory(WorkerFrames.RanHead + (int)textLength),
-            Math.Min(fuel, BinaryPrimitives.ReadUInt64LittleEndian(body.AsSpan(5))),
-            BinaryPrimitives.ReadUInt32LittleEndian(body.AsSpan(13)),
-            Text(body.AsSpan(WorkerFrames.RanHead, (int)textLength))
-        );
+        if (_kernels.TryGetValue(kernel, out var known))
+            return known;
+        // The worker evicts its least recently used kernel, so a list of no more than its limit stays accurate.
+        if (_kernels.Count == KernelSandbox.KernelsMax)
+            _kernels.Clear();
+        var cached = await Task.Run(() => cache?.Read(kernel) ?? default, cancel);
+        var reply = await ExchangeAsync(new(FrameType.Load, module, cached), timeout, cancel);
+        if (reply.Type != FrameType.Loaded)
+            throw Malformed();
+        // A kernel that has escaped the sandbox could forge machine code for other workers.
+        if (!_hasRun && !reply.Attachment.IsEmpty)
+            await Task.Run(() => cache?.Write(kernel, reply.Attachment), cancel);
+        return _kernels[kernel] = reply.Body.IsEmpty ? null : Text(reply.Body.Span);
     }
 
-    /// <summary>Ends it at once, with its walls.</summary>
-    public void Kill()
+    public async Task<WorkerRun> RunAsync(
+        WorkAssign task,
+        ReadOnlyMemory<byte> shared,
+        TimeSpan timeout,
+        CancellationToken cancel
+    )
     {
-        try
-        {
-            _process.Kill(entireProcessTree: true);
-        }
-        catch (Exception e) when (e is InvalidOperationException or Win32Exception or AggregateException)
-        {
-            // It has ended already.
-        }
+        _hasRun = true;
+        var request = new WorkerFrame(FrameType.Run, (task with { SharedBytes = default }).ToArray(), shared);
+        var (type, body, output) = await ExchangeAsync(request, timeout, cancel);
+        if (
+            type == FrameType.Result
+            && output.Length <= task.OutputMax
+            && WorkResult.TryRead(body.Span, out var result) == VerifyError.None
+        )
+            return new(WorkFault.None, "", Math.Min(task.Fuel, result!.Fuel), result.RunUs, output);
+        if (type != FrameType.Failure || WorkFailure.TryRead(body.Span, out var failure) != VerifyError.None)
+            throw Malformed();
+        return failure!.Code is > WorkFault.None and <= WorkFault.Internal
+            ? new(failure.Code, failure.Text, Math.Min(task.Fuel, failure.Fuel))
+            : throw Malformed();
     }
 
     public void Dispose()
@@ -173,62 +144,70 @@ internal sealed class WorkerProcess : IDisposable
         _process.Dispose();
     }
 
-    private async Task SendAsync(
-        FrameType type,
-        byte[] head,
-        ReadOnlyMemory<byte> body,
-        ReadOnlyMemory<byte> tail,
-        CancellationToken cancel
-    )
+    private static WorkerException Malformed() => new("a worker's reply is malformed");
+
+    private static string Text(ReadOnlySpan<byte> bytes) =>
+        Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, TextBytesMax)]).ReplaceLineEndings(" ").Trim();
+
+    private static BlockingCollection<Task> StartParentThread()
     {
+        // Each slot has at most one start in the queue.
+        var starts = new BlockingCollection<Task>();
+        new Thread(() =>
+        {
+            foreach (var start in starts.GetConsumingEnumerable())
+                start.RunSynchronously(TaskScheduler.Default);
+        })
+        {
+            IsBackground = true,
+        }.Start();
+        return starts;
+    }
+
+    /// <summary>Returns the beginning of the error output, and discards the rest.</summary>
+    private static async Task<string> ReadErrorsAsync(Stream errors)
+    {
+        await using var _ = errors;
+        var first = new byte[TextBytesMax];
+        var length = await errors.ReadAtLeastAsync(first, first.Length, throwOnEndOfStream: false);
+        await errors.CopyToAsync(Stream.Null);
+        return Text(first.AsSpan(0, length));
+    }
+
+    private async Task<WorkerFrame> ExchangeAsync(WorkerFrame? request, TimeSpan timeout, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(timeout);
         try
         {
-            await WorkerFrames.WriteAsync(_to, type, head, body, tail, cancel);
+            // Not every platform can cancel I/O on a pipe. It ends when the caller disposes of the worker.
+            if (request is not null)
+                await request.WriteAsync(_process.StandardInput.BaseStream, limit.Token).WaitAsync(limit.Token);
+            return await WorkerFrame.ReadAsync(_process.StandardOutput.BaseStream, limit.Token).WaitAsync(limit.Token);
+        }
+        catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+        {
+            throw new WorkerException($"a worker has not answered in {timeout.TotalSeconds:0.#} s", e);
         }
         catch (IOException e)
         {
-            throw await EndedAsync(e);
+            await Task.WhenAny(_errors, Task.Delay(1_000, cancel));
+            throw new WorkerException(
+                $"a worker has exited. {(_errors.IsCompletedSuccessfully ? await _errors : "")}".Trim(),
+                e
+            );
         }
     }
 
-    private async Task<byte[]> ExpectAsync(FrameType type, CancellationToken cancel)
+    private void Kill()
     {
         try
         {
-            if (await WorkerFrames.ReadAsync(_from, cancel) is not { } frame)
-                throw await EndedAsync(null);
-            return frame.Type == type
-                ? frame.Body
-                : throw new WorkerException($"the worker said {frame.Type} instead of {type}");
+            _process.Kill(entireProcessTree: true);
         }
-        catch (Exception e)
-            when (e is IOException or InvalidDataException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception e) when (e is InvalidOperationException or Win32Exception or AggregateException)
         {
-            throw await EndedAsync(e);
+            // It has exited already.
         }
     }
-
-    private async Task<WorkerException> EndedAsync(Exception? inner)
-    {
-        try
-        {
-            // What it wrote last may still be on its way.
-            await _process.WaitForExitAsync().WaitAsync(LastWords);
-        }
-        catch (TimeoutException)
-        {
-            // The process has not exited; the code that catches the exception ends it.
-        }
-
-        string errors;
-        lock (_errors)
-            errors = _errors.ToString().ReplaceLineEndings(" ").Trim();
-        return new WorkerException(errors.Length == 0 ? "the worker ended" : $"the worker ended: {errors}", inner);
-    }
-
-    private static string Text(ReadOnlySpan<byte> bytes) =>
-        Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, TextBytesMax)]);
 }
-
-/// <summary>A worker's process did not do what it should; the message is one line for people.</summary>
-internal sealed class WorkerException(string message, Exception? inner = null) : Exception(message, inner);
