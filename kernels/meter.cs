@@ -1,11 +1,11 @@
-#:project ../src/libs/Egregore.Wasm/Egregore.Wasm.csproj
+#:project ../src/modules/Egregore.Sandbox/Egregore.Sandbox.csproj
 #:property PublishAot=false
 
-// Meters compiled kernels: [--any-nan] IN OUT [IN OUT ...]. The options are part of what every kernel's hash names
-// (docs/guides/kernels.md); the tests hold the files against them.
+// Meters compiled kernels: [--any-nan] IN OUT [IN OUT ...]. Changing the options changes every kernel's hash.
+// The tests compare the committed files with the result of these options.
 //
-//   --any-nan   Leaves NaNs as the processor computes them: for a kernel whose answer is the same with any.
-using Egregore.Wasm.Metering;
+//   --any-nan   Does not canonicalize NaNs. Use it for a kernel whose output does not depend on their bits.
+using Egregore.Sandbox.Wasm;
 
 var any = args is ["--any-nan", ..];
 var options = new MeterOptions { CallDepthMax = 256, CanonicalizeNaN = !any };

@@ -12,7 +12,6 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Wire")]
     [InlineData("Egregore.Crdt")]
     [InlineData("Egregore.Language")]
-    [InlineData("Egregore.Wasm")]
     [InlineData("Egregore.WebRtc")]
     [InlineData("Egregore.Work")]
     [InlineData("Egregore.Kernels")]

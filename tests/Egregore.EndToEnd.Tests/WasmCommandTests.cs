@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -79,16 +78,12 @@ public sealed class WasmCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_result_goes_to_the_output_and_a_trap_with_its_frames_to_the_error_output()
+    public async Task A_result_goes_to_the_output_and_a_trap_to_the_error_output()
     {
         Assert.Equal((0, "-3\n", ""), await RunAsync("run", _file, "--invoke", "div", "--", "-7", "2"));
         var trapped = await RunAsync("run", _file, "--invoke", "div", "1", "0");
         Assert.Equal((1, ""), (trapped.Code, trapped.Output));
-        Assert.StartsWith(
-            "trap: integer divide by zero (IntegerDivideByZero)",
-            trapped.Error,
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("trap: integer divide by zero", trapped.Error, StringComparison.Ordinal);
         Assert.Equal(2, (await RunAsync("run", _file, "--invoke", "div", "1")).Code);
         Assert.Equal(2, (await RunAsync("run", _file, "--invoke", "div", "1", "4294967296")).Code);
         Assert.Contains("div, spin", (await RunAsync("run", _file)).Error, StringComparison.Ordinal);
@@ -101,11 +96,10 @@ public sealed class WasmCommandTests : IDisposable
             (0, "3\n", "fuel used: 14\n"),
             await RunAsync("run", _file, "--invoke", "div", "--fuel", "100", "7", "2")
         );
-        var spun = await RunAsync("run", _file, "--invoke", "spin", "--fuel", "100", "--json");
-        Assert.Equal(1, spun.Code);
-        using var report = JsonDocument.Parse(spun.Output);
-        Assert.Equal("OutOfFuel", report.RootElement.GetProperty("trap").GetProperty("code").GetString());
-        Assert.Equal(100, report.RootElement.GetProperty("fuelUsed").GetInt64());
+        Assert.Equal(
+            (1, "", "trap: out of fuel\nfuel used: 100\n"),
+            await RunAsync("run", _file, "--invoke", "spin", "--fuel", "100")
+        );
     }
 
     [Fact]
@@ -136,20 +130,13 @@ public sealed class WasmCommandTests : IDisposable
         var broken = Path.Combine(_folder, "broken.wasm");
         var at = Array.LastIndexOf(Module, (byte)0x6d);
         File.WriteAllBytes(broken, [.. Module[..at], 0x7c, .. Module[(at + 1)..]]);
-        var answer = await RunAsync("validate", broken, "--json");
+        var answer = await RunAsync("validate", broken);
         Assert.Equal(1, answer.Code);
-        using var report = JsonDocument.Parse(answer.Output);
-        Assert.Equal(
-            ("invalid", at),
-            (
-                report.RootElement.GetProperty("error").GetProperty("kind").GetString(),
-                report.RootElement.GetProperty("error").GetProperty("offset").GetInt32()
-            )
-        );
+        Assert.Contains($"(at offset 0x{at:x})", answer.Error, StringComparison.Ordinal);
         Assert.Equal(69, (await RunAsync("validate", Path.Combine(_folder, "none.wasm"))).Code);
         var listed = await RunAsync("inspect", _file);
         Assert.Equal(0, listed.Code);
-        Assert.Contains("func   \"div\"  (i32, i32) -> (i32)", listed.Output, StringComparison.Ordinal);
+        Assert.Contains("export div  (i32, i32) -> (i32)", listed.Output, StringComparison.Ordinal);
         Assert.Equal(1, (await RunAsync("inspect", Path.Combine(ServerProcess.Root(), "README.md"))).Code);
     }
 

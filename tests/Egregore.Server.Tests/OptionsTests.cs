@@ -47,7 +47,7 @@ public sealed class OptionsTests
         );
         Assert.Equal(5171, Read("LanPort=5171").LanPort);
         Assert.Equal(new ApiKey("ops", Secret), Assert.Single(options.ApiKeys));
-        Assert.Contains("Helpers:Sandbox:CallDepthMax", defaults.Keys);
+        Assert.Contains("Helpers:Sandbox:MemoryPagesMax", defaults.Keys);
 
         static object Change(object? value) =>
             value switch
@@ -67,8 +67,8 @@ public sealed class OptionsTests
         "Helper is not an option; the nearest name is Helpers. A module's section needs"
     )]
     [InlineData(
-        "Helpers:Sandbox:KernelMax=1",
-        "Helpers:Sandbox:KernelMax is not an option; the nearest name is Helpers:Sandbox:KernelsMax"
+        "Helpers:Sandbox:RunTimMax=1",
+        "Helpers:Sandbox:RunTimMax is not an option; the nearest name is Helpers:Sandbox:RunTimeMax"
     )]
     [InlineData("SessionsMax=many", "SessionsMax is 'many'; it must be a whole number")]
     [InlineData("SessionsMax=99999999999", "SessionsMax is '99999999999'; it must be a whole number")]

@@ -2,9 +2,8 @@ using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Egregore.Content.Kernels;
 using Egregore.Sandbox;
+using Egregore.Sandbox.Wasm;
 using Egregore.Server;
-using Egregore.Wasm.Inspection;
-using Egregore.Wasm.Metering;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -65,12 +64,11 @@ internal sealed class ContentTryCommand : Command
         try
         {
             var bytes = File.ReadAllBytes(result.GetValue(_file)!);
-            var isMetered = ModuleSummary.Read(bytes).Exports.Any(export => export.Name == new MeterOptions().FuelName);
-            var metered = isMetered ? bytes : KernelModule.Meter(bytes);
+            var metered = Meter.IsMetered(bytes) ? bytes : KernelModule.Meter(bytes);
             kernel = KernelHash.Of(metered);
             sandbox.Load(kernel, metered);
         }
-        catch (Exception e) when (e is KernelRefusedException or Egregore.Wasm.WasmException)
+        catch (KernelRefusedException e)
         {
             Console.Error.WriteLine($"error: {e.Message}");
             return ExitCodes.Failed;

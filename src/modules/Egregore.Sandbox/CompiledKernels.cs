@@ -8,19 +8,21 @@ using Wasmtime;
 namespace Egregore.Sandbox;
 
 /// <summary>
-/// Compiled kernels in a folder of this user's own. What is read there runs as machine code, so each file is sealed
-/// with a key that only this folder's owner can read: a file that is cut, damaged, renamed or comes from elsewhere is
-/// not looked into, and the kernel is compiled anew. A folder that others may enter is not used.
+/// A disk cache of compiled kernels. They run as native code, so each file has a MAC under a key that only the folder's
+/// owner can read. A truncated, damaged, renamed or foreign file is ignored. So is a folder that others can access.
 /// </summary>
 /// <remarks>
-/// A file is <c>seal 32 | what Wasmtime wrote</c>, the seal being HMAC-SHA256 over the file's name and the rest. The
-/// name stands for the kernel, Wasmtime's version and settings, and the processor.
+/// A file is 32 bytes of HMAC-SHA256 over its name and contents, then Wasmtime's serialized module. The name is a hash
+/// of the kernel, Wasmtime's version and settings, and the processor.
 /// </remarks>
 public sealed class CompiledKernels : ICompiledKernels
 {
+    /// <summary>The size limit of the folder. The least recently used files are deleted first.</summary>
+    internal const long BytesMax = 256 << 20;
+
     private const string KeyName = "key";
     private const string Extension = ".compiled";
-    private const int SealBytes = 32;
+    private const int MacBytes = 32;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly string Host =
@@ -28,43 +30,40 @@ public sealed class CompiledKernels : ICompiledKernels
         + $" {Processor()}";
 
     private readonly string _folder;
-    private readonly long _bytesMax;
     private readonly Lazy<byte[]?> _key;
 
-    /// <param name="folder">The folder; made where it is missing.</param>
-    /// <param name="bytesMax">Bytes that it may take.</param>
-    public CompiledKernels(string folder, long bytesMax)
+    /// <param name="folder">The folder, which is created if it is missing.</param>
+    public CompiledKernels(string folder)
     {
         _folder = Path.GetFullPath(folder);
-        _bytesMax = bytesMax;
         _key = new Lazy<byte[]?>(OpenFolder);
     }
 
-    /// <summary>The folder for what can be made again in this user's home, or null where there is none.</summary>
+    /// <summary><c>egregore/kernels</c> in the user's cache folder; null if the user has none.</summary>
     public static string? UserFolder { get; } = FindUserFolder();
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte>? Read(KernelHash kernel)
+    public ReadOnlyMemory<byte> Read(KernelHash kernel)
     {
         if (_key.Value is not { } key)
-            return null;
+            return default;
         var name = NameOf(kernel);
-        return Read(Path.Combine(_folder, name), name, key) is { } file ? file.AsMemory(SealBytes) : null;
+        return Read(Path.Combine(_folder, name), name, key) is { } file ? file.AsMemory(MacBytes) : default;
     }
 
     /// <inheritdoc/>
     public void Write(KernelHash kernel, ReadOnlyMemory<byte> compiled)
     {
-        if (_key.Value is not { } key || SealBytes + compiled.Length > _bytesMax)
+        if (_key.Value is not { } key || MacBytes + compiled.Length > BytesMax)
             return;
-        // Another process may read or write the same file: it appears at once and whole.
+        // The rename is atomic, so other processes never see a partial file.
         var partial = Path.Combine(_folder, Path.GetRandomFileName());
         var name = NameOf(kernel);
         try
         {
             using (var file = Create(partial))
             {
-                file.Write(Seal(key, name, compiled.Span));
+                file.Write(Mac(key, name, compiled.Span));
                 file.Write(compiled.Span);
             }
 
@@ -73,7 +72,7 @@ public sealed class CompiledKernels : ICompiledKernels
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A full disk: the kernel is here, and is compiled again next time.
+            // The disk may be full. The next process compiles the kernel again.
             TryDelete(partial);
         }
     }
@@ -100,17 +99,17 @@ public sealed class CompiledKernels : ICompiledKernels
                 return null;
             var file = File.ReadAllBytes(path);
             if (
-                file.Length <= SealBytes
+                file.Length <= MacBytes
                 || !CryptographicOperations.FixedTimeEquals(
-                    Seal(key, name, file.AsSpan(SealBytes)),
-                    file.AsSpan(0, SealBytes)
+                    Mac(key, name, file.AsSpan(MacBytes)),
+                    file.AsSpan(0, MacBytes)
                 )
             )
             {
                 return null;
             }
 
-            // The time of its last use says what goes first.
+            // Eviction goes by this time.
             File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
             return file;
         }
@@ -127,8 +126,8 @@ public sealed class CompiledKernels : ICompiledKernels
             .Where(file => file.Name != KeyName)
             .OrderBy(file => file.LastWriteTimeUtc)
             .ToArray();
-        // The new file is among them under its passing name.
-        var over = files.Sum(file => file.Length) - _bytesMax;
+        // The new file is among them, under its temporary name.
+        var over = files.Sum(file => file.Length) - BytesMax;
         foreach (var file in files)
         {
             if (over <= 0)
@@ -138,7 +137,7 @@ public sealed class CompiledKernels : ICompiledKernels
         }
     }
 
-    /// <summary>Makes the folder and its key where they are missing; null where it cannot be used.</summary>
+    /// <summary>Creates the folder and key if necessary. Returns the key; null if the folder is unusable.</summary>
     private byte[]? OpenFolder()
     {
         var path = Path.Combine(_folder, KeyName);
@@ -150,16 +149,16 @@ public sealed class CompiledKernels : ICompiledKernels
                 Directory.CreateDirectory(_folder, Private);
             if (!IsPrivate(_folder))
                 return null;
-            if (!File.Exists(path) || new FileInfo(path).Length != SealBytes)
+            if (!File.Exists(path) || new FileInfo(path).Length != MacBytes)
             {
-                // Two processes may do this at once: what the first one seals is then compiled again.
+                // If two processes race here, the loser's files fail verification and are compiled again.
                 var partial = Path.Combine(_folder, Path.GetRandomFileName());
                 using (var file = Create(partial))
-                    file.Write(RandomNumberGenerator.GetBytes(SealBytes));
+                    file.Write(RandomNumberGenerator.GetBytes(MacBytes));
                 File.Move(partial, path, overwrite: true);
             }
 
-            return IsPrivate(path) && File.ReadAllBytes(path) is { Length: SealBytes } key ? key : null;
+            return IsPrivate(path) && File.ReadAllBytes(path) is { Length: MacBytes } key ? key : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -186,19 +185,19 @@ public sealed class CompiledKernels : ICompiledKernels
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It goes another time.
+            // A later eviction deletes it.
         }
     }
 
-    private static byte[] Seal(byte[] key, string name, ReadOnlySpan<byte> compiled)
+    private static byte[] Mac(byte[] key, string name, ReadOnlySpan<byte> compiled)
     {
-        using var seal = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
-        seal.AppendData(Encoding.UTF8.GetBytes(name));
-        seal.AppendData(compiled);
-        return seal.GetHashAndReset();
+        using var mac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
+        mac.AppendData(Encoding.UTF8.GetBytes(name));
+        mac.AppendData(compiled);
+        return mac.GetHashAndReset();
     }
 
-    /// <summary>Names what the processor can do; Wasmtime looks as well when it reads a file.</summary>
+    /// <summary>The processor's model and features. Wasmtime also checks them when it deserializes.</summary>
     private static string Processor()
     {
         if (!X86Base.IsSupported)

@@ -1,48 +1,32 @@
-using Egregore.Wasm.Metering;
+using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
 namespace Egregore.Sandbox;
 
-/// <summary>The fuel and the call depth of an instance of a metered module, for its host.</summary>
-public sealed class FuelGauge
+/// <summary>The fuel and call depth counters of an instance of a metered module.</summary>
+/// <param name="instance">The instance. If it is not metered, <see cref="ArgumentException"/> is thrown.</param>
+public sealed class FuelGauge(Instance instance)
 {
-    private static readonly MeterOptions Names = new();
+    private readonly Global.Accessor<int>? _depth = instance.GetGlobal(Meter.DepthName)?.Wrap<int>();
+    private readonly Global.Accessor<long> _fuel = instance.GetGlobal(Meter.FuelName)?.Wrap<long>()
+        ?? throw new ArgumentException($"The instance does not export \"{Meter.FuelName}\".", nameof(instance));
 
-    private readonly Global.Accessor<long> _fuel;
-    private readonly Global.Accessor<int>? _depth;
-
-    /// <param name="instance">An instance of a module that <see cref="Meter.Instrument"/> wrote.</param>
-    /// <exception cref="ArgumentException">The instance does not export the fuel.</exception>
-    public FuelGauge(Instance instance)
-    {
-        ArgumentNullException.ThrowIfNull(instance);
-        _fuel = instance.GetGlobal(Names.FuelName)?.Wrap<long>()
-            ?? throw new ArgumentException($"The instance does not export \"{Names.FuelName}\".", nameof(instance));
-        _depth = instance.GetGlobal(Names.DepthName)?.Wrap<int>();
-    }
-
-    /// <summary>Fuel left; negative after a trap for want of it.</summary>
+    /// <summary>The remaining fuel; negative after it ran out.</summary>
     public long Fuel
     {
         get => _fuel.GetValue();
         set => _fuel.SetValue(value);
     }
 
-    /// <summary>
-    /// Calls that may still be nested, negative after a trap for want of them; null where the module does not count
-    /// them. A trap leaves it where it was.
-    /// </summary>
+    /// <summary>How many more calls may be nested; negative after the limit was hit, null without a limit.</summary>
     public int? CallsLeft => _depth?.GetValue();
 
-    /// <summary>Why a call into the instance trapped: the meter's own traps are an <c>unreachable</c> to the
-    /// engine.</summary>
-    public WasmTrap TrapOf(TrapException trap)
-    {
-        ArgumentNullException.ThrowIfNull(trap);
-        if (trap.Type != TrapCode.Unreachable)
-            return WasmTrap.Of(trap);
-        return Fuel < 0 ? WasmTrap.OutOfFuel
-            : CallsLeft < 0 ? WasmTrap.CallStackExhausted
-            : WasmTrap.Of(trap);
-    }
+    /// <summary>Describes a trap. The engine reports the meter's traps as <c>unreachable</c>.</summary>
+    public string TrapOf(TrapException trap) =>
+        trap.Type switch
+        {
+            TrapCode.Unreachable when Fuel < 0 => WasmTrap.OutOfFuel,
+            TrapCode.Unreachable when CallsLeft < 0 => WasmTrap.CallStackExhausted,
+            _ => WasmTrap.Of(trap),
+        };
 }

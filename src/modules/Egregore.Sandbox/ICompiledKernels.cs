@@ -3,14 +3,14 @@ using Egregore.Work;
 namespace Egregore.Sandbox;
 
 /// <summary>
-/// Where compiled kernels are kept, so that the next process need not compile them. What is read runs as machine code:
-/// only what was written here may come back. Used from several threads.
+/// A thread-safe cache of compiled kernels. What it returns runs as native code, so it must return only what was
+/// written to it.
 /// </summary>
 public interface ICompiledKernels
 {
-    /// <summary>What was written for a kernel, or null.</summary>
-    ReadOnlyMemory<byte>? Read(KernelHash kernel);
+    /// <summary>The compiled kernel; empty if it is not cached.</summary>
+    ReadOnlyMemory<byte> Read(KernelHash kernel);
 
-    /// <summary>Keeps a compiled kernel, or does not.</summary>
+    /// <summary>Caches a compiled kernel, if possible.</summary>
     void Write(KernelHash kernel, ReadOnlyMemory<byte> compiled);
 }

@@ -1,10 +1,6 @@
 namespace Egregore.Sandbox;
 
-/// <summary>A module that is no kernel, or costs more than the host gives; the message says what and where.</summary>
-public sealed class KernelRefusedException : Exception
-{
-    /// <param name="message">What is wrong, where, and what to do.</param>
-    /// <param name="inner">What the engine said.</param>
-    public KernelRefusedException(string message, Exception? inner = null)
-        : base(message, inner) { }
-}
+/// <summary>A module is invalid, violates the kernel ABI, or exceeds a limit.</summary>
+/// <param name="message">The reason.</param>
+/// <param name="inner">Wasmtime's error, if there is one.</param>
+public sealed class KernelRefusedException(string message, Exception? inner = null) : Exception(message, inner);

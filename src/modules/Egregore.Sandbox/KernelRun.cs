@@ -2,13 +2,13 @@ using Egregore.Wire;
 
 namespace Egregore.Sandbox;
 
-/// <summary>What one run of a kernel gave.</summary>
-/// <param name="Fault">Why there is no output; <see cref="WorkFault.None"/> where there is.</param>
-/// <param name="Output">The answer; empty with a fault.</param>
-/// <param name="Fuel">What the meter counted; all that was given where it ran out.</param>
-/// <param name="Text">The fault for people, one line; null without.</param>
+/// <summary>The result of one run of a kernel.</summary>
+/// <param name="Fault">Why the run failed, or <see cref="WorkFault.None"/>.</param>
+/// <param name="Output">The output; empty after a fault.</param>
+/// <param name="Fuel">The fuel used, at most the limit.</param>
+/// <param name="Text">A one-line description of the fault, or null.</param>
 public readonly record struct KernelRun(WorkFault Fault, byte[] Output, ulong Fuel, string? Text)
 {
-    /// <summary>The code with which the kernel refused its input; 0 where it did not.</summary>
+    /// <summary>The code with which the kernel refused its input, or 0.</summary>
     public long RefusalCode { get; init; }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Egregore.Wire;
 using Egregore.Work;
 using Wasmtime;
@@ -6,62 +5,42 @@ using Wasmtime;
 namespace Egregore.Sandbox;
 
 /// <summary>
-/// Runs kernels of strangers on bytes of strangers, in Wasmtime. A kernel is checked against its hash and the ABI when
-/// it is loaded; every run has an instance of its own, fuel, a bound on memory, on time and on what it answers, and
-/// sees nothing of the runs before it. Safe to use from several threads; a run holds its thread until it ends.
+/// Runs untrusted kernels on untrusted input, in Wasmtime. Each run has a new instance, and limits on fuel, memory,
+/// time and output. The class is thread-safe. A run blocks its thread.
 /// </summary>
 public sealed class KernelSandbox : IDisposable
 {
+    /// <summary>The number of loaded kernels. The one least recently loaded or run is evicted first.</summary>
+    public const int KernelsMax = 32;
+
     private readonly Lock _gate = new();
-    private readonly Dictionary<KernelHash, Loaded> _kernels = [];
+    private readonly OrderedDictionary<KernelHash, Lazy<Module>> _kernels = [];
     private readonly SandboxOptions _options;
     private readonly TimeProvider _time;
-
-    // A host that runs no kernel loads no Wasmtime.
-    private readonly Lazy<Engine> _engine = new(() => WasmtimeEngine.Create());
     private readonly ICompiledKernels? _compiled;
-    private long _uses;
-    private int _open;
-    private bool _isDisposed;
 
-    /// <param name="options">Its bounds; null: the defaults.</param>
-    /// <param name="time">The clock that bounds runs.</param>
-    /// <param name="compiled">Where compiled kernels are kept; null: where the options say.</param>
+    /// <param name="options">The limits; null for the defaults.</param>
+    /// <param name="time">The clock for <see cref="SandboxOptions.RunTimeMax"/>.</param>
+    /// <param name="compiled">The cache of compiled kernels; null for the folder in the options.</param>
     public KernelSandbox(SandboxOptions? options, TimeProvider time, ICompiledKernels? compiled = null)
     {
         _options = options ?? new SandboxOptions();
         _time = time;
-        _compiled = compiled
-            ?? (
-                _options.CompiledFolder is { Length: > 0 } f ? new CompiledKernels(f, _options.CompiledBytesMax) : null
-            );
-        LateText = string.Create(
-            CultureInfo.InvariantCulture,
-            $"it took more than {_options.RunTimeMax.TotalMilliseconds:0} ms"
-        );
-        Interrupt = _ => _engine.Value.IncrementEpoch();
+        _compiled = compiled ?? (_options.CompiledFolder is { Length: > 0 } path ? new CompiledKernels(path) : null);
     }
-
-    internal string LateText { get; }
-
-    /// <summary>Has every run look whether it has to end.</summary>
-    internal Action<object?> Interrupt { get; }
 
     /// <summary>Whether a kernel is loaded.</summary>
     public bool Holds(KernelHash kernel)
     {
         lock (_gate)
-            return _kernels.TryGetValue(kernel, out var loaded) && loaded.Module.IsValueCreated;
+            return _kernels.TryGetValue(kernel, out var module) && module.IsValueCreated;
     }
 
-    /// <summary>Loads a kernel, once; a second time does nothing.</summary>
-    /// <param name="kernel">Its name.</param>
-    /// <param name="metered">Its bytes.</param>
-    /// <exception cref="KernelRefusedException">The bytes are not those of that name or are no kernel, or Wasmtime's
-    /// native library is missing.</exception>
+    /// <summary>Checks a metered module against its hash and the ABI, and compiles it, unless it is loaded.</summary>
+    /// <exception cref="KernelRefusedException">A check failed, or Wasmtime's native library is missing.</exception>
     public void Load(KernelHash kernel, ReadOnlySpan<byte> metered)
     {
-        if (Holds(kernel))
+        if (Use(kernel) is not null)
             return;
         if (WasmtimeEngine.LoadError is { } error)
             throw new KernelRefusedException(error);
@@ -69,50 +48,40 @@ public sealed class KernelSandbox : IDisposable
             throw new KernelRefusedException($"the bytes are not those of kernel {kernel}");
         KernelModule.Check(metered, _options);
         var bytes = metered.ToArray();
-        Loaded? loaded;
+        Lazy<Module>? module;
         lock (_gate)
         {
-            if (_isDisposed)
-                throw new KernelRefusedException("the sandbox is closed");
-            _open++;
-            if (!_kernels.TryGetValue(kernel, out loaded))
+            if (!_kernels.TryGetValue(kernel, out module))
             {
-                // An instance holds what it runs, so the least recently used module can go at any time.
-                while (_kernels.Count >= _options.KernelsMax)
-                    _kernels.Remove(_kernels.MinBy(known => known.Value.Used).Key);
-                loaded = new Loaded(new Lazy<Module>(() => Compile(kernel, bytes))) { Used = ++_uses };
-                _kernels.Add(kernel, loaded);
+                // A running instance keeps its module alive, so eviction is always safe.
+                if (_kernels.Count == KernelsMax)
+                    _kernels.RemoveAt(0);
+                _kernels.Add(kernel, module = new Lazy<Module>(() => Compile(kernel, bytes)));
             }
         }
 
         try
         {
             // Concurrent callers for the same kernel wait here; callers for other kernels do not.
-            _ = loaded.Module.Value;
+            _ = module.Value;
         }
         catch (WasmtimeException e)
         {
             lock (_gate)
-            {
-                if (_kernels.GetValueOrDefault(kernel) == loaded)
-                    _kernels.Remove(kernel);
-            }
-
-            throw new KernelRefusedException($"kernel {kernel} is not taken: {WasmtimeEngine.OneLine(e.Message)}", e);
-        }
-        finally
-        {
-            Closed();
+                _kernels.Remove(kernel);
+            throw new KernelRefusedException(
+                $"kernel {kernel} does not compile: {WasmtimeEngine.OneLine(e.Message)}",
+                e
+            );
         }
     }
 
-    /// <summary>Runs a kernel on a task's bytes, in an instance of its own.</summary>
-    /// <param name="kernel">A kernel that is loaded; if it is not, the fault is
-    /// <see cref="WorkFault.Missing"/>.</param>
-    /// <param name="shared">The shared block; may be empty.</param>
+    /// <summary>Runs a kernel on the shared block followed by the input. Failures are returned, not thrown.</summary>
+    /// <param name="kernel">A loaded kernel; otherwise the fault is <see cref="WorkFault.Missing"/>.</param>
+    /// <param name="shared">The shared block, which may be empty.</param>
     /// <param name="input">The input.</param>
-    /// <param name="fuel">What it may use.</param>
-    /// <param name="outputMax">Bytes it may answer.</param>
+    /// <param name="fuel">The fuel limit.</param>
+    /// <param name="outputMax">The output limit, in bytes.</param>
     /// <param name="cancel">Ends the run with <see cref="WorkFault.TooLate"/>.</param>
     public KernelRun Run(
         KernelHash kernel,
@@ -123,101 +92,80 @@ public sealed class KernelSandbox : IDisposable
         CancellationToken cancel = default
     )
     {
+        if (Use(kernel) is not { } module)
+            return KernelCall.Failed(WorkFault.Missing, 0, $"kernel {kernel} is not loaded");
+        var engine = WasmtimeEngine.Shared;
+        using var timeout = new CancellationTokenSource(_options.RunTimeMax, _time);
+        using var store = new Store(engine);
+        var memoryBytesMax = (long)_options.MemoryPagesMax * Memory.PageSize;
+        store.SetLimits(memoryBytesMax, KernelModule.TableEntriesMax, instances: 1, tables: null, memories: 1);
+        // A new epoch interrupts all runs of the engine. Each then checks its own tokens, and continues or ends.
+        store.SetEpochDeadline(1);
+        store.SetEpochDeadlineCallback(_ =>
+            cancel.IsCancellationRequested ? throw new OperationCanceledException("it was cancelled")
+            : timeout.IsCancellationRequested
+                ? throw new OperationCanceledException(
+                    $"it took more than {(long)_options.RunTimeMax.TotalMilliseconds} ms"
+                )
+            : 1UL
+        );
+        using var onCancel = cancel.Register(engine.IncrementEpoch);
+        using var onTimeout = timeout.Token.Register(engine.IncrementEpoch);
         try
         {
-            using var instance = Open(kernel);
-            return instance is null
-                ? KernelInstance.Faulty(WorkFault.Missing, 0, $"kernel {kernel} is not here")
-                : instance.Run(shared, input, fuel, outputMax, cancel);
+            return KernelCall.Run(
+                new Instance(store, module),
+                shared,
+                input,
+                (long)Math.Min(fuel, long.MaxValue),
+                outputMax
+            );
         }
         catch (TrapException e)
         {
-            return KernelInstance.Faulty(WorkFault.Trapped, 0, $"it trapped: {WasmTrap.Of(e).Text}");
+            return KernelCall.Failed(WorkFault.Trapped, 0, $"it trapped: {WasmTrap.Of(e)}");
         }
         catch (WasmtimeException e)
         {
-            return KernelInstance.Faulty(WorkFault.Internal, 0, WasmtimeEngine.OneLine(e.Message));
+            return KernelCall.Failed(WorkFault.Internal, 0, WasmtimeEngine.OneLine(e.Message));
         }
     }
 
-    /// <summary>An instance of a kernel that lives on between runs, until it is disposed.</summary>
-    /// <param name="kernel">A kernel that is loaded.</param>
-    /// <returns>Null where the kernel is not loaded.</returns>
-    /// <exception cref="WasmtimeException">It cannot be had: no memory, or segments that do not fit.</exception>
-    public KernelInstance? Open(KernelHash kernel)
-    {
-        Loaded? loaded;
-        lock (_gate)
-        {
-            if (!_kernels.TryGetValue(kernel, out loaded) || !loaded.Module.IsValueCreated)
-                return null;
-            loaded.Used = ++_uses;
-            _open++;
-        }
-
-        try
-        {
-            return new KernelInstance(this, _engine.Value, loaded.Module.Value, _options);
-        }
-        catch
-        {
-            Closed();
-            throw;
-        }
-    }
-
-    /// <summary>Lets go of all kernels; instances that are open live until they are disposed.</summary>
+    /// <summary>Unloads all kernels. Runs in progress finish.</summary>
     public void Dispose()
     {
         lock (_gate)
-        {
-            if (_isDisposed)
-                return;
-            _isDisposed = true;
             _kernels.Clear();
-            _open++;
-        }
-
-        Closed();
     }
 
-    internal CancellationTokenSource Limit() => new(_options.RunTimeMax, _time);
-
-    internal void Closed()
+    /// <summary>Returns a loaded kernel, and makes it the most recently used.</summary>
+    private Module? Use(KernelHash kernel)
     {
         lock (_gate)
         {
-            if (--_open > 0 || !_isDisposed)
-                return;
+            if (!_kernels.Remove(kernel, out var module))
+                return null;
+            _kernels.Add(kernel, module);
+            return module.IsValueCreated ? module.Value : null;
         }
-
-        if (_engine.IsValueCreated)
-            _engine.Value.Dispose();
     }
 
     private Module Compile(KernelHash kernel, byte[] metered)
     {
-        if (_compiled?.Read(kernel) is { } kept)
+        if (_compiled?.Read(kernel) is { IsEmpty: false } cached)
         {
             try
             {
-                return Module.Deserialize(_engine.Value, "kernel", kept.Span);
+                return Module.Deserialize(WasmtimeEngine.Shared, "kernel", cached.Span);
             }
             catch (WasmtimeException)
             {
-                // Of another processor after all.
+                // It was compiled for another processor.
             }
         }
 
-        var module = Module.FromBytes(_engine.Value, "kernel", metered);
+        var module = Module.FromBytes(WasmtimeEngine.Shared, "kernel", metered);
         _compiled?.Write(kernel, module.Serialize());
         return module;
-    }
-
-    private sealed class Loaded(Lazy<Module> module)
-    {
-        public Lazy<Module> Module { get; } = module;
-
-        public long Used { get; set; }
     }
 }

@@ -2,34 +2,29 @@ using Wasmtime;
 
 namespace Egregore.Sandbox;
 
-/// <summary>Why WebAssembly stopped.</summary>
-/// <param name="Code">A name for programs.</param>
-/// <param name="Text">The specification's words for it.</param>
-public sealed record WasmTrap(string Code, string Text)
+/// <summary>Descriptions of traps, in the words of the WebAssembly specification's test suite.</summary>
+public static class WasmTrap
 {
-    /// <summary>A metered module used all that it was given.</summary>
-    public static WasmTrap OutOfFuel { get; } = new("OutOfFuel", "out of fuel");
+    /// <summary>A metered module used all its fuel.</summary>
+    public const string OutOfFuel = "out of fuel";
 
-    /// <summary>The call depth or the thread's stack ran out.</summary>
-    public static WasmTrap CallStackExhausted { get; } = new("CallStackExhausted", "call stack exhausted");
+    /// <summary>The call depth limit or the thread's stack was exceeded.</summary>
+    public const string CallStackExhausted = "call stack exhausted";
 
-    /// <summary>
-    /// What Wasmtime says of a trap. Where the module is metered, ask <see cref="FuelGauge.TrapOf"/>.
-    /// </summary>
-    public static WasmTrap Of(TrapException trap) =>
+    /// <summary>Describes a trap. For a metered module, use <see cref="FuelGauge.TrapOf"/>.</summary>
+    public static string Of(TrapException trap) =>
         trap.Type switch
         {
-            TrapCode.Unreachable => new("Unreachable", "unreachable"),
-            TrapCode.MemoryOutOfBounds => new("MemoryOutOfBounds", "out of bounds memory access"),
-            // An access to a table, or an indirect call past its end: Wasmtime does not tell them apart.
-            TrapCode.TableOutOfBounds => new("TableOutOfBounds", "undefined element: out of bounds table access"),
-            TrapCode.IndirectCallToNull => new("IndirectCallToNull", "uninitialized element"),
-            TrapCode.BadSignature => new("IndirectCallTypeMismatch", "indirect call type mismatch"),
-            TrapCode.IntegerDivisionByZero => new("IntegerDivideByZero", "integer divide by zero"),
-            TrapCode.IntegerOverflow => new("IntegerOverflow", "integer overflow"),
-            TrapCode.BadConversionToInteger => new("InvalidConversionToInteger", "invalid conversion to integer"),
+            TrapCode.Unreachable => "unreachable",
+            TrapCode.MemoryOutOfBounds => "out of bounds memory access",
+            // Wasmtime does not distinguish a table access from an indirect call.
+            TrapCode.TableOutOfBounds => "undefined element: out of bounds table access",
+            TrapCode.IndirectCallToNull => "uninitialized element",
+            TrapCode.BadSignature => "indirect call type mismatch",
+            TrapCode.IntegerDivisionByZero => "integer divide by zero",
+            TrapCode.IntegerOverflow => "integer overflow",
+            TrapCode.BadConversionToInteger => "invalid conversion to integer",
             TrapCode.StackOverflow => CallStackExhausted,
-            TrapCode.Interrupt => new("Interrupt", "ended from outside"),
-            var other => new(other.ToString(), other.ToString()),
+            var other => other.ToString(),
         };
 }

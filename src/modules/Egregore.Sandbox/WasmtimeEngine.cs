@@ -3,21 +3,20 @@ using Wasmtime;
 
 namespace Egregore.Sandbox;
 
-/// <summary>The settings that WebAssembly runs with on every host: version 2.0 of it, and nothing newer.</summary>
+/// <summary>Wasmtime's settings on every host: WebAssembly 2.0, and no later proposals.</summary>
 public static class WasmtimeEngine
 {
     /// <summary>
-    /// What a call may take of its thread's stack, bytes. Tabs have about as much, and the smallest stack that .NET
-    /// gives a thread has half as much again.
+    /// The stack that a call may use, in bytes. Browsers allow about as much, and .NET's smallest thread stack is
+    /// 1.5 MiB.
     /// </summary>
     private const int StackBytesMax = 1 << 20;
 
-    /// <summary>
-    /// Names <see cref="Create"/>'s settings, as compiled code depends on them: change it with them.
-    /// </summary>
+    /// <summary>Part of the key of cached native code. Change it whenever <see cref="Create"/> changes.</summary>
     internal const string Settings = "1";
 
-    private static readonly Lazy<Engine> Validating = new(() => Create());
+    // Lazy, so that a host that runs no kernel does not load Wasmtime.
+    private static readonly Lazy<Engine> SharedEngine = new(() => Create());
 
     private static readonly Lazy<bool> IsLoaded = new(() =>
         NativeLibrary.TryLoad("wasmtime", typeof(Engine).Assembly, searchPath: null, out _)
@@ -34,10 +33,9 @@ public static class WasmtimeEngine
                 + "with glibc, macOS and Windows, on x64 and Arm64. This platform is "
                 + RuntimeInformation.RuntimeIdentifier;
 
-    /// <summary>
-    /// A new engine. What runs in it can be ended by <see cref="Engine.IncrementEpoch"/>, so each store needs an epoch
-    /// deadline.
-    /// </summary>
+    internal static Engine Shared => SharedEngine.Value;
+
+    /// <summary>A new engine with epoch interruption, so each of its stores needs an epoch deadline.</summary>
     /// <exception cref="DllNotFoundException">The native library is missing; see <see cref="LoadError"/>.</exception>
     public static Engine Create(OptimizationLevel optimization = OptimizationLevel.Speed)
     {
@@ -62,9 +60,9 @@ public static class WasmtimeEngine
         return engine;
     }
 
-    /// <summary>Why bytes are no valid module of WebAssembly 2.0, in one line, or null.</summary>
+    /// <summary>Why the bytes are not a valid WebAssembly 2.0 module, in one line; null if they are.</summary>
     public static string? Validate(ReadOnlySpan<byte> module) =>
-        Module.Validate(Validating.Value, module) is { } problem ? OneLine(problem) : null;
+        Module.Validate(Shared, module) is { } problem ? OneLine(problem) : null;
 
     internal static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 }

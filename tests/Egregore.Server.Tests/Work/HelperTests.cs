@@ -285,7 +285,7 @@ public sealed class HelperTests
         )
         {
             Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
-            Assert.Contains("not taken", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            Assert.Contains("is invalid", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         var kernel = await UploadAsync(server, module);

@@ -113,9 +113,8 @@ public sealed class KernelsArea : IBenchArea
 
     private static (double Ms, byte[] Output, ulong Fuel) Run(KernelSandbox sandbox, KernelHash kernel, KernelTask task)
     {
-        using var instance = sandbox.Open(kernel)!;
         var started = Stopwatch.GetTimestamp();
-        var run = instance.Run(task.Shared, task.Input, Plenty, int.MaxValue);
+        var run = sandbox.Run(kernel, task.Shared, task.Input, Plenty, int.MaxValue);
         var ms = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         return run.Text is null ? (ms, run.Output, run.Fuel) : throw new BenchException($"{task.Name}: {run.Text}.");
     }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
 using Egregore.Sandbox;
-using Egregore.Wasm.Metering;
+using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
 namespace Egregore.Bench;

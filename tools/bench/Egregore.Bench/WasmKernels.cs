@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Egregore.Sandbox;
-using Egregore.Wasm.Metering;
+using Egregore.Sandbox.Wasm;
 using Wasmtime;
 
 namespace Egregore.Bench;
@@ -39,7 +39,7 @@ internal sealed record WasmKernel(string Name, int N, string What)
             Read(peersDirectory),
             new MeterOptions
             {
-                CallDepthMax = new SandboxOptions().CallDepthMax,
+                CallDepthMax = KernelModule.CallDepthMax,
                 CanonicalizeNaN = true,
                 InitialFuel = long.MaxValue,
             }
@@ -58,7 +58,7 @@ internal sealed class WasmKernelRun : IDisposable
         _store = new Store(engine);
         _store.SetLimits(
             (long)new SandboxOptions().MemoryPagesMax * Memory.PageSize,
-            (uint)new SandboxOptions().TableEntriesMax,
+            KernelModule.TableEntriesMax,
             instances: null,
             tables: null,
             memories: null
