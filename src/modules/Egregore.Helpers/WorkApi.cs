@@ -81,7 +81,7 @@ internal static class WorkApi
             .MapPost("/kernels", UploadAsync)
             .AddEndpointFilter(RequireSandboxAsync)
             .WithSummary("Upload a kernel (application/wasm, not metered): it is validated, metered and hashed")
-            .WithMetadata(new RequestSizeLimitAttribute(options.Sandbox.ModuleBytesMax))
+            .WithMetadata(new RequestSizeLimitAttribute(KernelModule.BytesMax))
             .Produces<KernelUploaded>()
             .ProducesProblem(Status400BadRequest);
         keyed

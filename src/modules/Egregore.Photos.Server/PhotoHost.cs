@@ -290,8 +290,7 @@ internal sealed class PhotoHost : WorldModule
 
     private bool Submit(Photo photo, int tile, long nowMs)
     {
-        var input = new byte[RayView.Bytes];
-        photo.ViewOf(tile).Write(input);
+        var input = photo.ViewOf(tile).Encode();
         var result = Submit(photo, tile, input);
         if (result.Taken)
             photo.Asked(tile, result.Task, nowMs);
