@@ -1,6 +1,5 @@
 # What the makers of games and modules use. The rest of the engine is public for its own parts.
 apiRules:
-  - exclude: { uidRegex: '^Egregore\.Physics\.(Cascade|CascadeMetrics|IIslandWork|IslandTask)$', type: Type }
   - include:
       {
         uidRegex: '^Egregore\.((Modules|Photos|Physics|Server|Server\.Access|Testing|Voxels)\.)?\w+(`\d)?$',

@@ -149,7 +149,15 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
         ],
-        ["Egregore.Npcs.Server"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Server", "Egregore.Npcs"],
+        ["Egregore.Npcs.Server"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Server",
+            "Egregore.Npcs",
+            "Egregore.Tasks",
+        ],
         ["Egregore.Photos"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
         ["Egregore.Photos.Server"] =
         [

@@ -59,7 +59,7 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
                 await ada.Page.ScreenshotAsync(new PageScreenshotOptions { Type = ScreenshotType.Png })
             )
         );
-        // Not a wait for something to happen: a player has a picture every five seconds (PhotoOptions.EverySeconds).
+        // Not a wait for something to happen: a player may start a photo every five seconds.
         await ada.Page.WaitForTimeoutAsync(5_000);
         await ada.Page.Keyboard.PressAsync("p");
         await ada.UntilAsync("window.egregore.photo().end !== 'none'");

@@ -44,7 +44,7 @@ public sealed class HostTests
     }
 
     [Fact]
-    public void An_honest_player_runs_nearly_all_thoughts_and_paths_and_passes_every_audit()
+    public void An_honest_player_runs_nearly_all_thoughts_and_passes_every_audit()
     {
         var world = new TestWorld<Forge>();
         var ada = world.Join("Ada");
@@ -55,7 +55,6 @@ public sealed class HostTests
         world.AdvanceUntil(() => smiths.All(smith => world.Bag(smith).Tools == 3), secondsMax: 30);
 
         Assert.InRange(world.Counter("hostThoughts"), 20 * world.Counter("serverThoughts"), long.MaxValue);
-        Assert.InRange(world.Counter("hostPaths"), 20, 24);
         Assert.InRange(world.Counter("audits"), 10, 40);
         Assert.Empty(world.Log);
 
@@ -64,13 +63,11 @@ public sealed class HostTests
         Assert.All(smiths, smith => Assert.Equal("server", world.Status(smith).Host));
     }
 
-    [Theory]
-    [InlineData(2, 0)]
-    [InlineData(8, 3)]
-    public void A_host_is_sent_the_neighbours_only_while_the_mind_looks(int seconds, int serverThoughts)
+    [Fact]
+    public void A_host_is_sent_the_neighbours_once_the_mind_has_asked_for_them()
     {
         var world = ForgeWorlds.Doing(
-            npc => npc.Wait(seconds) && npc.Call(Forge.Calls.Tell($"sees {npc.Nearby.Count}")),
+            npc => npc.Wait(2) && npc.Call(Forge.Calls.Tell($"sees {npc.Nearby.Count}")),
             NpcHosts.Anyone
         );
         world.Join("Ada").Call(Calls.HostNpcs(1));
@@ -79,7 +76,7 @@ public sealed class HostTests
         var before = world.Counter("serverThoughts");
         world.Advance(26);
 
-        Assert.Equal(serverThoughts, world.Counter("serverThoughts") - before);
+        Assert.Equal(before, world.Counter("serverThoughts"));
         Assert.Equal(["npc Mira sees 1"], world.Diary().Skip(2).Distinct());
         Assert.Empty(world.Log);
     }
@@ -151,7 +148,7 @@ public sealed class HostTests
             (_, decision) =>
                 lie switch
                 {
-                    "idle" => decision with { Route = default, HasPath = false },
+                    "idle" => decision with { Route = default },
                     "gives up" => decision with { Plan = Mind.Failed(decision.Plan, decision.Plan.ActionMs) },
                     "plan" => decision with { Plan = decision.Plan with { Actions = 200 } },
                     "input" => decision with { Input = new byte[9] },

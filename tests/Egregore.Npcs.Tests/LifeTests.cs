@@ -24,7 +24,7 @@ public sealed class LifeTests
             Assert.InRange(ada.PositionOf(mira)!.Value.DistanceTo(world.PositionOf(mira)!.Value), 0, 1);
         }
 
-        Assert.True(bob.ClientCore.FindNeighbour(mira)!.IsNpc);
+        Assert.True(bob.ClientCore.FindNeighbour(mira)!.IsBot);
         Assert.Equal(hasLinks ? 1 : 0, bob.ClientCore.Mesh.MemberCount);
 
         world.Call(Forge.Calls.Fire(mira, byKick: false));

@@ -22,6 +22,7 @@ public sealed class MachineTests
             Url = new Uri($"http://{silent.LocalEndpoint}"),
             Name = "test",
             Count = 1,
+            ApiKey = Key,
             ConnectTimeout = TimeSpan.FromMilliseconds(100),
         };
         var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => host.RunAsync(CancellationToken.None));
@@ -45,7 +46,6 @@ public sealed class MachineTests
         await using (var server = await EgregoreServer.StartAsync(new Forge { HostTimeoutMs = 10_000 }, options))
         {
             var worlds = (EgregoreWorlds)server.Services.GetService(typeof(EgregoreWorlds))!;
-            Assert.Contains("Npcs:UntrustedHostsMax", await RefusalAsync(null), StringComparison.Ordinal);
             Assert.Contains("the API key is unknown", await RefusalAsync("wrong"), StringComparison.Ordinal);
 
             using var kill = CancellationTokenSource.CreateLinkedTokenSource(patience.Token);
@@ -58,7 +58,7 @@ public sealed class MachineTests
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
             await UntilAsync(status => status.Host == "server");
 
-            MachineHost Host(string? key, Action<string> log) =>
+            MachineHost Host(string key, Action<string> log) =>
                 new(typeof(Forge), log)
                 {
                     Url = server.Address,
@@ -67,7 +67,7 @@ public sealed class MachineTests
                     ApiKey = key,
                 };
 
-            async Task<string> RefusalAsync(string? key) =>
+            async Task<string> RefusalAsync(string key) =>
                 (
                     await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
                         Host(key, _ => { }).RunAsync(patience.Token)

@@ -7,13 +7,13 @@ internal sealed class Bench : IBodies, IIslandWork
 {
     public const int Unit = BodyState.BlockUnits;
 
-    public Bench(CascadeOptions? options = null)
+    public Bench(CascadeTuning? tuning = null)
     {
-        Options = options ?? new CascadeOptions();
-        Cascade = new Cascade(this, this, Options);
+        Tuning = tuning ?? new CascadeTuning();
+        Cascade = new Cascade(this, this, Tuning);
     }
 
-    public CascadeOptions Options { get; }
+    public CascadeTuning Tuning { get; }
 
     public Cascade Cascade { get; }
 
@@ -32,7 +32,7 @@ internal sealed class Bench : IBodies, IIslandWork
     /// <summary>Answers of these tasks are held back.</summary>
     public Func<IslandTask, bool> Holds { get; set; } = _ => false;
 
-    /// <summary>Who computes.</summary>
+    /// <summary>Computes a task.</summary>
     public Func<IslandTask, BodyState[]> Solver { get; init; } = Solve;
 
     public static BodyState At(ulong id, float x, float y, float z, Vector3 velocity = default, bool awake = true) =>
@@ -113,10 +113,7 @@ internal sealed class Bench : IBodies, IIslandWork
         var within = bounds.Grown(2);
         foreach (
             var body in Table.Values.Where(body =>
-                !body.Awake
-                && within.Meets(
-                    new BlockBounds(body.X >> 12, body.Y >> 12, body.Z >> 12, body.X >> 12, body.Y >> 12, body.Z >> 12)
-                )
+                !body.Awake && within.Contains(body.X >> 12, body.Y >> 12, body.Z >> 12)
             )
         )
         {

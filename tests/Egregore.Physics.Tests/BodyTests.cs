@@ -169,15 +169,7 @@ public sealed class BodyTests
     [InlineData(false)]
     public void A_body_that_is_pushed_or_steered_at_every_tick_keeps_moving(bool isPushed)
     {
-        Start(
-            new Still(),
-            new PhysicsModule
-            {
-                Is3D = true,
-                Gravity = 0,
-                Options = new() { Damping = 1 },
-            }
-        );
+        Start(new Still(), new PhysicsModule { Is3D = true, Gravity = 0 });
         _world.Call(Calls.Put(1, Box(0, 0)));
 
         for (var i = 0; i < 40; i++)
@@ -188,7 +180,8 @@ public sealed class BodyTests
 
         Assert.InRange(Body(1).At.X, 7, 13);
         _world.Advance(seconds: 0.5);
-        Assert.Equal(isPushed ? 10 : 6, Body(1).Velocity.X, 0.02);
+        // Each frame damps the velocity by 2 %.
+        Assert.Equal(isPushed ? 7.59 : 5.535, Body(1).Velocity.X, 0.02);
     }
 
     [Fact]
@@ -305,8 +298,8 @@ public sealed class BodyTests
         Assert.Contains("add new PhysicsModule()", Refusal(null), StringComparison.Ordinal);
         Assert.Equal("PhysicsModule: Gravity is NaN; it must be 0 to 100", Refusal(new() { Gravity = float.NaN }));
         Assert.Contains(
-            "Options.FrameMs is 5",
-            Refusal(new() { Options = new() { FrameMs = 5 } }),
+            "Options.SpeedMax must be",
+            Refusal(new() { Options = new() { SpeedMax = 0 } }),
             StringComparison.Ordinal
         );
         Assert.Contains("Is3D", Refusal(new() { Is3D = true }), StringComparison.Ordinal);

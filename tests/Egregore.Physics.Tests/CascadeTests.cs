@@ -28,7 +28,7 @@ public sealed class CascadeTests
         var tasks = _bench.Submitted.Count;
         _bench.Run(2_000);
         Assert.Equal(tasks, _bench.Submitted.Count);
-        Assert.Equal(0, _bench.Cascade.Figures.FramesLate);
+        Assert.Equal(0, _bench.Cascade.Metrics.FramesLate);
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class CascadeTests
         int Moved(float speed, float density = 1)
         {
             _bench.Table[1] = Bench.At(1, -0.2f, 1.45f, 0, new Vector3(speed, 0, 0)) with { Density = density };
-            return new Islands(_bench, _bench.Options).Find([_bench.Table[1]], [], []).Single().Moving;
+            return new Islands(_bench, _bench.Tuning).Find([_bench.Table[1]], []).Single().Moving;
         }
 
         // The fastest comes to two of them by itself.
@@ -164,8 +164,8 @@ public sealed class CascadeTests
         }
 
         Assert.InRange(_bench.Commits.Count - commits, 9, 11);
-        Assert.Equal(0, _bench.Cascade.Figures.FramesLate);
-        Assert.True(_bench.Cascade.Figures.TasksDiscarded > 0);
+        Assert.Equal(0, _bench.Cascade.Metrics.FramesLate);
+        Assert.True(_bench.Cascade.Metrics.TasksDiscarded > 0);
         Assert.All(_bench.Commits, commit => Assert.Contains(commit.Bodies, body => body.Id == 1));
     }
 
@@ -202,8 +202,8 @@ public sealed class CascadeTests
             Enumerable.Range(1, _bench.Commits.Count).Select(i => (uint)i),
             _bench.Commits.Select(commit => commit.Frame)
         );
-        Assert.InRange(_bench.Cascade.Figures.LateMsMax, 500, 1_000);
-        Assert.True(_bench.Cascade.Figures.FramesLate >= 1);
+        Assert.InRange(_bench.Cascade.Metrics.LateMsMax, 500, 1_000);
+        Assert.True(_bench.Cascade.Metrics.FramesLate >= 1);
     }
 
     [Fact]
@@ -231,6 +231,6 @@ public sealed class CascadeTests
         Assert.True(_bench.Correct(kept, [kept.Bodies[0] with { X = 7 * Bench.Unit }]));
         _bench.Run(500);
         Assert.Equal(7 * Bench.Unit, _bench.Table[1].X);
-        Assert.Equal(2, _bench.Cascade.Figures.Corrections);
+        Assert.Equal(2, _bench.Cascade.Metrics.Corrections);
     }
 }

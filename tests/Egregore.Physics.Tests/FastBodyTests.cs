@@ -112,7 +112,7 @@ public sealed class FastBodyTests
         var states = Enumerable
             .Range(0, bodies)
             .Select(i => new BodyState { Half = new(0.1f), Velocity = Vector3.UnitX * (i == 0 ? first : others) });
-        Assert.Equal(steps, new Island([.. states], bodies).CountSteps(new CascadeOptions()));
+        Assert.Equal(steps, new Island([.. states], bodies).CountSteps(new CascadeTuning()));
     }
 
     private static RigidBody Flying(RigidBody body, double speed) =>

@@ -1,9 +1,6 @@
-using System.Globalization;
 using System.Numerics;
-using System.Reflection;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
-using Egregore.Physics.Server;
 using Egregore.Sandbox;
 
 namespace Egregore.Physics.Tests;
@@ -43,65 +40,18 @@ public sealed class PileTests : IDisposable
         return RapierIslands.Read(task, run.Output)!.Value.Bodies;
     }
 
-    [Fact]
-    [Trait("Suite", "Full")]
-    public void At_both_ends_of_each_option_a_thrown_body_lands_and_sleeps()
-    {
-        var failures = new List<string>();
-        var ranges = CascadeBounds.Of(new CascadeOptions());
-        var properties = typeof(CascadeOptions).GetProperties(BindingFlags.Instance | BindingFlags.Public);
-        Assert.Equal(properties.Select(property => property.Name), ranges.Select(range => range.Name));
-        foreach (var (property, range) in properties.Zip(ranges))
-        {
-            Assert.StartsWith(
-                $"{range.Name} is ",
-                CascadeBounds.Problem(With(range.Min - 1)),
-                StringComparison.Ordinal
-            );
-            Assert.StartsWith(
-                $"{range.Name} is ",
-                CascadeBounds.Problem(With(range.Max + 1)),
-                StringComparison.Ordinal
-            );
-            foreach (var value in (float[])[range.Min, range.Max])
-            {
-                var options = With(value);
-                Assert.Null(CascadeBounds.Problem(options));
-                var failure = Record.Exception(() =>
-                {
-                    var height = Throw(options, speed: 3);
-                    Assert.True(height is > 1.3f and < 1.6f, $"height {height}");
-                });
-                if (failure is not null)
-                    failures.Add($"{range.Name} = {value}: {failure.Message}");
-            }
-
-            CascadeOptions With(float value)
-            {
-                var options = new CascadeOptions();
-                property.SetValue(
-                    options,
-                    Convert.ChangeType(value, property.PropertyType, CultureInfo.InvariantCulture)
-                );
-                return options;
-            }
-        }
-
-        Assert.True(failures.Count == 0, string.Join('\n', failures));
-    }
-
     [Theory]
     [InlineData(0.1f, 1)]
     [InlineData(1, 10)]
     [InlineData(100, 3)]
     public void In_weak_gravity_a_body_does_not_sleep_at_the_top_of_its_arc(float gravity, float speed) =>
-        Assert.Equal(1.45f, Throw(new CascadeOptions { Gravity = gravity }, speed), 0.1f);
+        Assert.Equal(1.45f, Throw(new CascadeTuning(Gravity: gravity), speed), 0.1f);
 
     /// <summary>Throws a body upwards, and returns the height at which it sleeps.</summary>
-    private float Throw(CascadeOptions options, float speed)
+    private float Throw(CascadeTuning tuning, float speed)
     {
         // A hard landing can raise a doubt, which is no proof against the helper.
-        var bench = new Bench(options) { Solver = task => Solve(task, mayBeDoubted: true) };
+        var bench = new Bench(tuning) { Solver = task => Solve(task, mayBeDoubted: true) };
         bench.Table[1] = Bench.At(1, 0, 3, 0, new Vector3(0, speed, 0));
         for (var seconds = 0; bench.Table[1].Awake; seconds++)
         {
@@ -291,7 +241,7 @@ public sealed class PileTests : IDisposable
                 _bench.Ground.In(bounds),
                 6,
                 1 / 60f,
-                _bench.Options.Gravity,
+                _bench.Tuning.Gravity,
                 0
             );
             Assert.True(body.Y - Solve(task)[0].Y < Unit / 16, $"body {body.Id} hangs at {Place(body)}");

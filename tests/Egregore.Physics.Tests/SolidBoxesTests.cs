@@ -11,15 +11,14 @@ public sealed class SolidBoxesTests
         {
             var random = new Random(seed);
             var voxels = new Voxels(at => random.Next(3) > 0, new BlockBounds(-5, -3, 2, 6, 9, 11));
-            var boxes = new List<BlockBounds>();
-            Assert.True(SolidBoxes.Collect(voxels.IsSolid, voxels.Bounds, 10_000, boxes));
+            var boxes = SolidBoxes.Collect(voxels.IsSolid, voxels.Bounds);
             for (var x = voxels.Bounds.MinX; x <= voxels.Bounds.MaxX; x++)
             {
                 for (var y = voxels.Bounds.MinY; y <= voxels.Bounds.MaxY; y++)
                 {
                     for (var z = voxels.Bounds.MinZ; z <= voxels.Bounds.MaxZ; z++)
                     {
-                        var holding = boxes.Count(box => box.Meets(new BlockBounds(x, y, z, x, y, z)));
+                        var holding = boxes.Count(box => box.Contains(x, y, z));
                         Assert.Equal(voxels.IsSolid(x, y, z) ? 1 : 0, holding);
                     }
                 }
@@ -31,17 +30,15 @@ public sealed class SolidBoxesTests
     public void A_floor_is_one_box()
     {
         var floor = new Voxels(at => at.Y < 4, new BlockBounds(-20, 0, -20, 20, 10, 20));
-        var boxes = new List<BlockBounds>();
-        Assert.True(SolidBoxes.Collect(floor.IsSolid, floor.Bounds, 10, boxes));
+        var boxes = SolidBoxes.Collect(floor.IsSolid, floor.Bounds);
         Assert.Equal([new BlockBounds(-20, 0, -20, 20, 3, 20)], boxes);
     }
 
     [Fact]
-    public void More_boxes_than_the_bound_are_left_out_and_told()
+    public void More_boxes_than_the_bound_are_left_out()
     {
-        var checkers = new Voxels(at => ((at.X + at.Y + at.Z) & 1) == 0, new BlockBounds(0, 0, 0, 9, 9, 9));
-        var boxes = new List<BlockBounds>();
-        Assert.False(SolidBoxes.Collect(checkers.IsSolid, checkers.Bounds, 100, boxes));
-        Assert.Equal(100, boxes.Count);
+        var checkers = new Voxels(at => ((at.X + at.Y + at.Z) & 1) == 0, new BlockBounds(0, 0, 0, 19, 19, 19));
+        var boxes = SolidBoxes.Collect(checkers.IsSolid, checkers.Bounds);
+        Assert.Equal(SolidBoxes.BoxesMax, boxes.Count);
     }
 }

@@ -110,7 +110,7 @@ public sealed class TowerTests
     [Fact]
     public void A_world_takes_no_more_bodies_than_its_bound_and_says_what_to_do()
     {
-        _world = new(() => new Yard { Physics = new() { Options = CascadeOptions.For2D with { BodiesMax = 2 } } });
+        _world = new(() => new Yard { Physics = new() { Options = new() { BodiesMax = 2 } } });
         var ada = _world.Join("Ada");
         ada.Call(Calls.Put(1, Box(2, 2)));
         ada.Call(Calls.Throw("red", Ball(5, 5, speed: 0)));

@@ -30,7 +30,7 @@ internal sealed class Voxels
         [
             .. _solid
                 .Select(at => new BlockBounds(at.X, at.Y, at.Z, at.X, at.Y, at.Z))
-                .Where(block => block.Meets(bounds))
+                .Where(block => bounds.Contains(block.MinX, block.MinY, block.MinZ))
                 .OrderBy(block => (block.MinX, block.MinY, block.MinZ)),
         ];
 

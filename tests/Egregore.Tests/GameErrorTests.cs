@@ -218,7 +218,7 @@ public sealed class GameErrorTests
     [InlineData("declare it as", "[OnContact] void |M(ReducerContext ctx, A a) { }")]
     [InlineData("B is not a table of", "[OnContact] void |M(ReducerContext ctx, B b, Contact c) { }")]
     [InlineData(
-        "M already takes",
+        "M already handles",
         "[OnContact] void M(ReducerContext x, A a, Contact c) { } "
             + "[OnContact] void |N(ReducerContext x, A a, Contact c) { }"
     )]

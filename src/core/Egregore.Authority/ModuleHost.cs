@@ -9,10 +9,7 @@ using Egregore.World.Zones;
 namespace Egregore.Authority;
 
 /// <summary>Connects one <see cref="WorldModule"/> to its world, and keeps its exceptions out of the loop.</summary>
-internal sealed class ModuleHost(string name, WorldAuthority world, AuthorityServices services)
-    : IWorldHost,
-        INpcWorld,
-        IServerKey
+internal sealed class ModuleHost(string name, WorldAuthority world, AuthorityServices services) : IWorldHost, IServerKey
 {
     private WorldModule _part = null!;
     private bool _hasBudget;
@@ -136,14 +133,14 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
             )
         );
 
-    bool INpcWorld.IsStopping => world.Loop.IsFinishing;
+    public bool IsStopping => world.Loop.IsFinishing;
 
-    INpcBody INpcWorld.Add(PeerId id, string name, Position? at, ReadOnlySpan<byte> state) =>
-        world.Crowd!.AddNpc(id, name, at, state);
+    public IBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state) =>
+        world.Crowd!.AddBot(id, name, at, state);
 
-    ulong INpcWorld.NextSecret() => world.Random.NextUInt64();
+    public ulong NextRandom() => world.Random.NextUInt64();
 
-    void INpcWorld.Fail(string what, Exception exception) => world.Log.ModuleFailed(name, what, exception);
+    public void LogFailure(string activity, Exception exception) => world.Log.ModuleFailed(name, activity, exception);
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
     private StepScope BeginScope() => _hasBudget ? Transactor.Db.Meter.Begin() : default;

@@ -612,7 +612,7 @@ public sealed class ClientCore
             0,
             Rules.RewindMs > 0
                 ? Math.Min(knownMs, Rules.RewindMs - leadMs)
-                : knownMs - (neighbour.IsNpc ? 0 : ExtrapolatedMsMax)
+                : knownMs - (neighbour.IsBot ? 0 : ExtrapolatedMsMax)
         );
     }
 

@@ -128,7 +128,7 @@ public sealed class ReplayViewer
     }
 }
 
-/// <summary>A player or an NPC in a replay.</summary>
+/// <summary>A player or a bot in a replay.</summary>
 public sealed class ReplayedPlayer
 {
     internal ReplayedPlayer(PeerId id, int stateBytes) => (Id, Bytes) = (id, new byte[stateBytes]);

@@ -52,15 +52,21 @@ public sealed partial class Database
     /// <summary>
     /// Set whenever code opens a table with hidden rows, to read or to write. Clear it before the code to be watched.
     /// </summary>
-    internal bool HasOpenedHiddenRows { get; set; }
+    public bool HasOpenedHiddenRows { get; set; }
 
     /// <summary>
     /// The first thing that the open transaction has used which clients of a rollback room lack; null if there is none.
     /// </summary>
     internal string? UsedSecret { get; set; }
 
-    /// <summary>Null in a game without rigid bodies.</summary>
-    internal IObstacles? Obstacles { get; }
+    /// <summary>Set by a module whose rows stop players. Default null.</summary>
+    public IObstacles? Obstacles { get; set; }
+
+    /// <summary>
+    /// For modules, which add to it: called with the table, the old row and the new row after every change, including
+    /// the undoing of one. Null stands for no row. It must neither write nor throw.
+    /// </summary>
+    public Action<Table, object?, object?>? RowChanged { get; set; }
 
     /// <summary>Creates the definition's tables, all empty.</summary>
     public Database(WorldDefinition definition)
@@ -78,7 +84,7 @@ public sealed partial class Database
         }
         foreach (var table in _tables)
         {
-            Obstacles ??= table.Definition.Bodies?.CreateIndex(this);
+            table.Definition.Extension?.Attach(this);
         }
     }
 
@@ -89,7 +95,8 @@ public sealed partial class Database
     [EditorBrowsable(EditorBrowsableState.Never)]
     public StepMeter Meter { get; }
 
-    internal ReadOnlySpan<Table> Tables => _tables;
+    /// <summary>All tables, including the engine's own.</summary>
+    public ReadOnlySpan<Table> Tables => _tables;
 
     /// <summary>For encoding one row or key at a time.</summary>
     internal PartWriter Scratch => field ??= new();

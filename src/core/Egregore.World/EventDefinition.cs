@@ -34,33 +34,37 @@ internal sealed class EventDefinition<TEvent>(string name) : EventDefinition(nam
 }
 
 /// <summary>An event on its way to the players.</summary>
-/// <param name="message">The payload of a <see cref="Kind.Event"/>.</param>
-/// <param name="audience">Who receives it.</param>
-internal readonly struct EmittedEvent(byte[] message, EventAudience audience)
+public readonly struct EmittedEvent
 {
-    public byte[] Message => message;
+    private readonly EventAudience _audience;
+
+    internal EmittedEvent(byte[] message, EventAudience audience) => (Message, _audience) = (message, audience);
+
+    /// <summary>A <see cref="ModuleMessage"/> with the event's name and its record. Do not change it.</summary>
+    public byte[] Message { get; }
 
     /// <summary>Whether the clients of a rollback room emit it themselves.</summary>
-    public bool IsSimulated { get; init; }
+    internal bool IsSimulated { get; init; }
 
     /// <summary>Whether they then wait for its tick's confirmation.</summary>
-    public bool IsHeldBack { get; init; }
+    internal bool IsHeldBack { get; init; }
 
-    public static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
+    internal static EmittedEvent Read(ReadOnlySpan<byte> bytes) =>
         new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), MemoryMarshal.Read<EventAudience>(bytes));
 
-    public void Write(Journal.PartWriter to)
+    internal void Write(Journal.PartWriter to)
     {
-        to.Raw(MemoryMarshal.AsBytes([audience]));
-        to.Raw(message);
+        to.Raw(MemoryMarshal.AsBytes([_audience]));
+        to.Raw(Message);
     }
 
+    /// <summary>Whether a player at this position receives it.</summary>
     public bool Reaches(PeerId viewer, Position? position) =>
-        audience.Radius switch
+        _audience.Radius switch
         {
             EventAudience.Everybody => true,
-            EventAudience.OnePlayer => audience.Player == viewer,
-            var radius => position?.IsWithinRaw(radius, audience.Centre) == true,
+            EventAudience.OnePlayer => _audience.Player == viewer,
+            var radius => position?.IsWithinRaw(radius, _audience.Centre) == true,
         };
 }
 

@@ -78,7 +78,7 @@ public interface IMotionRules
 
     /// <summary>
     /// Whether the motion opens its own, short scopes of the step budget. Other motions get a whole budget, because a
-    /// step in a voxel world may have to generate terrain.
+    /// step may have to generate terrain.
     /// </summary>
     internal bool MetersItself => false;
 }

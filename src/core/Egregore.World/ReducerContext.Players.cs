@@ -62,7 +62,7 @@ public sealed partial class ReducerContext
         : null;
 
     /// <summary>
-    /// Every player and NPC in the world, with the input of its last step, in the order in which they joined.
+    /// Every player and bot in the world, with the input of its last step, in the order in which they joined.
     /// </summary>
     /// <inheritdoc cref="Input{TInput}(PeerId)"/>
     public IReadOnlyList<(PeerId Player, TInput Input)> Inputs<TInput>()

@@ -242,7 +242,7 @@ public sealed class Table<TRow, TKey> : Table
         if (now == then)
             return;
         _rows.Restore(then);
-        if (_hasIndexes || Database.Obstacles is not null)
+        if (_hasIndexes || Database.RowChanged is not null)
             now.Diff(then, ChangeIndexes);
         foreach (var ranking in _rankings)
             ranking.Rebuild(_rows);
@@ -257,9 +257,11 @@ public sealed class Table<TRow, TKey> : Table
     internal override int WriteKey(in RowChange change, Span<byte> destination) =>
         Typed.Codec.Write(_key((TRow)(change.Before ?? change.After)!), destination);
 
-    internal override int RowSizeMax(object row) => ((TRow)row).SizeMax;
+    /// <inheritdoc/>
+    public override int RowSizeMax(object row) => ((TRow)row).SizeMax;
 
-    internal override int WriteRow(object row, Span<byte> destination) => ((TRow)row).Write(destination);
+    /// <inheritdoc/>
+    public override int WriteRow(object row, Span<byte> destination) => ((TRow)row).Write(destination);
 
     internal override bool TryPutBytes(ReadOnlySpan<byte> row)
     {
@@ -330,12 +332,15 @@ public sealed class Table<TRow, TKey> : Table
 
     internal override TableImage Image() => new TableImage<TRow, TKey>(Typed, _rows.ToArray());
 
-    internal override object? FindBytes(ReadOnlySpan<byte> key) =>
+    /// <inheritdoc/>
+    public override object? FindBytes(ReadOnlySpan<byte> key) =>
         Typed.Codec.TryRead(key, out var value) ? _rows.Find(value) : null;
 
-    internal override Cell? CellOf(object row) => Typed.CellOf?.Invoke((TRow)row);
+    /// <inheritdoc/>
+    public override Cell? CellOf(object row) => Typed.CellOf?.Invoke((TRow)row);
 
-    internal override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : _cells.Rows(cell);
+    /// <inheritdoc/>
+    public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : _cells.Rows(cell);
 
     internal override IReadOnlyList<IRankIndex> RankIndexes => _rankings;
 
@@ -390,7 +395,8 @@ public sealed class Table<TRow, TKey> : Table
 
     internal override TableFeed CreateFeed(ITransactorOutput output) => new TableFeed<TRow, TKey>(this, output);
 
-    internal override bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle)
+    /// <inheritdoc/>
+    public override bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle)
     {
         if (!Typed.IsPrivate || Typed.OwnerOf?.Invoke((TRow)row) == viewer)
         {
@@ -412,7 +418,8 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    internal override IEnumerable<object> RowsFor(PeerId viewer) =>
+    /// <inheritdoc/>
+    public override IEnumerable<object> RowsFor(PeerId viewer) =>
         _byOwner is not null && Typed.Visible is null ? _byOwner.Rows(viewer) : _rows;
 
     internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
@@ -474,7 +481,7 @@ public sealed class Table<TRow, TKey> : Table
         }
         else
         {
-            Typed.Bodies?.Check(Database, after, isNew: before is null);
+            Typed.Extension?.Validate(Database, after, isNew: before is null);
         }
         if (Database.Guard is { } guard && !IsDiscarded)
         {
@@ -514,7 +521,7 @@ public sealed class Table<TRow, TKey> : Table
         {
             ranking.Change(before, after);
         }
-        if (_hasIndexes || Database.Obstacles is not null)
+        if (_hasIndexes || Database.RowChanged is not null)
         {
             ChangeIndexes(key, before, after);
         }
@@ -528,6 +535,6 @@ public sealed class Table<TRow, TKey> : Table
         }
         _cells?.Change(key, before, after);
         _byOwner?.Change(key, before, after);
-        Database.Obstacles?.OnChange(this, before, after);
+        Database.RowChanged?.Invoke(this, before, after);
     }
 }

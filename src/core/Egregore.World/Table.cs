@@ -8,6 +8,7 @@ using Egregore.World.Shared;
 namespace Egregore.World;
 
 /// <summary>The rows of one table in one <see cref="Database"/>.</summary>
+/// <remarks>Its untyped members are for modules. Reducers must use the typed ones, whose reads are recorded.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Table
 {
@@ -35,7 +36,7 @@ public abstract class Table
     internal Queue<object>? SeenRows { get; set; }
 
     /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
-    internal bool IsReadBySteps { get; set; }
+    public bool IsReadBySteps { get; internal set; }
 
     /// <summary>Where a client's copy is complete; null on the server: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }
@@ -84,9 +85,11 @@ public abstract class Table
     /// <summary>Writes a changed row's key; gives the bytes written.</summary>
     internal abstract int WriteKey(in RowChange change, Span<byte> destination);
 
-    internal abstract int RowSizeMax(object row);
+    /// <summary>The bytes that <see cref="WriteRow"/> may need.</summary>
+    public abstract int RowSizeMax(object row);
 
-    internal abstract int WriteRow(object row, Span<byte> destination);
+    /// <summary>Encodes a row, and returns its length.</summary>
+    public abstract int WriteRow(object row, Span<byte> destination);
 
     /// <summary>Reads a row and puts it, logged when a transaction is open; false: the bytes are no row.</summary>
     internal abstract bool TryPutBytes(ReadOnlySpan<byte> row);
@@ -117,14 +120,14 @@ public abstract class Table
     /// <summary>All rows by rising key, as they are now: references only.</summary>
     internal abstract TableImage Image();
 
-    /// <summary>The row of a key, or null.</summary>
-    internal abstract object? FindBytes(ReadOnlySpan<byte> key);
+    /// <summary>The row of an encoded key, or null.</summary>
+    public abstract object? FindBytes(ReadOnlySpan<byte> key);
 
     /// <summary>The cell of a row; null: rows of this table have none.</summary>
-    internal abstract Cell? CellOf(object row);
+    public abstract Cell? CellOf(object row);
 
     /// <summary>The rows of a cell; none where rows have no cells.</summary>
-    internal abstract IEnumerable<object> RowsIn(Cell cell);
+    public abstract IEnumerable<object> RowsIn(Cell cell);
 
     /// <summary>
     /// A row's player: its declared owner, its key, or its value in the table's first index of players. Null: it has
@@ -164,8 +167,8 @@ public abstract class Table
     internal abstract void DeleteAll();
 
     /// <summary>Whether a player may receive a row. Exceptions of the table's visibility rule pass through.</summary>
-    internal abstract bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle);
+    public abstract bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle);
 
     /// <summary>A superset of the rows that a player may receive, as small as the indexes allow.</summary>
-    internal abstract IEnumerable<object> RowsFor(PeerId viewer);
+    public abstract IEnumerable<object> RowsFor(PeerId viewer);
 }

@@ -54,8 +54,8 @@ public abstract class TableDefinition
 
     internal abstract Mirroring Mirroring { get; }
 
-    /// <summary>Null unless the rows are rigid bodies.</summary>
-    internal IBodyTable? Bodies { get; set; }
+    /// <summary>What a module has added to the table while it was registered, or null.</summary>
+    public ITableExtension? Extension { get; set; }
 
     /// <summary>The ranked fields, in the order of their registration.</summary>
     internal List<RankDefinition> Rankings { get; } = [];

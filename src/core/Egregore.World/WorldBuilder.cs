@@ -147,8 +147,8 @@ public sealed class WorldBuilder
         _events.Add(new EventDefinition<TEvent>(name) { IsHeldBack = isHeldBack });
     }
 
-    /// <summary>Registers a reducer of the engine. Its name begins with <c>$</c>, so no game has it.</summary>
-    internal ReducerDefinition SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
+    /// <summary>Registers a reducer that only the server calls. Begin its name with <c>$</c>, as no game can.</summary>
+    public ReducerDefinition SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
         where TArgs : class, IFlatTable<TArgs> => Add(new ReducerDefinition<TArgs>(name, body, null)).Internal();
 
     /// <summary>Registers a table of the engine, which neither players nor the game see.</summary>
@@ -157,7 +157,8 @@ public sealed class WorldBuilder
         where TKey : notnull, IComparable<TKey> =>
         Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
 
-    internal bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
+    /// <summary>Whether a reducer with this name has been registered.</summary>
+    public bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
 
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
     internal void OnConnect(Action<ReducerContext> body) => Lifecycle(ConnectName, body);
@@ -194,11 +195,12 @@ public sealed class WorldBuilder
         _motion = rules;
     }
 
-    /// <summary>Completes the tables of rigid bodies. Call it after <see cref="Motion"/>.</summary>
-    internal void CompleteBodies(IReadOnlyList<object>? modules) =>
-        _tables.ForEach(table => table.Bodies?.Complete(this, _motion!, modules));
+    /// <summary>Completes the tables' extensions. Call it after <see cref="Motion"/>.</summary>
+    internal void CompleteExtensions(IReadOnlyList<object>? modules) =>
+        _tables.ForEach(table => table.Extension?.Complete(this, _motion!, modules));
 
-    internal bool HasZones => _zoneCells > 0;
+    /// <summary>Whether the world is divided into zones.</summary>
+    public bool HasZones => _zoneCells > 0;
 
     /// <summary>
     /// Cuts the world into square zones, each with its own journal, so that several machines can carry it.

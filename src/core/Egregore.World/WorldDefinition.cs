@@ -78,10 +78,10 @@ public sealed class WorldDefinition
     public WorldOptions Options { get; }
 
     /// <summary>The interpolation delay of smoothed fields.</summary>
-    internal int SmoothDelayMs { get; init; }
+    public int SmoothDelayMs { get; internal init; }
 
     /// <summary>Whether the game has fog of war. Lazy, because a client may lack the code of that rule.</summary>
-    internal Lazy<bool>? HidesPositions { get; init; }
+    public Lazy<bool>? HidesPositions { get; internal init; }
 
     /// <summary>Null in a game without areas.</summary>
     internal AreaTriggers? Triggers { get; init; }
@@ -89,7 +89,7 @@ public sealed class WorldDefinition
     internal StepBudget Budget { get; init; } = new();
 
     /// <summary>The instances of the game's modules whose reducers these are.</summary>
-    internal IReadOnlyList<object> Modules { get; init; } = [];
+    public IReadOnlyList<object> Modules { get; internal init; } = [];
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
 

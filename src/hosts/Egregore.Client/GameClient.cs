@@ -10,7 +10,7 @@ using Egregore.World.Journal;
 namespace Egregore.Client;
 
 /// <summary>
-/// A native client, for a bot, an NPC or a desktop game. Like a browser client, it has a key, a cache of the rows,
+/// A native client, for a bot or a desktop game. Like a browser client, it has a key, a cache of the rows,
 /// client-side prediction of its own movement, and direct links to peers.
 /// </summary>
 /// <remarks>

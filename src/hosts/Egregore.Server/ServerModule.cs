@@ -24,7 +24,7 @@ public abstract class ServerModule
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Server");
 
     /// <summary>The game, for commands that need it; null if none is loaded.</summary>
-    internal Game? Game { get; set; }
+    public Game? Game { get; internal set; }
 
     /// <summary>
     /// Static files, served from the server's root; <c>/shop</c> also finds <c>shop.html</c>. The game's own pages take

@@ -31,7 +31,6 @@ public sealed class HelpersServer : ServerModule
         services.TryAddSingleton(new Server.Seams.HelpersMarker());
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
-        services.TryAddSingleton<Modules.IPathHelpers, PathHelpers>();
         services.TryAddSingleton<HelperSockets>();
         services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton<WorkReporter>();

@@ -8,9 +8,10 @@ namespace Egregore.Npcs.Server;
 /// <summary>The WebSocket of a machine that runs minds. Each binary message is one of <c>npcs.fbs</c>.</summary>
 internal static class HostSockets
 {
-    public const string TrustedPath = "api/npcs/trusted-host";
-    public const string UntrustedPath = "api/npcs/host";
+    public const string Path = "api/npcs/trusted-host";
     public const int CapacityMax = 20_000;
+
+    private const int HostsMax = 64;
 
     // A host that lets more messages wait is too slow.
     private const int QueuedMax = 256;
@@ -20,41 +21,36 @@ internal static class HostSockets
 
     public static WebSocketOptions Options => new() { KeepAliveInterval = KeepAlive, KeepAliveTimeout = KeepAlive };
 
-    public static async Task ServeAsync(HttpContext context, bool isTrusted)
+    public static async Task ServeAsync(HttpContext context)
     {
         var (services, query) = (context.RequestServices, context.Request.Query);
-        var (pool, options) = (services.GetRequiredService<NpcHostPool>(), services.GetRequiredService<NpcsOptions>());
+        var pool = services.GetRequiredService<NpcHostPool>();
         if (!context.WebSockets.IsWebSocketRequest || !int.TryParse(query["count"], out var count) || count < 1)
         {
             await Results.Problem("Connect with: egregore npcs URL", statusCode: 400).ExecuteAsync(context);
             return;
         }
 
-        var outbox = Channel.CreateBounded<byte[]>(QueuedMax);
-        var name = PlayerName.Clean(query["name"].ToString());
-        var link = new HostLink($"machine {name}", isTrusted, outbox.Writer.TryWrite)
+        if (pool.Hosts.Count >= HostsMax)
         {
-            Capacity = Math.Min(count, isTrusted ? CapacityMax : options.NpcsPerUntrustedHostMax),
-        };
-        link.Closed += _ => outbox.Writer.TryComplete();
-        if (!pool.TryAdd(link, isTrusted ? options.TrustedHostsMax : options.UntrustedHostsMax))
-        {
-            await Results
-                .Problem("The server takes no more hosts of this sort.", statusCode: 503)
-                .ExecuteAsync(context);
+            await Results.Problem($"The server has {HostsMax} hosts already.", statusCode: 503).ExecuteAsync(context);
             return;
         }
 
+        var outbox = Channel.CreateBounded<byte[]>(QueuedMax);
+        var name = PlayerName.Clean(query["name"].ToString());
+        var link = new HostLink($"machine {name}", isTrusted: true, outbox.Writer.TryWrite)
+        {
+            Capacity = Math.Min(count, CapacityMax),
+        };
+        link.Closed += () => outbox.Writer.TryComplete();
+        pool.Add(link);
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         try
         {
             using var socket = await context.WebSockets.AcceptWebSocketAsync();
-            Task[] both =
-            [
-                SendAsync(socket, outbox.Reader, link, end.Token),
-                ReceiveAsync(socket, pool, link, end.Token),
-            ];
+            Task[] both = [SendAsync(socket, outbox.Reader, end.Token), ReceiveAsync(socket, link, end.Token)];
             await Task.WhenAny(both);
             await end.CancelAsync();
             await Task.WhenAll(both);
@@ -65,7 +61,7 @@ internal static class HostSockets
         }
         finally
         {
-            link.Close("its connection has ended");
+            link.Close();
         }
     }
 
@@ -83,28 +79,16 @@ internal static class HostSockets
         return -1;
     }
 
-    private static async Task ReceiveAsync(WebSocket socket, NpcHostPool pool, HostLink link, CancellationToken cancel)
+    private static async Task ReceiveAsync(WebSocket socket, HostLink link, CancellationToken cancel)
     {
         var buffer = new byte[ProtocolLimits.ModuleBytesMax];
         while (await ReadAsync(socket, buffer, cancel) is >= 0 and var length)
-        {
-            // A host that has been dismissed is still told why.
-            if (!pool.Receive(link, buffer.AsSpan(0, length)) && link.ClosedBecause is null)
-                return;
-        }
+            link.Receive(buffer.AsSpan(0, length));
     }
 
-    private static async Task SendAsync(
-        WebSocket socket,
-        ChannelReader<byte[]> outbox,
-        HostLink link,
-        CancellationToken cancel
-    )
+    private static async Task SendAsync(WebSocket socket, ChannelReader<byte[]> outbox, CancellationToken cancel)
     {
         await foreach (var message in outbox.ReadAllAsync(cancel))
             await socket.SendAsync(message, WebSocketMessageType.Binary, endOfMessage: true, cancel);
-        // A close frame holds 123 bytes.
-        var reason = string.Concat(link.ClosedBecause!.Where(char.IsAscii).Take(120));
-        await socket.CloseOutputAsync(WebSocketCloseStatus.PolicyViolation, reason, cancel);
     }
 }

@@ -13,11 +13,9 @@ namespace Egregore.Npcs.Server;
 /// <param name="log">Takes a line whenever the connection changes.</param>
 internal sealed class MachineHost(Type game, Action<string> log)
 {
-    private const int WorldsMax = 256;
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
-    private readonly OrderedDictionary<uint, MindHost> _worlds = [];
-    private Database? _tables;
+    private (ulong Seed, MindHost Minds)? _loaded;
 
     public required Uri Url { get; init; }
 
@@ -25,20 +23,19 @@ internal sealed class MachineHost(Type game, Action<string> log)
 
     public required int Count { get; init; }
 
-    /// <summary>Null or empty: it is an untrusted host.</summary>
-    public string? ApiKey { get; init; }
+    public required string ApiKey { get; init; }
 
     /// <summary>How long the server may take to answer the handshake.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Runs until it is cancelled.</summary>
     /// <exception cref="EgregoreEnvironmentException">
-    /// The first connection fails, the server runs another game, or it has dismissed this host.
+    /// The first connection fails, or the server runs another game.
     /// </exception>
     public async Task RunAsync(CancellationToken cancel)
     {
         // Loading the game takes long enough to miss the deadline of the first thought.
-        _ = new MindHost(TablesFor(seed: 0));
+        _ = MindsFor(seed: 0);
         for (var (wasConnected, logged) = (false, ""); ; )
         {
             using var socket = new ClientWebSocket();
@@ -64,22 +61,18 @@ internal sealed class MachineHost(Type game, Action<string> log)
 
             if (isConnected || problem != logged)
                 log($"{logged = problem}; trying again");
-            _worlds.Clear();
             await Task.Delay(Retry, cancel);
         }
     }
 
-    private string? Explain(HttpStatusCode status) =>
+    private static string? Explain(HttpStatusCode status) =>
         status switch
         {
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden =>
                 "the API key is unknown, or lacks the role worker",
             HttpStatusCode.TooManyRequests => "too many requests came from this address",
             HttpStatusCode.NotFound => "the server's game has no NPCs",
-            HttpStatusCode.ServiceUnavailable when string.IsNullOrEmpty(ApiKey) =>
-                "the server takes no more hosts without an API key (Npcs:UntrustedHostsMax): set "
-                    + NpcsCommand.KeyVariable,
-            HttpStatusCode.ServiceUnavailable => "the server takes no more hosts (Npcs:TrustedHostsMax)",
+            HttpStatusCode.ServiceUnavailable => "the server takes no more hosts",
             _ => null,
         };
 
@@ -87,12 +80,10 @@ internal sealed class MachineHost(Type game, Action<string> log)
     {
         var options = socket.Options;
         (options.CollectHttpResponseDetails, options.KeepAliveTimeout) = (true, HostSockets.KeepAlive);
-        if (!string.IsNullOrEmpty(ApiKey))
-            options.SetRequestHeader("Authorization", $"Bearer {ApiKey}");
+        options.SetRequestHeader("Authorization", $"Bearer {ApiKey}");
         var address = new UriBuilder(Url) { Query = $"count={Count}&name={Uri.EscapeDataString(Name)}" };
         address.Scheme = Url.Scheme == "https" ? "wss" : "ws";
-        var path = string.IsNullOrEmpty(ApiKey) ? HostSockets.UntrustedPath : HostSockets.TrustedPath;
-        address.Path = $"{address.Path.TrimEnd('/')}/{path}";
+        address.Path = $"{address.Path.TrimEnd('/')}/{HostSockets.Path}";
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ConnectTimeout);
         await socket.ConnectAsync(address.Uri, deadline.Token);
@@ -105,7 +96,7 @@ internal sealed class MachineHost(Type game, Action<string> log)
         {
             var answer =
                 Percepts.TryRead(buffer.AsSpan(0, length), out var percepts) == VerifyError.None
-                    ? MindsOf(percepts!).Answer(percepts!)
+                    ? MindsFor(percepts!.Seed).Answer(percepts)
                     : null;
             if (answer is not { IsOtherGame: false })
             {
@@ -115,33 +106,18 @@ internal sealed class MachineHost(Type game, Action<string> log)
             }
             await socket.SendAsync(answer.ToArray(), WebSocketMessageType.Binary, endOfMessage: true, cancel);
         }
-
-        if (socket.CloseStatus == WebSocketCloseStatus.PolicyViolation)
-        {
-            throw new EgregoreEnvironmentException(
-                $"the server has dismissed this host: {socket.CloseStatusDescription}. Use the same build here, and "
-                    + "keep state out of the kind's fields"
-            );
-        }
     }
 
-    private MindHost MindsOf(Percepts percepts)
+    private MindHost MindsFor(ulong seed)
     {
-        // The world that was heard of longest ago comes first.
-        if (!_worlds.Remove(percepts.World, out var minds) && _worlds.Count == WorldsMax)
-            _worlds.RemoveAt(0);
-        return _worlds[percepts.World] = minds ?? new MindHost(TablesFor(percepts.Seed));
-    }
-
-    private Database TablesFor(ulong seed)
-    {
-        if (_tables?.Definition.Options.Seed != seed)
+        if (_loaded?.Seed != seed)
         {
             var instance = (Game)Activator.CreateInstance(game)!;
-            _tables = new Database(WorldDefinition.Of(instance, new WorldOptions { Seed = seed }));
-            _tables.Meter.Clock = TimeProvider.System;
+            var tables = new Database(WorldDefinition.Of(instance, new WorldOptions { Seed = seed }));
+            tables.Meter.Clock = TimeProvider.System;
+            _loaded = (seed, new MindHost(tables));
         }
 
-        return _tables;
+        return _loaded!.Value.Minds;
     }
 }

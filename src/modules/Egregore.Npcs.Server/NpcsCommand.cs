@@ -6,7 +6,7 @@ namespace Egregore.Npcs.Server;
 /// <summary><c>egregore npcs</c>: runs minds for a server.</summary>
 internal sealed class NpcsCommand : Command
 {
-    public const string KeyVariable = "EGREGORE_API_KEY";
+    private const string KeyVariable = "EGREGORE_API_KEY";
 
     private readonly Game? _game;
     private readonly Argument<string?> _url = new("url")
@@ -25,10 +25,7 @@ internal sealed class NpcsCommand : Command
     };
 
     public NpcsCommand(Game? game)
-        : base(
-            "npcs",
-            $"Run the minds of a server's NPCs on this machine; with an API key in {KeyVariable}, as trusted"
-        )
+        : base("npcs", $"Run the minds of a server's NPCs on this machine, with the API key in {KeyVariable}")
     {
         _game = game;
         Add(_url);
@@ -58,7 +55,9 @@ internal sealed class NpcsCommand : Command
             Url = url,
             Name = result.GetValue(_name) ?? $"{Environment.ProcessId}",
             Count = result.GetValue(_count),
-            ApiKey = Environment.GetEnvironmentVariable(KeyVariable),
+            ApiKey = Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } key
+                ? key
+                : throw new EgregoreEnvironmentException($"set {KeyVariable} to an API key with the role worker"),
         };
         await host.RunAsync(cancel);
         return ExitCodes.Success;

@@ -1,62 +1,61 @@
 using System.CommandLine;
-using System.ComponentModel.DataAnnotations;
+using Egregore.Modules;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Npcs.Server;
 
-/// <summary>The configuration section <c>Npcs</c>.</summary>
-public sealed record NpcsOptions
-{
-    /// <summary>The most machines with an API key that run minds at one time.</summary>
-    [Range(0, 1_000)]
-    public int TrustedHostsMax { get; init; } = 64;
-
-    /// <summary>
-    /// The most machines without an API key that run minds at one time. They get only NPCs that may run on untrusted
-    /// hosts, but of all rooms, including private ones.
-    /// </summary>
-    [Range(0, 1_000)]
-    public int UntrustedHostsMax { get; init; }
-
-    /// <summary>The most minds that one machine without an API key may run.</summary>
-    [Range(1, HostSockets.CapacityMax)]
-    public int NpcsPerUntrustedHostMax { get; init; } = 64;
-}
-
-/// <summary>
-/// The server part of <see cref="NpcsModule"/>, configured by <see cref="NpcsOptions"/>. All worlds of a server share
-/// the machines that run minds.
-/// </summary>
+/// <summary>The server part of <see cref="NpcsModule"/>: hosts, paths on helpers, and the language model.</summary>
 public sealed class NpcsServer : ServerModule
 {
     /// <inheritdoc/>
     public override IEnumerable<Command> Commands => [new NpcsCommand(Game)];
 
     /// <inheritdoc/>
-    public override IEnumerable<ServeFlag> Flags => NpcModelServices.Flags;
+    public override IEnumerable<ServeFlag> Flags =>
+        [
+            new(
+                "--npc-model",
+                "NpcModel:Url",
+                "A language model that speaks for NPCs: an OpenAI-compatible address, such as "
+                    + "http://localhost:11434/v1; its key is in EGREGORE_NPC_MODEL_KEY"
+            ),
+            new("--npc-model-name", "NpcModel:Name", "With --npc-model: the model's name [default: default]"),
+        ];
 
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {
-        services.AddModuleOptions<NpcsOptions>("Npcs");
         services.TryAddSingleton(new NpcHostPool());
-        NpcModelServices.Add(services);
+        services.TryAddSingleton<IPathService, PathService>();
+        services.AddModuleOptions<NpcModelOptions>("NpcModel");
+        // Without an address, the service is null, as if it were not registered.
+        services.TryAddSingleton<IChatClient>(static provider =>
+            provider.GetRequiredService<NpcModelOptions>() is { Url.Length: > 0 } options
+                ? new OpenAiChatClient(
+                    new Uri(options.Url),
+                    options.Name,
+                    Environment.GetEnvironmentVariable("EGREGORE_NPC_MODEL_KEY") ?? ""
+                )
+                : null!
+        );
     }
 
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
-        Route(HostSockets.TrustedPath, isTrusted: true).RequireApiKey(ApiRoles.Worker);
-        Route(HostSockets.UntrustedPath, isTrusted: false);
-        MindsApi.Map(routes);
-
-        IEndpointConventionBuilder Route(string path, bool isTrusted)
-        {
-            var pipeline = routes.CreateApplicationBuilder().UseWebSockets(HostSockets.Options);
-            pipeline.Run(context => HostSockets.ServeAsync(context, isTrusted));
-            return routes.MapGet("/" + path, pipeline.Build()).ExcludeFromDescription();
-        }
+        var sockets = routes.CreateApplicationBuilder().UseWebSockets(HostSockets.Options);
+        sockets.Run(HostSockets.ServeAsync);
+        routes.MapGet("/" + HostSockets.Path, sockets.Build()).ExcludeFromDescription().RequireApiKey(ApiRoles.Worker);
+        routes
+            .MapGet("/api/npcs/minds", (EgregoreWorlds worlds, TimeProvider time, string? room, string? find) =>
+                worlds.ReadAsync(
+                    db => MindsReport.Read(db, find ?? "", time.GetUtcNow().ToUnixTimeMilliseconds()),
+                    room
+                )
+            )
+            .RequireApiKey(ApiRoles.Auditor);
     }
 }

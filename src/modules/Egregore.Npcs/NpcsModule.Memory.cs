@@ -5,7 +5,7 @@ namespace Egregore.Npcs;
 public sealed partial class NpcsModule
 {
     /// <summary>
-    /// One thing that an NPC remembers. An NPC has at most one memory for each topic and player. The rows are stored,
+    /// One memory of an NPC. An NPC has at most one memory for each topic and player. The rows are stored,
     /// and only the NPC's mind sees them.
     /// </summary>
     /// <param name="Id">Made of the NPC, the player and the topic.</param>

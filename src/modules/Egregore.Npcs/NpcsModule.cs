@@ -11,9 +11,12 @@ namespace Egregore.Npcs;
 /// </summary>
 /// <remarks>It does not work in a game with zones.</remarks>
 [ServerModule("Egregore.Npcs.Server.NpcsServer, Egregore.Npcs.Server")]
-public sealed partial class NpcsModule : Module, INpcRules
+public sealed partial class NpcsModule : Module
 {
     private const double HourMs = 3_600_000;
+
+    // The most minds that one player may run.
+    private const int NpcsPerPlayerMax = 32;
 
     /// <param name="kinds">The game's kinds of NPC, each with its own name.</param>
     /// <exception cref="ArgumentException">Two kinds have one name, or a kind is incomplete.</exception>
@@ -81,13 +84,6 @@ public sealed partial class NpcsModule : Module, INpcRules
         init => field = Bounds.Within(value, 1, 20_000);
     } = 1_024;
 
-    /// <summary>The most minds that one player may run, 0 to 256. Default 32.</summary>
-    public int NpcsPerPlayerMax
-    {
-        get;
-        init => field = Bounds.Within(value, 0, 256);
-    } = 32;
-
     /// <summary>
     /// How long the server waits for a host's decision before it takes the host's NPCs back, 300 to 10,000
     /// milliseconds. Default 1,000.
@@ -109,16 +105,6 @@ public sealed partial class NpcsModule : Module, INpcRules
     } = 3_500;
 
     /// <summary>
-    /// The squares that the server's pathfinding may visit in one tick, after which other NPCs wait for the next. 1,000
-    /// to 1,000,000; default 50,000, which takes about five milliseconds.
-    /// </summary>
-    public int PathSquaresPerTick
-    {
-        get;
-        init => field = Bounds.Within(value, 1_000, 1_000_000);
-    } = 50_000;
-
-    /// <summary>
     /// How often the positions of NPCs that have walked are stored, and so how much walking a crash can undo. 100 to
     /// 3,600,000 milliseconds; default 10,000, as for players.
     /// </summary>
@@ -128,6 +114,9 @@ public sealed partial class NpcsModule : Module, INpcRules
         init => field = Bounds.Within(value, 100, 3_600_000);
     } = 10_000;
 
+    /// <inheritdoc/>
+    public override int BotsMax => NpcsMax;
+
     internal ImmutableArray<NpcKind> Kinds { get; }
 
     /// <summary>Null on a client.</summary>
@@ -136,23 +125,17 @@ public sealed partial class NpcsModule : Module, INpcRules
     /// <inheritdoc/>
     public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
 
-    internal override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
+    /// <inheritdoc/>
+    public override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
 
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>
         Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new PlayerHost() : null;
 
     /// <exception cref="InvalidOperationException">The game does not list the module.</exception>
-    internal static NpcsModule Of(WorldDefinition game)
-    {
-        for (var i = 0; i < game.Modules.Count; i++)
-        {
-            if (game.Modules[i] is NpcsModule module)
-                return module;
-        }
-
-        throw new InvalidOperationException($"{game.Name} has no NPCs: add new NpcsModule(…) to its Modules.");
-    }
+    internal static NpcsModule Of(WorldDefinition game) =>
+        game.Modules.OfType<NpcsModule>().FirstOrDefault()
+        ?? throw new InvalidOperationException($"{game.Name} has no NPCs: add new NpcsModule(…) to its Modules.");
 
     internal static NpcsModule Of(ReducerContext ctx) => Of(ctx.Db.Definition);
 
@@ -167,7 +150,7 @@ public sealed partial class NpcsModule : Module, INpcRules
         var id = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
         var npc = Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
         NpcRecords.Insert(new NpcRecord(id, Home: null, at, ctx.WorldTimeMs));
-        StoredNames.KeepOfNpc(ctx.Db, id, npc.Name);
+        BotRules.NameBot(ctx, id, npc.Name);
         return id;
     }
 
@@ -214,7 +197,7 @@ public sealed partial class NpcsModule : Module, INpcRules
     {
         if (NpcRecords.Find(ctx.Sender) is not { HasJoined: false })
             throw ctx.Reject("Only a new NPC can join.");
-        ctx.Run(new ReducerCall(WorldBuilder.ConnectName, default));
+        BotRules.Join(ctx);
         NpcRecords.Put(NpcRecords.Find(ctx.Sender)! with { HasJoined = true, Home = ctx.Here, At = ctx.Here });
     }
 
@@ -224,10 +207,10 @@ public sealed partial class NpcsModule : Module, INpcRules
     {
         var id = ctx.Sender;
         if (runsOnLeave && NpcRecords.Find(id) is { HasJoined: true })
-            ctx.Run(new ReducerCall(WorldBuilder.DisconnectName, default));
+            BotRules.Leave(ctx);
         foreach (var memory in NpcMemoriesByNpc(id).ToArray())
             NpcMemories.Delete(memory.Id);
-        ctx.Db.Table<KeptName, string>().Delete(id.ToString());
+        BotRules.ForgetName(ctx, id);
         NpcStatuses.Delete(id);
         NpcRecords.Delete(id);
         Npcs.Delete(id);

@@ -8,7 +8,7 @@ namespace Egregore.Photos.Server;
 /// One chunk for a device: the kernel <c>voxel-light</c> spreads its light, and <c>voxel-mesh</c> finds its faces. The
 /// answer has the chunk's blocks, and each face with the light at its corners (<c>SceneryChunk</c> in photos.d.ts).
 /// </summary>
-internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, SceneryRequest request) : SceneryJob(asker)
+internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, SceneryRequest request) : SceneryJob(caller)
 {
     private const int Side = SceneryBlocks.ChunkSide,
         FaceBytes = 14;
@@ -55,9 +55,11 @@ internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, Scenery
 
         // Rock below and air above have no faces, and are not sent to helpers.
         var (low, high) = (0, layers + 1);
-        while (high - low > 2 && blocks.AreAll(all.Slice((low + 1) * RegionLayer, 2 * RegionLayer), PhotoForm.Solid))
+        while (
+            high - low > 2 && blocks.Source.AreAll(all.Slice((low + 1) * RegionLayer, 2 * RegionLayer), PhotoForm.Solid)
+        )
             low++;
-        while (high - low > 2 && blocks.AreAll(all.Slice((high - 1) * RegionLayer, RegionLayer), PhotoForm.Open))
+        while (high - low > 2 && blocks.Source.AreAll(all.Slice((high - 1) * RegionLayer, RegionLayer), PhotoForm.Open))
             high--;
         (_region, _firstY) = (all[(low * RegionLayer)..((high + 1) * RegionLayer)].ToArray(), low);
         var height = high - low - 1;
@@ -137,13 +139,13 @@ internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, Scenery
         };
     }
 
-    private static (int X, int Y, int Z) Place(int cell) =>
+    private static (int X, int Y, int Z) Coordinates(int cell) =>
         (cell % RegionSide, cell / RegionLayer, cell / RegionSide % RegionSide);
 
     private void WriteFace(in MeshQuad quad, int cell, int ahead, int u, int v)
     {
         var face = _answer.GetSpan(FaceBytes);
-        var (x, y, z) = Place(cell);
+        var (x, y, z) = Coordinates(cell);
         (face[0], face[1], face[2]) = ((byte)(x - Margin), (byte)(y - 1 + _firstY), (byte)(z - Margin));
         (face[3], face[4], face[5]) = (quad.Face, _region[cell], quad.Occlusion);
         for (var corner = 0; corner < 4; corner++)
@@ -172,7 +174,7 @@ internal sealed class ChunkJob(SceneryAsker asker, SceneryBlocks blocks, Scenery
         {
             if (blocks.Lights[_region[cell]].IsOpaque)
                 return false;
-            var (x, y, z) = Place(cell);
+            var (x, y, z) = Coordinates(cell);
             (sky, lamp, cells) = (sky + _light!.Sky(x, y, z), lamp + _light.Lamp(x, y, z), cells + 1);
             return true;
         }

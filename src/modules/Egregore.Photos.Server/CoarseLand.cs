@@ -14,7 +14,7 @@ internal sealed record CoarseChunk(byte[] Cells, int Low, int High, long ReadMs)
 /// The world as panoramas see it: at half the resolution, which makes a scene an eighth of the bytes. All players of a
 /// world share its cache, so a walking player's next panorama reads only the chunks that have come into view.
 /// </summary>
-internal sealed class CoarseLand(SceneryBlocks blocks, SceneryOptions options)
+internal sealed class CoarseLand(SceneryBlocks blocks)
 {
     public const int CellBlocks = 2,
         ChunkCells = SceneryBlocks.ChunkSide / CellBlocks;
@@ -32,6 +32,10 @@ internal sealed class CoarseLand(SceneryBlocks blocks, SceneryOptions options)
     /// <summary>A cell is filled if this many of its eight blocks are.</summary>
     private const int FilledMin = 3;
 
+    // A chunk takes 32 bytes for each layer. Panoramas show a change when it has expired.
+    private const int CachedChunksMax = 4_096;
+    private const int CacheMs = 30_000;
+
     private readonly Dictionary<(int X, int Z), CoarseChunk> _cache = [];
     private readonly Queue<(int X, int Z)> _order = new();
 
@@ -47,12 +51,12 @@ internal sealed class CoarseLand(SceneryBlocks blocks, SceneryOptions options)
     public CoarseChunk? Find(int x, int z, ref int workLeft, long nowMs)
     {
         var isCached = _cache.TryGetValue((x, z), out var chunk);
-        if (isCached && nowMs - chunk!.ReadMs < options.CacheSeconds * 1_000L)
+        if (isCached && nowMs - chunk!.ReadMs < CacheMs)
             return chunk;
         if (workLeft <= 0)
             return null;
         workLeft--;
-        if (!isCached && _order.Count == options.CachedChunksMax)
+        if (!isCached && _order.Count == CachedChunksMax)
             _cache.Remove(_order.Dequeue());
         if (!isCached)
             _order.Enqueue((x, z));

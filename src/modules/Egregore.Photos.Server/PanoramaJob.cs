@@ -9,8 +9,8 @@ namespace Egregore.Photos.Server;
 /// The distant view of one player, traced by <c>ray-tile</c> (<c>Panorama</c> in photos.d.ts). Each of its four faces
 /// looks from the corner of a scene of its own, a quadrant, so that a helper receives only a quarter of the land.
 /// </summary>
-internal sealed class PanoramaJob(SceneryAsker asker, CoarseLand land, SceneryRequest request, Position feet)
-    : SceneryJob(asker)
+internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, SceneryRequest request, Position feet)
+    : SceneryJob(caller)
 {
     private const int Faces = 4,
         Samples = 2,

@@ -1,163 +1,166 @@
 using Egregore.Kernels.Rays;
+using Egregore.Modules;
+using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
 
 namespace Egregore.Photos.Server;
 
-/// <summary>One picture that is being traced.</summary>
+/// <summary>One photo in progress: it submits its tiles, and sends their results to its player.</summary>
 internal sealed class Photo
 {
-    private readonly PhotoScene _scene;
-    private readonly Tile[] _tiles;
-    private readonly Queue<int> _toAsk;
-    private readonly Queue<(int Tile, byte[] Pixels)> _toSend = new();
+    /// <summary>Results wait while this many bytes are queued for the player, so as not to delay movement.</summary>
+    public const int OutboxBytesMax = 256 * 1024;
 
-    /// <param name="serial">The server's number of it, which its tasks carry.</param>
-    /// <param name="number">The asker's.</param>
-    /// <param name="player">Who asked.</param>
-    /// <param name="scene">What there is to be seen.</param>
-    /// <param name="nowMs">World time.</param>
-    public Photo(uint serial, uint number, PeerId player, PhotoScene scene, long nowMs)
+    private const byte TileMessage = 1;
+    private const byte StateMessage = 2;
+    private const int ReportEveryMs = 250;
+    private const int TimeoutMs = 3_600_000;
+
+    private readonly IWorldHost _world;
+    private readonly IWorkHost _work;
+    private readonly RayView[] _views;
+    private readonly (TileState State, TaskId Task, long SubmittedMs)[] _tiles;
+    private readonly Queue<int> _toSubmit;
+    private readonly Queue<PhotoTile> _toSend = new();
+    private readonly TilePace _pace = new();
+    private (long AtMs, int Done, int Helpers) _reported = (0, -1, 0);
+
+    public Photo(uint serial, PhotoScene scene, IWorldHost world, IWorkHost work)
     {
-        (Serial, Number, Player, _scene, StartedMs) = (serial, number, player, scene, nowMs);
-        Block = KernelHash.Of(scene.Shared);
-        _tiles = Cut(scene.View);
-        _toAsk = new Queue<int>(Enumerable.Range(0, _tiles.Length));
+        (Serial, Shared, Block, _world, _work) = (serial, scene.Shared, KernelHash.Of(scene.Shared), world, work);
+        _views = scene.Tiles(serial);
+        _tiles = new (TileState, TaskId, long)[_views.Length];
+        _toSubmit = new Queue<int>(Enumerable.Range(0, _views.Length));
     }
 
+    private enum TileState
+    {
+        Waiting,
+        Submitted,
+
+        /// <summary>It has a result, which an audit may still correct.</summary>
+        Provisional,
+        Final,
+    }
+
+    /// <summary>The server's number of it.</summary>
     public uint Serial { get; }
 
-    public uint Number { get; }
+    /// <summary>The client's number of it.</summary>
+    public required uint Number { get; init; }
 
-    public PeerId Player { get; }
+    public required PeerId Player { get; init; }
 
-    public long StartedMs { get; }
+    public required long StartedMs { get; init; }
 
-    public required TilePace Pace { get; init; }
-
-    /// <summary>What its tiles have in common, and its hash.</summary>
-    public ReadOnlySpan<byte> Shared => _scene.Shared;
+    /// <summary>The scene, which its tasks share.</summary>
+    public byte[] Shared { get; }
 
     public KernelHash Block { get; }
 
-    /// <summary>Tiles that it has.</summary>
-    public int Tiles => _tiles.Length;
+    public int DeadlineMs => _pace.DeadlineMs;
 
-    /// <summary>Of them, those that have been answered.</summary>
-    public int Done { get; private set; }
+    public bool HasEnded { get; private set; }
 
-    /// <summary>Tiles that were asked for and have no answer.</summary>
-    public int InFlight { get; private set; }
+    private int Done => _tiles.Count(tile => tile.State >= TileState.Provisional);
 
-    /// <summary>When its asker was last told how far it is, and what was told.</summary>
-    public (long AtMs, int Done, int Helpers) Told { get; set; }
+    public static void Send(IWorldHost world, PeerId player, PhotoState state) =>
+        world.Send(player, [StateMessage, .. state.ToArray()]);
 
-    /// <summary>Tiles with answers that wait for room in the asker's outbox.</summary>
-    public int Waiting => _toSend.Count;
+    public RayView ViewOf(int tile) => _views[tile];
 
-    /// <summary>
-    /// Whether every tile is there and was sent. Answers that are being checked may still be put right.
-    /// </summary>
-    public bool IsWhole => Done == _tiles.Length && _toSend.Count == 0;
-
-    /// <summary>Whether the last word on every tile was said.</summary>
-    public bool IsSettled => _tiles.All(tile => tile.Final);
-
-    /// <summary>Tasks that may still be taken back.</summary>
-    public IEnumerable<TaskId> Tasks =>
-        _tiles.Where(tile => !tile.Final && !tile.Task.IsNone).Select(tile => tile.Task);
-
-    /// <summary>The next tile to ask for; false: all were.</summary>
-    public bool TryAsk(out int tile) => _toAsk.TryDequeue(out tile);
-
-    /// <summary>A tile as its task has it.</summary>
-    public RayView ViewOf(int tile) =>
-        _scene.View with
-        {
-            Tile = _tiles[tile].Place,
-            Seed = Serial * 0x9E3779B97F4A7C15,
-        };
-
-    /// <summary>A tile's task was taken.</summary>
-    public void Asked(int tile, TaskId task, long nowMs)
+    /// <summary>Sends results and progress, and submits more tiles.</summary>
+    public void Advance(Func<Photo, int, SubmitResult> submit, long nowMs)
     {
-        (_tiles[tile].Task, _tiles[tile].Final, _tiles[tile].AskedMs) = (task, false, nowMs);
-        InFlight++;
-    }
-
-    /// <summary>A tile that nobody took goes back.</summary>
-    public void AskAgain(int tile) => _toAsk.Enqueue(tile);
-
-    /// <summary>An answer; the first one of a tile counts.</summary>
-    public void Answered(int tile, byte[] pixels, long nowMs)
-    {
-        _toSend.Enqueue((tile, pixels));
-        if (_tiles[tile].Done)
+        if (nowMs - StartedMs > TimeoutMs)
+            End(PhotoEnd.Unfinished, "the photo took too long");
+        while (!HasEnded && _world.BytesQueued(Player) < OutboxBytesMax && _toSend.TryDequeue(out var result))
+            _world.Send(Player, [TileMessage, .. result.ToArray()]);
+        if (HasEnded)
             return;
-        _tiles[tile].Done = true;
-        Done++;
-        InFlight--;
-        Pace.Answered(_tiles[tile].AskedMs, nowMs);
-    }
-
-    /// <summary>The last word on a tile.</summary>
-    public void Settled(int tile) => _tiles[tile].Final = true;
-
-    /// <summary>Nobody answered, or what was shown cannot be kept: it is asked for again.</summary>
-    /// <returns>False if the photo is to be given up.</returns>
-    public bool Failed(int tile, long nowMs, bool hasHelpers)
-    {
-        ref var failed = ref _tiles[tile];
-        if (failed.Done)
-            Done--;
-        else
-            InFlight--;
-        (failed.Done, failed.Final) = (false, false);
-        failed.Task = default;
-        _toAsk.Enqueue(tile);
-        return Pace.Failed(failed.AskedMs, nowMs, hasHelpers);
-    }
-
-    /// <summary>The next tile to send; false: none.</summary>
-    public bool TrySend(out (int Left, int Top, int Width, int Height) place, out byte[] pixels)
-    {
-        var taken = _toSend.TryDequeue(out var next);
-        (place, pixels) = taken ? (_tiles[next.Tile].Place, next.Pixels) : default;
-        return taken;
-    }
-
-    // As many pixels as one task may have, and the middle of the picture first.
-    private static Tile[] Cut(in RayView view)
-    {
-        var (width, height) = view.Picture;
-        var side = Math.Clamp((int)MathF.Sqrt((float)RayView.SamplesMax / view.Samples) & ~7, 8, 64);
-        var tiles = new List<(int Left, int Top, int Width, int Height)>();
-        for (var top = 0; top < height; top += side)
+        var (done, inFlight) = (Done, _tiles.Count(tile => tile.State == TileState.Submitted));
+        while (inFlight++ < _pace.Window && _toSend.Count < TilePace.WindowMax && _toSubmit.TryPeek(out var next))
         {
-            for (var left = 0; left < width; left += side)
-                tiles.Add((left, top, Math.Min(side, width - left), Math.Min(side, height - top)));
+            // A refused tile is tried again in the next tick.
+            if (submit(this, next) is not { Taken: true } submitted)
+                break;
+            _tiles[_toSubmit.Dequeue()] = (TileState.Submitted, submitted.Task, nowMs);
         }
 
-        return
-        [
-            .. tiles
-                .OrderBy(tile => Away(tile.Left + (tile.Width / 2), width) + Away(tile.Top + (tile.Height / 2), height))
-                .Select(place => new Tile { Place = place }),
-        ];
-
-        static long Away(int at, int size) => (long)(at - (size / 2)) * (at - (size / 2));
+        if (done < _tiles.Length)
+        {
+            if (
+                nowMs - _reported.AtMs >= ReportEveryMs
+                && (done, _work.HelperCount) != (_reported.Done, _reported.Helpers)
+            )
+                Report(PhotoEnd.None, "", nowMs);
+        }
+        else if (_toSend.Count == 0)
+        {
+            if (_reported.Done < done)
+                Report(PhotoEnd.Whole, "", nowMs);
+            HasEnded |= _tiles.All(tile => tile.State == TileState.Final);
+        }
     }
 
-    private struct Tile
+    /// <summary>Takes the outcome of a tile's task. The output is empty if it only confirms an earlier one.</summary>
+    public void Settle(int index, TaskOutcome outcome, byte[] output, long nowMs)
     {
-        public (int Left, int Top, int Width, int Height) Place;
-        public TaskId Task;
-        public long AskedMs;
+        ref var tile = ref _tiles[index];
+        if (outcome == TaskOutcome.Failed)
+        {
+            var hasHelpers = _work.HelperCount > 0;
+            tile.State = TileState.Waiting;
+            _toSubmit.Enqueue(index);
+            if (!_pace.Failed(tile.SubmittedMs, nowMs, hasHelpers))
+                End(PhotoEnd.Unfinished, hasHelpers ? "the helpers do not answer in time" : "there is no helper");
+            return;
+        }
 
-        /// <summary>It has an answer.</summary>
-        public bool Done;
+        if (tile.State == TileState.Submitted)
+            _pace.Answered(tile.SubmittedMs, nowMs);
+        tile.State = outcome == TaskOutcome.Provisional ? TileState.Provisional : TileState.Final;
+        var (left, top, width, height) = _views[index].Tile;
+        if (output.Length == 0 || !RayTile.TryRead(output, width, height, out var pixels))
+            return;
+        _toSend.Enqueue(
+            new PhotoTile
+            {
+                Photo = Number,
+                Left = (ushort)left,
+                Top = (ushort)top,
+                Width = (ushort)width,
+                Height = (ushort)height,
+                Pixels = PhotoPixels.Pack(pixels, width, height),
+            }
+        );
+    }
 
-        /// <summary>Nothing follows.</summary>
-        public bool Final;
+    /// <summary>Cancels its tasks, and tells the player, unless that has been told that the photo is whole.</summary>
+    public void End(PhotoEnd end, string text = "")
+    {
+        if (HasEnded)
+            return;
+        HasEnded = true;
+        foreach (var tile in _tiles.Where(tile => tile.State is TileState.Submitted or TileState.Provisional))
+            _work.Cancel(tile.Task);
+        if (_reported.Done < _tiles.Length)
+            Report(end, text, 0);
+    }
+
+    private void Report(PhotoEnd end, string text, long nowMs)
+    {
+        _reported = (nowMs, Done, _work.HelperCount);
+        var state = new PhotoState
+        {
+            Photo = Number,
+            Tiles = (ushort)_tiles.Length,
+            Done = (ushort)_reported.Done,
+            Helpers = (ushort)Math.Min(ushort.MaxValue, _reported.Helpers),
+            End = end,
+            Text = text,
+        };
+        Send(_world, Player, state);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Egregore.Helpers;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 using Egregore.Modules;
@@ -7,31 +6,24 @@ using Egregore.Tasks;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.Work;
-using Egregore.World;
 
 namespace Egregore.Photos.Server;
 
 /// <summary>
-/// Pictures that players ask for, on truth's thread: the scene is cut once, its tiles go to helpers as cosmetic tasks
-/// of the world's, and each is sent to the asker when it is answered. Truth traces none.
+/// Checks players' requests for photos, and runs their tiles as cosmetic tasks, for which the player pays. The server
+/// traces tiles only to audit helpers.
 /// </summary>
 internal sealed class PhotoHost : WorldModule, ISettlements
 {
-    private const byte TileMessage = 1,
-        StateMessage = 2;
+    // The photos in progress in a world, and the shortest time between the starts of one player's.
+    private const int PhotosMax = 16;
+    private const int EverySeconds = 5;
+    private const int RecentPlayersMax = 1_024;
 
-    private const int TellEveryMs = 250,
-        ForgetEveryMs = 1_000,
-        TileBits = 16;
-
-    /// <summary>
-    /// What may wait in an asker's outbox, bytes, before tiles wait here: far below what closes a slow consumer.
-    /// </summary>
-    public const int OutboxBytesMax = 256 * 1024;
-
-    /// <summary>Fuel of a ray, before this world's were measured: about what a land of blocks takes.</summary>
-    private const double RayFuel = 12_000,
-        FuelWeight = 0.2;
+    // How far the camera may be from the player, in blocks.
+    private const int CameraDistanceMax = 8;
+    private const int AspectMax = 4;
+    private const int TileBits = 16;
 
     private readonly PhotoOptions _options;
     private readonly IPhotoSource _source;
@@ -39,12 +31,12 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     private readonly ulong _tag;
     private readonly IWorkHost _work;
     private readonly KernelHash _kernel = KernelModules.HashOf("ray-tile");
-    private readonly Dictionary<uint, Photo> _photos = [];
+    private readonly List<Photo> _photos = [];
     private readonly Dictionary<PeerId, long> _startedMs = [];
-    private readonly ConcurrentQueue<Answer> _answers = new();
-    private readonly byte[] _input = new byte[RayView.Bytes];
-    private double _rayFuel = RayFuel;
-    private long _forgotMs;
+    private readonly ConcurrentQueue<Result> _results = new();
+
+    // A moving average, which starts at the fuel of a ray in a typical scene.
+    private double _rayFuel = 12_000;
     private uint _serial;
 
     public PhotoHost(PhotoOptions options, IPhotoSource source, IWorkHost work, IWorldHost world)
@@ -55,337 +47,159 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     public override bool IsIdle => _photos.Count == 0;
 
-    /// <summary>A player asks for a picture, or cancels it. An overloaded world begins none.</summary>
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
-        if (PhotoRequest.TryRead(message, out var request) != VerifyError.None || request!.Photo == 0)
-        {
-            Refuse(player, 0, "not a request for a picture");
-            return;
-        }
-
-        if (request.Cancel)
-        {
-            if (Of(player) is { } running && running.Number == request.Photo)
-                End(running, PhotoEnd.Cancelled, "");
-            return;
-        }
-
-        if (Problem(player, request, nowMs) is { } problem)
-        {
-            Refuse(player, request.Photo, problem);
-            return;
-        }
-
-        if (PhotoScene.Cut(_source, _world.Transactor.Db, request) is not { } scene)
-        {
-            Refuse(player, request.Photo, "the eye is too far above or below the world");
-            return;
-        }
-
-        _startedMs[player] = nowMs;
-        var photo = new Photo(
-            _serial = (_serial + 1) & (uint)(WorkHost.KeyMask >> TileBits),
-            request.Photo,
-            player,
-            scene,
-            nowMs
+        var isValid = PhotoRequest.TryRead(message, out var request) == VerifyError.None && request!.Photo != 0;
+        if (isValid && request!.Cancel)
+            _photos.Find(photo => photo.Player == player && photo.Number == request.Photo)?.End(PhotoEnd.Cancelled);
+        else if (
+            (
+                isValid
+                    ? Problem(player, request!, nowMs) ?? Start(player, request!, nowMs)
+                    : "not a request for a photo"
+            ) is
+            { } problem
         )
-        {
-            Pace = new TilePace(_options),
-        };
-        _photos.Add(photo.Serial, photo);
-        Advance(photo, nowMs);
-        Tell(photo, PhotoEnd.None, "", nowMs);
+            Photo.Send(
+                _world,
+                player,
+                new()
+                {
+                    Photo = request?.Photo ?? 0,
+                    End = PhotoEnd.Refused,
+                    Text = problem,
+                }
+            );
     }
 
     public override void Stop()
     {
         _work.StopListening(_tag);
-        foreach (var photo in _photos.Values.ToArray())
-            End(photo, PhotoEnd.Cancelled, "");
+        _photos.ForEach(photo => photo.End(PhotoEnd.Cancelled));
     }
 
-    public override void PlayerLeft(PeerId player)
-    {
-        if (Of(player) is { } photo)
-            End(photo, PhotoEnd.Cancelled, "");
-    }
+    public override void PlayerLeft(PeerId player) => RunningOf(player)?.End(PhotoEnd.Cancelled);
 
     public override void Poll(long nowMs)
     {
-        if (_answers.IsEmpty)
-            return;
-        for (var left = _answers.Count; left > 0 && _answers.TryDequeue(out var answer); left--)
-        {
-            if (_photos.TryGetValue((uint)(answer.Key >> TileBits), out var photo))
-                Apply(photo, (int)(answer.Key & ((1 << TileBits) - 1)), answer, nowMs);
-        }
-
-        foreach (var photo in _photos.Values.ToArray())
-            Advance(photo, nowMs);
+        if (!_results.IsEmpty)
+            Tick(nowMs);
     }
 
     public override void Tick(long nowMs)
     {
-        Poll(nowMs);
-        foreach (var photo in _photos.Values.ToArray())
+        for (var left = _results.Count; left > 0 && _results.TryDequeue(out var result); left--)
         {
-            Advance(photo, nowMs);
-            if (nowMs - photo.StartedMs > _options.PhotoSeconds * 1_000L)
-                End(photo, PhotoEnd.Unfinished, "the picture took too long");
-            else if (nowMs - photo.Told.AtMs >= TellEveryMs)
-                Tell(photo, PhotoEnd.None, "", nowMs);
+            if (_photos.Find(photo => photo.Serial == result.Key >> TileBits) is not { HasEnded: false } found)
+                continue;
+            var tile = (ushort)result.Key;
+            found.Settle(tile, result.Outcome, result.Output, nowMs);
+            // Players are charged by this estimate, so only the server's own measurements count.
+            if (result.MeasuredFuel is { } fuel && result.Outcome != TaskOutcome.Failed)
+                _rayFuel += ((fuel / RaysOf(found.ViewOf(tile))) - _rayFuel) / 5;
         }
 
-        if (nowMs - _forgotMs < ForgetEveryMs)
-            return;
-        _forgotMs = nowMs;
-        foreach (var (peer, startedMs) in _startedMs)
-        {
-            if (nowMs - startedMs >= _options.EverySeconds * 1_000L)
-                _startedMs.Remove(peer);
-        }
+        foreach (var photo in _photos)
+            photo.Advance(Submit, nowMs);
+        _photos.RemoveAll(photo => photo.HasEnded);
     }
 
     // Under the coordinator's lock.
     void ISettlements.Settled(in Settlement settlement)
     {
-        _answers.Enqueue(
-            new Answer(
-                settlement.Tag & WorkHost.KeyMask,
-                settlement.Outcome,
-                settlement.Output.ToArray(),
-                settlement.By == VerifiedBy.Truth ? settlement.Fuel : null
-            )
+        var fuel = settlement.By == VerifiedBy.Truth ? settlement.Fuel : (ulong?)null;
+        _results.Enqueue(
+            new(settlement.Tag & IWorkHost.KeyMask, settlement.Outcome, settlement.Output.ToArray(), fuel)
         );
         _world.Wake();
     }
 
-    private Photo? Of(PeerId player)
-    {
-        foreach (var photo in _photos.Values)
-        {
-            if (photo.Player == player)
-                return photo;
-        }
+    private static double RaysOf(in RayView view) => view.Tile.Width * view.Tile.Height * view.Samples;
 
+    private Photo? RunningOf(PeerId player) => _photos.Find(photo => photo.Player == player && !photo.HasEnded);
+
+    /// <returns>Why it is refused, or null.</returns>
+    private string? Start(PeerId player, PhotoRequest request, long nowMs)
+    {
+        if (PhotoScene.Cut(_source, _world.Transactor.Db, request) is not { } scene)
+            return "the eye is too far above or below the world";
+        _startedMs[player] = nowMs;
+        _serial = (_serial + 1) & (uint)(IWorkHost.KeyMask >> TileBits);
+        _photos.Add(
+            new Photo(_serial, scene, _world, _work)
+            {
+                Number = request.Photo,
+                Player = player,
+                StartedMs = nowMs,
+            }
+        );
+        _photos[^1].Advance(Submit, nowMs);
         return null;
     }
 
     private string? Problem(PeerId player, PhotoRequest request, long nowMs)
     {
+        var (shorter, longer) = (Math.Min(request.Width, request.Height), Math.Max(request.Width, request.Height));
         if (!_options.Enabled)
-            return "this server has no pictures traced";
+            return "this server takes no photos";
         if (_world.IsOverloaded)
-            return "the world is too busy for pictures";
-        if (
-            request.Width < 16
-            || request.Height < 16
-            || request.Width > _options.SideMax
-            || request.Height > _options.SideMax
-        )
-        {
-            return $"a picture has 16 to {_options.SideMax} pixels a side";
-        }
-
-        if (
-            request.Width > PhotoScene.AspectMax * request.Height
-            || request.Height > PhotoScene.AspectMax * request.Width
-        )
-        {
-            return $"a picture is at most {PhotoScene.AspectMax} times wider than high, or higher than wide";
-        }
-
-        if (request.Samples == 0 || (long)request.Width * request.Height * request.Samples > _options.SamplesMax)
-            return $"a picture has at most {_options.SamplesMax} rays, and one for each pixel";
-        if (
-            !(
-                MathF.Abs(request.Yaw) <= 7
-                && MathF.Abs(request.Pitch) <= 1.6f
-                && request.HalfHeight >= PhotoScene.HalfHeightMin
-                && request.HalfHeight <= PhotoScene.HalfHeightMax
-            )
-        )
-        {
+            return "the world is too busy for photos";
+        if (shorter < 16 || longer > _options.SideMax)
+            return $"a photo has 16 to {_options.SideMax} pixels a side";
+        if (longer > AspectMax * shorter)
+            return $"a photo is at most {AspectMax} times wider than high, or higher than wide";
+        if (request.Samples == 0 || (long)shorter * longer * request.Samples > _options.SamplesMax)
+            return $"a photo has at most {_options.SamplesMax} rays, and at least one for each pixel";
+        if (request is not { Yaw: >= -7 and <= 7, Pitch: >= -1.6f and <= 1.6f, HalfHeight: >= 0.05f and <= 1.5f })
             return "the camera's angles are out of range";
-        }
-
-        if (Of(player) is not null)
-            return "one picture at a time";
-        if (_startedMs.TryGetValue(player, out var startedMs) && nowMs - startedMs < _options.EverySeconds * 1_000L)
+        if (RunningOf(player) is not null)
+            return "one photo at a time";
+        foreach (var (recent, startedMs) in _startedMs)
         {
-            return $"a picture every {_options.EverySeconds} seconds";
+            if (nowMs - startedMs >= EverySeconds * 1_000)
+                _startedMs.Remove(recent);
         }
 
-        if (_photos.Count >= _options.PhotosMax || _startedMs.Count >= 64 * _options.PhotosMax)
-            return "too many pictures are being traced: try again";
-        // Who walks sees what is around; a picture is no way to look elsewhere.
-        if (_world.MotionState(player).IsEmpty || _world.Transactor.Definition.Motion is not { } rules)
+        if (_startedMs.ContainsKey(player))
+            return $"one photo every {EverySeconds} seconds";
+        if (_photos.Count >= PhotosMax || _startedMs.Count >= RecentPlayersMax)
+            return "too many photos are in progress: try again";
+        // The server's position decides, so that a photo cannot reveal distant places.
+        if (_world.MotionState(player).IsEmpty || _world.Transactor.Definition.Motion is not { } motion)
             return "the server does not know where you stand";
-        var feet = rules.Position(_world.MotionState(player));
-        var reach = (long)_options.EyeBlocksMax * MoveState.BlockUnits;
-        return
-            Math.Abs(((long)feet.RawX << 4) - request.X) > reach
-            || Math.Abs(((long)feet.RawY << 4) - request.Y) > reach
-            || Math.Abs(((long)feet.RawZ << 4) - request.Z) > reach
-            ? $"the eye is more than {_options.EyeBlocksMax} blocks from where you stand"
+        var feet = motion.Position(_world.MotionState(player));
+        return IsFar(feet.RawX, request.X) || IsFar(feet.RawY, request.Y) || IsFar(feet.RawZ, request.Z)
+            ? $"the eye is more than {CameraDistanceMax} blocks from where you stand"
             : null;
+
+        static bool IsFar(long raw, int camera) =>
+            Math.Abs((raw << 4) - camera) > CameraDistanceMax * MoveState.BlockUnits;
     }
 
-    private void Apply(Photo photo, int tile, in Answer answer, long nowMs)
+    private SubmitResult Submit(Photo photo, int tile)
     {
-        if (answer.Outcome == TaskOutcome.Failed)
+        var input = new byte[RayView.Bytes];
+        photo.ViewOf(tile).Write(input);
+        var task = new WorkTask
         {
-            if (!photo.Failed(tile, nowMs, hasHelpers: _work.HelperCount > 0))
-            {
-                End(
-                    photo,
-                    PhotoEnd.Unfinished,
-                    _work.HelperCount == 0 ? "there is no helper" : "the helpers that are there do not manage it"
-                );
-            }
-
-            return;
-        }
-
-        var view = photo.ViewOf(tile);
-        if (
-            answer.Output.Length > 0
-            && RayTile.TryRead(answer.Output, view.Tile.Width, view.Tile.Height, out var pixels)
-        )
-        {
-            photo.Answered(tile, PhotoPixels.Pack(pixels, view.Tile.Width, view.Tile.Height), nowMs);
-        }
-
-        // Players are charged by this estimate, so no helper's claim may raise it.
-        if (answer.MeasuredFuel is { } fuel)
-            _rayFuel += ((fuel / (double)(view.Tile.Width * view.Tile.Height * view.Samples)) - _rayFuel) * FuelWeight;
-
-        if (answer.Outcome != TaskOutcome.Provisional)
-            photo.Settled(tile);
-    }
-
-    private void Advance(Photo photo, long nowMs)
-    {
-        while (
-            photo.Waiting > 0
-            && _world.BytesQueued(photo.Player) < OutboxBytesMax
-            && photo.TrySend(out var place, out var pixels)
-        )
-        {
-            var tile = new PhotoTile
-            {
-                Photo = photo.Number,
-                Left = (ushort)place.Left,
-                Top = (ushort)place.Top,
-                Width = (ushort)place.Width,
-                Height = (ushort)place.Height,
-                Pixels = pixels,
-            };
-            _world.Send(photo.Player, [TileMessage, .. tile.ToArray()]);
-        }
-
-        if (photo.IsWhole && photo.Told.Done < photo.Tiles)
-            Tell(photo, PhotoEnd.Whole, "", nowMs);
-        if (photo.IsWhole && photo.IsSettled)
-        {
-            _photos.Remove(photo.Serial);
-            return;
-        }
-
-        while (
-            photo.InFlight < photo.Pace.Window && photo.Waiting < _options.TilesInFlight && photo.TryAsk(out var next)
-        )
-        {
-            if (Submit(photo, next, nowMs))
-                continue;
-            // The queue is full, and will not be at the next tick.
-            photo.AskAgain(next);
-            return;
-        }
-    }
-
-    private bool Submit(Photo photo, int tile, long nowMs)
-    {
-        photo.ViewOf(tile).Write(_input);
-        var result = Submit(photo, tile, _input);
-        // A block is kept for as long as a task of it is under way.
-        if (result.Status == SubmitStatus.UnknownBlock && _work.AddBlock(photo.Shared, out _))
-            result = Submit(photo, tile, _input);
-        if (result.Taken)
-            photo.Asked(tile, result.Task, nowMs);
-        return result.Taken;
-    }
-
-    private SubmitResult Submit(Photo photo, int tile, byte[] input)
-    {
-        var view = photo.ViewOf(tile);
-        return _work.Submit(
-            new WorkTask
-            {
-                Kernel = _kernel,
-                World = WorkHost.World,
-                Shared = photo.Block,
-                Input = input,
-                DeadlineUs = _work.DeadlineUs(_work.NowMs + photo.Pace.DeadlineMs),
-                Priority = TaskPriority.Background,
-                // Nobody is paid by the world for a picture of their own.
-                Beneficiary = photo.Player,
-                Payer = photo.Player,
-                Origin = _world.Name,
-                FuelExpected = (ulong)(_rayFuel * view.Tile.Width * view.Tile.Height * view.Samples),
-                Tag = _tag | ((ulong)photo.Serial << TileBits) | (uint)tile,
-            }
-        );
-    }
-
-    private void End(Photo photo, PhotoEnd end, string text)
-    {
-        if (!_photos.Remove(photo.Serial))
-            return;
-        foreach (var task in photo.Tasks)
-            _work.Cancel(task);
-        // A whole one, of which some tiles were still being checked, stays what was said of it.
-        if (photo.Told.Done < photo.Tiles)
-            Tell(photo, end, text, 0);
-    }
-
-    private void Tell(Photo photo, PhotoEnd end, string text, long nowMs)
-    {
-        var helpers = _work.HelperCount;
-        if (
-            end == PhotoEnd.None
-            && photo.Told.AtMs != 0
-            && (photo.Told.Done == photo.Done && photo.Told.Helpers == helpers || photo.Done == photo.Tiles)
-        )
-        {
-            return;
-        }
-
-        photo.Told = (nowMs, photo.Done, helpers);
-        var state = new PhotoState
-        {
-            Photo = photo.Number,
-            Tiles = (ushort)photo.Tiles,
-            Done = (ushort)photo.Done,
-            Helpers = (ushort)Math.Min(ushort.MaxValue, helpers),
-            End = end,
-            Text = text,
+            Kernel = _kernel,
+            World = IWorkHost.World,
+            Shared = photo.Block,
+            Input = input,
+            DeadlineUs = _work.DeadlineUs(_work.NowMs + photo.DeadlineMs),
+            Priority = TaskPriority.Background,
+            Beneficiary = photo.Player,
+            Payer = photo.Player,
+            Origin = _world.Name,
+            FuelExpected = (ulong)(_rayFuel * RaysOf(photo.ViewOf(tile))),
+            Tag = _tag | ((ulong)photo.Serial << TileBits) | (uint)tile,
         };
-        _world.Send(photo.Player, [StateMessage, .. state.ToArray()]);
+        var result = _work.Submit(task);
+        // The coordinator keeps a block only while a task uses it.
+        return result.Status == SubmitStatus.UnknownBlock && _work.AddBlock(photo.Shared, out _)
+            ? _work.Submit(task)
+            : result;
     }
 
-    private void Refuse(PeerId player, uint photo, string text)
-    {
-        var state = new PhotoState
-        {
-            Photo = photo,
-            End = PhotoEnd.Refused,
-            Text = text,
-        };
-        _world.Send(player, [StateMessage, .. state.ToArray()]);
-    }
-
-    private readonly record struct Answer(ulong Key, TaskOutcome Outcome, byte[] Output, ulong? MeasuredFuel);
+    private readonly record struct Result(ulong Key, TaskOutcome Outcome, byte[] Output, ulong? MeasuredFuel);
 }

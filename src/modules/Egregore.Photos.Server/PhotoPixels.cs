@@ -4,8 +4,7 @@ using Egregore.Kernels.Rays;
 namespace Egregore.Photos.Server;
 
 /// <summary>
-/// Light in four bytes a pixel with one exponent for all three colours (Ward, <em>Real Pixels</em>, Graphics Gems II,
-/// 1991).
+/// Encodes light as RGBE: three colours with a shared exponent (Ward, <em>Real Pixels</em>, Graphics Gems II, 1991).
 /// </summary>
 internal static class PhotoPixels
 {
@@ -20,12 +19,12 @@ internal static class PhotoPixels
         return bytes;
     }
 
-    /// <summary>Writes a pixel; what is not above zero, or no number, is black.</summary>
+    /// <summary>Writes a pixel. Light that is not positive, or is NaN, is black.</summary>
     public static void Pack(Vector3 light, Span<byte> pixel)
     {
         var most = MathF.Max(light.X, MathF.Max(light.Y, light.Z));
         pixel.Clear();
-        // The smallest that its exponent holds, and the largest that an invariant lets pass, many times over.
+        // These are within the exponent's range, and far beyond what the kernel's invariant accepts.
         if (!(most > 1e-30f) || most > 1e30f)
             return;
         var exponent = MathF.ILogB(most) + 1;

@@ -1,30 +1,20 @@
 using System.Numerics;
 using Egregore.Kernels.Rays;
-using Egregore.Photos;
 using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Photos.Server;
 
 /// <summary>
-/// What the rays of one picture may see: blocks around the camera, more of them before it than behind, as the shared
-/// block of <c>ray-tile</c>; and the camera in its cells. Neither says where in the world this is.
+/// The blocks around one photo's camera, mostly in front of it, as the shared block of <c>ray-tile</c>. Its coordinates
+/// are relative, so helpers do not learn where in the world it is.
 /// </summary>
 /// <param name="Shared">The shared block.</param>
-/// <param name="View">The whole picture; tiles, samples and seed are the caller's.</param>
+/// <param name="View">The whole image, without a tile and a seed.</param>
 internal sealed record PhotoScene(byte[] Shared, RayView View)
 {
-    /// <summary>Largest <see cref="PhotoRequest.HalfHeight"/>, and the smallest.</summary>
-    public const float HalfHeightMax = 1.5f,
-        HalfHeightMin = 0.05f;
+    private const int BlockShift = 12;
 
-    /// <summary>A picture is at most so many times wider than high, and the other way round.</summary>
-    public const int AspectMax = 4;
-
-    /// <summary>
-    /// Blocks behind a camera that looks straight ahead: what throws shadows and light to where it looks.
-    /// </summary>
+    /// <summary>The blocks behind a level camera, which cast shadows and light into its view.</summary>
     private const int Behind = 24;
 
     private const int ReachSteps = 8;
@@ -32,8 +22,7 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
     /// <summary>Bounces of light: enough for the bottom of a lake under a glass roof.</summary>
     private const int Bounces = 4;
 
-    /// <summary>Cuts a scene.</summary>
-    /// <returns>Null where the eye is above or below all that can be traced.</returns>
+    /// <summary>Copies the scene of a request. Null if the camera is too far above or below the world.</summary>
     public static PhotoScene? Cut(IPhotoSource source, Database world, PhotoRequest request)
     {
         var eyeY = request.Y >> BlockShift;
@@ -58,8 +47,8 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
         );
         var kinds = new byte[bounds.Width * bounds.Height * bounds.Depth];
         source.CopyPublic(world, bounds, kinds);
-        var looks = Looks(source);
-        bounds = Trimmed(bounds, eyeY, looks, ref kinds);
+        RayLook[] looks = [.. Enumerable.Range(0, 256).Select(source.Looks.ElementAtOrDefault).Select(ToRayLook)];
+        bounds = Trimmed(bounds, eyeY, source, ref kinds);
 
         var camera = new Vector3(Within(request.X, bounds.X), Within(request.Y, bounds.Y), Within(request.Z, bounds.Z));
         var high = 2 * request.HalfHeight;
@@ -83,61 +72,49 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
         return new PhotoScene(shared, view with { Reach = Reach(view, bounds) });
     }
 
-    private const int BlockShift = 12;
-
-    // The difference first, in whole numbers, as for islands.
-    private static float Within(int units, int block) => (units - (block << BlockShift)) / (float)MoveState.BlockUnits;
-
-    private static RayLook[] Looks(IPhotoSource source)
+    /// <summary>Cuts the image into tiles of as many pixels as one task may have, the middle first.</summary>
+    public RayView[] Tiles(uint seed)
     {
-        var looks = new RayLook[256];
-        for (var i = 0; i < Math.Min(looks.Length, source.Looks.Count); i++)
-        {
-            var look = source.Looks[i];
-            looks[i] = new RayLook(
-                look.Red,
-                look.Green,
-                look.Blue,
-                (RayForm)look.Form,
-                look.Glow.Red,
-                look.Glow.Green,
-                look.Glow.Blue
-            )
+        var (width, height) = View.Picture;
+        var side = Math.Clamp((int)MathF.Sqrt((float)RayView.SamplesMax / View.Samples) & ~7, 8, 64);
+        return
+        [
+            .. from top in Enumerable.Sequence(0, height - 1, side)
+            from left in Enumerable.Sequence(0, width - 1, side)
+            orderby float.Hypot(left + ((side - width) / 2f), top + ((side - height) / 2f))
+            select View with
             {
-                Top = look.Top,
-                Gloss = look.Gloss,
-                Grain = look.Grain,
-            };
-        }
-
-        return looks;
+                Tile = (left, top, Math.Min(side, width - left), Math.Min(side, height - top)),
+                Seed = seed * 0x9E3779B97F4A7C15,
+            },
+        ];
     }
 
-    // Rock below and air above are left out: less to send, and nobody learns how high this is.
-    private static PhotoBounds Trimmed(in PhotoBounds bounds, int eyeY, RayLook[] looks, ref byte[] kinds)
+    // Subtracting integers first keeps rounding from revealing the camera's position.
+    private static float Within(int units, int block) => (units - (block << BlockShift)) / (float)MoveState.BlockUnits;
+
+    private static RayLook ToRayLook(PhotoLook look) =>
+        new(look.Red, look.Green, look.Blue, (RayForm)look.Form, look.Glow.Red, look.Glow.Green, look.Glow.Blue)
+        {
+            Top = look.Top,
+            Gloss = look.Gloss,
+            Grain = look.Grain,
+        };
+
+    // Rock below and air above are left out: that saves bytes, and hides the altitude.
+    private static PhotoBounds Trimmed(in PhotoBounds bounds, int eyeY, IPhotoSource source, ref byte[] kinds)
     {
         var layer = bounds.Width * bounds.Depth;
         var (low, high) = (0, bounds.Height);
-        while (low < eyeY - bounds.Y - 1 && All(kinds.AsSpan((low + 1) * layer, layer), looks, RayForm.Solid))
+        while (low < eyeY - bounds.Y - 1 && source.AreAll(kinds.AsSpan((low + 1) * layer, layer), PhotoForm.Solid))
             low++;
-        while (high > eyeY - bounds.Y + 1 && All(kinds.AsSpan((high - 1) * layer, layer), looks, RayForm.Open))
+        while (high > eyeY - bounds.Y + 1 && source.AreAll(kinds.AsSpan((high - 1) * layer, layer), PhotoForm.Open))
             high--;
         kinds = kinds[(low * layer)..(high * layer)];
         return bounds with { Y = bounds.Y + low, Height = high - low };
     }
 
-    private static bool All(ReadOnlySpan<byte> kinds, RayLook[] looks, RayForm form)
-    {
-        foreach (var kind in kinds)
-        {
-            if (looks[kind].Form != form)
-                return false;
-        }
-
-        return true;
-    }
-
-    // The haze hides where the scene ends: the nearest end, to the sides, that is in the picture.
+    // The haze must hide the nearest side of the scene that is in view.
     private static float Reach(RayView view, in PhotoBounds bounds)
     {
         var reach = 1_000f;
@@ -153,8 +130,8 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
                 reach = Math.Min(
                     reach,
                     Math.Min(
-                        Way(view.Camera.X, direction.X, bounds.Width),
-                        Way(view.Camera.Z, direction.Z, bounds.Depth)
+                        DistanceToSide(view.Camera.X, direction.X, bounds.Width),
+                        DistanceToSide(view.Camera.Z, direction.Z, bounds.Depth)
                     )
                 );
             }
@@ -163,7 +140,7 @@ internal sealed record PhotoScene(byte[] Shared, RayView View)
         return Math.Max(1, reach);
     }
 
-    private static float Way(float from, float direction, int size) =>
+    private static float DistanceToSide(float from, float direction, int size) =>
         direction > 1e-3f ? (size - from) / direction
         : direction < -1e-3f ? from / -direction
         : 1_000;

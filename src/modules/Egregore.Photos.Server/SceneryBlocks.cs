@@ -31,13 +31,4 @@ internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
         source.CopyPublic(world.Transactor.Db, bounds, _buffer.AsSpan(0, size));
         return _buffer.AsSpan(0, size);
     }
-
-    /// <summary>Whether all of these blocks have the form.</summary>
-    public bool AreAll(ReadOnlySpan<byte> kinds, PhotoForm form)
-    {
-        // Most layers are long runs of one kind.
-        while (!kinds.IsEmpty && Looks[kinds[0]].Form == form)
-            kinds = kinds.IndexOfAnyExcept(kinds[0]) is var next and >= 0 ? kinds[next..] : [];
-        return kinds.IsEmpty;
-    }
 }

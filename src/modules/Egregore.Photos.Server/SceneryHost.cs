@@ -13,8 +13,24 @@ namespace Egregore.Photos.Server;
 internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, IWorldHost world) : WorldModule
 {
     private const float EyeHeightMax = 8;
-    private const int NearMin = 4,
-        WidthMin = 16;
+
+    // The unanswered requests of a world, those of one player for chunks, and the timeout of each.
+    private const int RequestsMax = 256;
+    private const int ChunksPerPlayerMax = 16;
+    private const int RequestSeconds = 30;
+
+    // How far a chunk may be from the player's own, in chunks.
+    private const int ChunkDistanceMax = 5;
+
+    // The range of a panorama in blocks, and the width of each of its faces in pixels.
+    private const int NearMin = 4;
+    private const int FarMax = 192;
+    private const int WidthMin = 16;
+    private const int WidthMax = 512;
+
+    // A player's budget, in units of work.
+    private const int PlayerWorkPerSecond = 100;
+    private const int PlayerWorkMax = 1_000;
 
     private readonly List<SceneryJob> _jobs = [];
 
@@ -29,7 +45,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     private TaskQueue Tasks => _tasks ??= new TaskQueue(world);
 
-    private CoarseLand Land => field ??= new CoarseLand(_blocks, options);
+    private CoarseLand Land => field ??= new CoarseLand(_blocks);
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
@@ -62,7 +78,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
         for (var i = 0; i < _jobs.Count; i++)
         {
             var job = _jobs[(_firstJob + i) % _jobs.Count];
-            if (nowMs - job.StartedMs > options.RequestSeconds * 1_000L)
+            if (nowMs - job.StartedMs > RequestSeconds * 1_000L)
                 job.Fail("it took too long");
             else if (job.Answer is null && _workLeft > 0)
                 Advance(job, nowMs);
@@ -71,7 +87,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
         Poll(nowMs);
         foreach (var (player, copy) in _budgets)
         {
-            if (copy.TryTake(options.PlayerWorkMax, nowMs))
+            if (copy.TryTake(PlayerWorkMax, nowMs))
                 _budgets.Remove(player);
         }
     }
@@ -85,7 +101,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     public override void Stop() => _tasks?.Dispose();
 
-    private bool HasRoom(PeerId player) => world.BytesQueued(player) < PhotoHost.OutboxBytesMax;
+    private bool HasRoom(PeerId player) => world.BytesQueued(player) < Photo.OutboxBytesMax;
 
     private void Advance(SceneryJob job, long nowMs)
     {
@@ -96,7 +112,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     private ref TokenBucket BudgetOf(PeerId player, long nowMs)
     {
-        _budgets.TryAdd(player, new TokenBucket(options.PlayerWorkPerSecond, options.PlayerWorkMax, nowMs));
+        _budgets.TryAdd(player, new TokenBucket(PlayerWorkPerSecond, PlayerWorkMax, nowMs));
         return ref CollectionsMarshal.GetValueRefOrNullRef(_budgets, player);
     }
 
@@ -105,7 +121,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
     {
         if (!options.Enabled)
             return "this server computes no scenery";
-        if (world.IsOverloaded || _jobs.Count >= options.RequestsMax)
+        if (world.IsOverloaded || _jobs.Count >= RequestsMax)
             return "the world is too busy";
         if (Tasks.HelperCount == 0)
             return "there is no helper";
@@ -120,8 +136,8 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
         if (!BudgetOf(player, nowMs).TryTake(1, nowMs))
             return "your budget for scenery is used up";
 
-        var asker = new SceneryAsker(player, request.Request, nowMs, Tasks, options.TaskMs);
-        _jobs.Add(isChunk ? new ChunkJob(asker, _blocks, request) : new PanoramaJob(asker, Land, request, feet));
+        var caller = new SceneryCaller(player, request.Request, nowMs, Tasks);
+        _jobs.Add(isChunk ? new ChunkJob(caller, _blocks, request) : new PanoramaJob(caller, Land, request, feet));
         return null;
     }
 
@@ -131,10 +147,10 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
             Math.Abs(request.ChunkX - Math.Floor(feet.X / SceneryBlocks.ChunkSide)),
             Math.Abs(request.ChunkZ - Math.Floor(feet.Z / SceneryBlocks.ChunkSide))
         );
-        if (distance > options.ChunkDistanceMax)
-            return $"the chunk is more than {options.ChunkDistanceMax} chunks from where you stand";
-        return _jobs.Count(job => job is ChunkJob && job.Player == player) >= options.ChunksPerPlayerMax
-            ? $"at most {options.ChunksPerPlayerMax} chunks at a time"
+        if (distance > ChunkDistanceMax)
+            return $"the chunk is more than {ChunkDistanceMax} chunks from where you stand";
+        return _jobs.Count(job => job is ChunkJob && job.Player == player) >= ChunksPerPlayerMax
+            ? $"at most {ChunksPerPlayerMax} chunks at a time"
             : null;
     }
 
@@ -142,10 +158,10 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
     {
         if (request.Kind != SceneryKind.Panorama)
             return "not a request for scenery";
-        if (request.Width < WidthMin || request.Width > options.PanoramaWidthMax)
-            return $"a panorama's faces are {WidthMin} to {options.PanoramaWidthMax} pixels wide";
-        if (request.Near < NearMin || request.Far <= request.Near || request.Far > options.PanoramaBlocksMax)
-            return $"a panorama's near and far lie between {NearMin} and {options.PanoramaBlocksMax} blocks";
+        if (request.Width < WidthMin || request.Width > WidthMax)
+            return $"a panorama's faces are {WidthMin} to {WidthMax} pixels wide";
+        if (request.Near < NearMin || request.Far <= request.Near || request.Far > FarMax)
+            return $"a panorama's near and far lie between {NearMin} and {FarMax} blocks";
         if (request.EyeHeight is not (>= 0 and <= EyeHeightMax))
             return $"the eye is 0 to {EyeHeightMax} blocks high";
         return _jobs.Exists(job => job is PanoramaJob && job.Player == player) ? "one panorama at a time" : null;

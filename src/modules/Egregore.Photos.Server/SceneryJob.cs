@@ -9,19 +9,19 @@ namespace Egregore.Photos.Server;
 /// <param name="Number">The client's number of the request.</param>
 /// <param name="AtMs">When it came, in world time.</param>
 /// <param name="Tasks">The world's tasks.</param>
-/// <param name="TaskMs">The deadline of each task.</param>
-internal readonly record struct SceneryAsker(PeerId Player, uint Number, long AtMs, TaskQueue Tasks, int TaskMs);
+internal readonly record struct SceneryCaller(PeerId Player, uint Number, long AtMs, TaskQueue Tasks);
 
 /// <summary>One request for scenery: it reads blocks, runs tasks at its player's expense, and has an answer.</summary>
-internal abstract class SceneryJob(SceneryAsker asker)
+internal abstract class SceneryJob(SceneryCaller caller)
 {
     private const int PartBytesMax = 56_000;
+    private const int TaskDeadlineMs = 10_000;
 
     private readonly List<long> _submitted = [];
 
-    public PeerId Player => asker.Player;
+    public PeerId Player => caller.Player;
 
-    public long StartedMs => asker.AtMs;
+    public long StartedMs => caller.AtMs;
 
     /// <summary>The messages that are still to be sent; null until the job has ended.</summary>
     public Queue<SceneryPart>? Answer { get; private set; }
@@ -37,16 +37,18 @@ internal abstract class SceneryJob(SceneryAsker asker)
     public void Fail(string problem)
     {
         foreach (var task in _submitted)
-            asker.Tasks.Cancel(task);
+            caller.Tasks.Cancel(task);
         HasFailed = true;
-        Answer = new([new SceneryPart { Request = asker.Number, Problem = problem }]);
+        Answer = new([new SceneryPart { Request = caller.Number, Problem = problem }]);
     }
 
     /// <summary>Runs a task. If it fails, so does the job.</summary>
     protected void Submit<TResult>(ComputeTask<TResult> task, Action<TResult> done)
         where TResult : ITaskResult<TResult>
     {
-        _submitted.Add(asker.Tasks.Submit(task with { DeadlineMs = asker.TaskMs, IsSecret = false }, Handle, Player));
+        _submitted.Add(
+            caller.Tasks.Submit(task with { DeadlineMs = TaskDeadlineMs, IsSecret = false }, Handle, Player)
+        );
 
         void Handle(TaskResult<TResult> result)
         {
@@ -67,7 +69,7 @@ internal abstract class SceneryJob(SceneryAsker asker)
         ReadOnlyMemory<byte> rest = compressed.ToArray();
         Answer = new();
         for (; rest.Length > PartBytesMax; rest = rest[PartBytesMax..])
-            Answer.Enqueue(new SceneryPart { Request = asker.Number, Data = rest[..PartBytesMax] });
-        Answer.Enqueue(last with { Request = asker.Number, Data = rest, IsLast = true });
+            Answer.Enqueue(new SceneryPart { Request = caller.Number, Data = rest[..PartBytesMax] });
+        Answer.Enqueue(last with { Request = caller.Number, Data = rest, IsLast = true });
     }
 }

@@ -4,13 +4,17 @@ namespace Egregore.Photos.Server;
 /// Fits one photo's tasks to its helpers, as congestion control does (RFC 5681). A tile's deadline also runs while it
 /// waits for a helper, so slow helpers need few tiles in flight, and long deadlines.
 /// </summary>
-internal sealed class TilePace(PhotoOptions options)
+internal sealed class TilePace
 {
+    public const int WindowMax = 48;
+
     /// <summary>One tile runs, and the next one waits for the helper.</summary>
     private const int WindowMin = 2;
 
-    private const int WindowFirst = 4,
-        DeadlineMsMax = 60_000;
+    private const int DeadlineMsMax = 60_000;
+
+    /// <summary>A photo is given up after this many deadlines in a row without any tile.</summary>
+    private const int SilentRoundsMax = 4;
 
     private long _slowedMs = long.MinValue;
     private long _answeredMs = long.MinValue;
@@ -20,35 +24,35 @@ internal sealed class TilePace(PhotoOptions options)
     public int Window
     {
         get;
-        private set => field = Math.Min(options.TilesInFlight, Math.Max(WindowMin, value));
-    } = Math.Min(options.TilesInFlight, WindowFirst);
+        private set => field = Math.Clamp(value, WindowMin, WindowMax);
+    } = 4;
 
     /// <summary>The deadline of the next tile.</summary>
-    public int DeadlineMs { get; private set; } = options.TileMs;
+    public int DeadlineMs { get; private set; } = 6_000;
 
-    /// <summary>A tile that was submitted at <paramref name="askedMs"/> has its answer.</summary>
-    public void Answered(long askedMs, long nowMs)
+    /// <summary>A tile that was submitted at <paramref name="submittedMs"/> has its answer.</summary>
+    public void Answered(long submittedMs, long nowMs)
     {
         (_answeredMs, _silentRounds) = (nowMs, 0);
-        if (nowMs - askedMs < DeadlineMs / 4)
+        if (nowMs - submittedMs < DeadlineMs / 4)
             Window++;
-        else if (nowMs - askedMs > DeadlineMs / 2)
-            SlowDown(askedMs, nowMs, needsMoreTime: Window <= WindowMin);
+        else if (nowMs - submittedMs > DeadlineMs / 2)
+            SlowDown(submittedMs, nowMs, needsMoreTime: Window <= WindowMin);
     }
 
     /// <summary>Such a tile has failed.</summary>
     /// <returns>False if the photo is to be given up: no tile at all was answered in several deadlines.</returns>
-    public bool Failed(long askedMs, long nowMs, bool hasHelpers)
+    public bool Failed(long submittedMs, long nowMs, bool hasHelpers)
     {
-        if (SlowDown(askedMs, nowMs, needsMoreTime: hasHelpers) && _answeredMs < askedMs)
+        if (SlowDown(submittedMs, nowMs, needsMoreTime: hasHelpers) && _answeredMs < submittedMs)
             _silentRounds++;
-        return _silentRounds < options.TriesMax;
+        return _silentRounds < SilentRoundsMax;
     }
 
     /// <returns>False if the tile was submitted before the last slowdown, which has allowed for it already.</returns>
-    private bool SlowDown(long askedMs, long nowMs, bool needsMoreTime)
+    private bool SlowDown(long submittedMs, long nowMs, bool needsMoreTime)
     {
-        if (askedMs < _slowedMs)
+        if (submittedMs < _slowedMs)
             return false;
         _slowedMs = nowMs;
         Window /= 2;

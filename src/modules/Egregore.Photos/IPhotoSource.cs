@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore.Photos;
 
 /// <summary>
@@ -8,42 +6,23 @@ namespace Egregore.Photos;
 /// </summary>
 public interface IPhotoSource
 {
-    /// <summary>How each kind looks, by its number; at most 256. Kinds beyond are passed by rays.</summary>
+    /// <summary>How each kind looks, by its number; at most 256. Rays pass through other kinds.</summary>
     IReadOnlyList<PhotoLook> Looks { get; }
 
     /// <summary>Sun and sky.</summary>
     PhotoLight Light { get; }
 
     /// <summary>
-    /// Layers that can hold anything, from the first one on: y is <see cref="LowestY"/> to <see cref="LowestY"/> +
-    /// <see cref="Layers"/> - 1. At most 128.
+    /// The height of the world in blocks, from <see cref="LowestY"/> up. At most 128.
     /// </summary>
     int Layers { get; }
 
-    /// <summary>The lowest of them, in blocks.</summary>
+    /// <summary>The y of the lowest layer.</summary>
     int LowestY { get; }
 
-    /// <summary>Copies kinds of blocks.</summary>
+    /// <summary>Copies the kinds of the blocks in a box.</summary>
     /// <param name="world">The tables.</param>
-    /// <param name="bounds">Which blocks; they may lie outside of the world.</param>
+    /// <param name="bounds">The box, which may reach beyond the world.</param>
     /// <param name="kinds">One byte for each block, at <c>(y * depth + z) * width + x</c>.</param>
     void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds);
-}
-
-internal static class PhotoSources
-{
-    /// <summary>Copies blocks that are about to leave the server.</summary>
-    /// <exception cref="InvalidOperationException">The source has read a table with hidden rows.</exception>
-    public static void CopyPublic(this IPhotoSource source, Database world, in PhotoBounds bounds, Span<byte> kinds)
-    {
-        world.HasOpenedHiddenRows = false;
-        source.Copy(world, bounds, kinds);
-        if (world.HasOpenedHiddenRows)
-        {
-            throw new InvalidOperationException(
-                $"{source.GetType().Name}.Copy reads a table with hidden rows, but helpers receive its blocks. Keep "
-                    + "what photos and scenery show in tables without Private, [Owner] and [Visibility]."
-            );
-        }
-    }
 }

@@ -3,35 +3,35 @@ namespace Egregore.Photos;
 /// <summary>What a kind of block does to light.</summary>
 public enum PhotoForm : byte
 {
-    /// <summary>Nothing: air.</summary>
+    /// <summary>Air.</summary>
     Open = 0,
 
-    /// <summary>Light ends there.</summary>
+    /// <summary>Opaque.</summary>
     Solid = 1,
 
-    /// <summary>Light goes through and takes its colour: water, glass.</summary>
+    /// <summary>Transparent and tinted, as water and glass are.</summary>
     Clear = 2,
 }
 
-/// <summary>How a kind of block looks in a picture. Colours are linear light, of 256.</summary>
+/// <summary>How a kind of block looks in an image. Colours are linear, from 0 to 255.</summary>
 /// <param name="Form">What it does to light.</param>
-/// <param name="Red">Light thrown back, or let through.</param>
-/// <param name="Green">Light thrown back, or let through.</param>
-/// <param name="Blue">Light thrown back, or let through.</param>
+/// <param name="Red">The reflected or transmitted light.</param>
+/// <param name="Green">The reflected or transmitted light.</param>
+/// <param name="Blue">The reflected or transmitted light.</param>
 public readonly record struct PhotoLook(PhotoForm Form, byte Red, byte Green, byte Blue)
 {
-    /// <summary>The colour of the upper side; null: as the others.</summary>
+    /// <summary>The colour of the top; null: that of the sides.</summary>
     public (byte Red, byte Green, byte Blue)? Top { get; init; }
 
-    /// <summary>Light that it gives, in 1/16.</summary>
+    /// <summary>The light that it emits, in 1/16.</summary>
     public (byte Red, byte Green, byte Blue) Glow { get; init; }
 
     /// <summary>
-    /// Share of the light that it throws back as a mirror does, of 256, seen from straight before it; 0: none ever.
+    /// Its specular reflectance at normal incidence, in 1/256. With 0, it reflects nothing at any angle.
     /// </summary>
     public byte Gloss { get; init; }
 
-    /// <summary>How much darker a spot of it can be than another, of 256.</summary>
+    /// <summary>The strength of the noise on its surface, in 1/256.</summary>
     public byte Grain { get; init; }
 
     /// <summary>Its lamp light in the chunks of <see cref="SceneryModule"/>, 0 to 15.</summary>

@@ -17,7 +17,8 @@ public sealed class PhotosModule(IPhotoSource source) : Module
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
-internal interface IPhotosService
+public interface IPhotosService
 {
+    /// <summary>Creates a world's part of the module.</summary>
     WorldModule Open(IPhotoSource source, IWorldHost world);
 }

@@ -18,7 +18,8 @@ public sealed class SceneryModule(IPhotoSource source) : Module
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
-internal interface ISceneryService
+public interface ISceneryService
 {
+    /// <summary>Creates a world's part of the module.</summary>
     WorldModule Open(IPhotoSource source, IWorldHost world);
 }

@@ -6,8 +6,8 @@ using Egregore.Work;
 namespace Egregore.Physics.Server;
 
 /// <summary>
-/// The cascade on truth's thread: its tasks go to the coordinator, its answers come back through a queue that wakes the
-/// thread, so that the next frame is asked for without waiting for a tick.
+/// Runs a world's islands as tasks. A result wakes the world's loop, so the next frame starts without waiting for a
+/// tick.
 /// </summary>
 internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
 {
@@ -16,14 +16,13 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         MarginMs = 5,
         LateMs = 100;
 
-    // What a task takes beside its moving bodies' steps: the engine, each box of solid blocks that is put into it, and
-    // each body that lies still, for its contacts.
+    // The fuel of a task besides its dynamic bodies' steps: for the engine, each solid box, and each static body.
     private const double TaskFuel = 300_000,
         BoxFuel = 18_000,
         HeldFuel = 190_000,
         FuelWeight = 0.1;
 
-    // Fewer bodies than this say less of what a body's step takes.
+    // Smaller islands have less weight in the average of the fuel.
     private const int TellingBodies = 32;
 
     private readonly IWorkHost _work;
@@ -34,26 +33,26 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
     private readonly Dictionary<ulong, Pending> _pending = [];
     private readonly ConcurrentQueue<Answer> _answers = new();
 
-    // Bodies of a pile take 110,000 for a step, those that fly 20,000; what this world's take is measured.
+    // A moving average. A body's step takes 110,000 in a pile, and 20,000 in flight.
     private double _bodyStepFuel = 80_000;
     private long _byHelpers;
     private long _byTruth;
     private string? _failure;
 
-    public PhysicsHost(PhysicsModule module, CascadeOptions options, IWorkHost work, IWorldHost world)
+    public PhysicsHost(PhysicsModule module, CascadeTuning tuning, IWorkHost work, IWorldHost world)
     {
         (_world, _work) = (world, work);
-        _bodies = new BodyWorld(module, options, world.Transactor, this);
+        _bodies = new BodyWorld(module, tuning, world.Transactor, this);
         _cascade = _bodies.Cascade;
         _tag = work.Listen(this);
     }
 
-    // A heap of boxes that falls together on a floor, turned: what most tasks use of the kernel, in their proportions.
+    // A collapsing pile of rotated boxes, with which the server and helpers warm up the kernel.
     public static IslandTask Sample()
     {
         const int Side = 4;
         const int Held = Side * Side / 2;
-        // From above: some of the lowest lie still and hold the others.
+        // From the top down, so that the static bodies come last.
         var bodies = Enumerable
             .Range(0, Side * Side * Side)
             .Reverse()
@@ -89,7 +88,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
 
     public override object Report(long nowMs)
     {
-        var figures = _cascade.Figures;
+        var figures = _cascade.Metrics;
         return new PhysicsInfo(
             figures.Awake,
             _cascade.IsResting ? 0 : figures.Islands,
@@ -143,7 +142,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         }
         catch (ArgumentException)
         {
-            // A body beyond what the kernel takes: it stands still, and truth goes on.
+            // A body is outside the kernel's limits, so its island is frozen.
             _pending.Add(task.Key, new Pending(task, []));
             _answers.Enqueue(
                 new Answer(task.Key, TaskOutcome.Failed, TaskFailure.KernelRefused, FailoverLevel.Truth, [], 0)
@@ -193,7 +192,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 Priority = TaskPriority.Urgent,
                 IsLocalIfCheaper = true,
                 IsSecret = pending.Task.Bodies.Any(body => body.IsHidden),
-                // A contact method cannot be undone, so it never runs on a helper's word alone.
+                // A contact method cannot be undone, so it never runs on an unverified result.
                 Class = pending.Task.ImpactsMax > 0 ? VerificationClass.Critical : null,
                 FuelExpected = (ulong)(
                     FixedFuel(pending.Task) + (_bodyStepFuel * pending.Task.Moving * pending.Task.Steps)
@@ -213,7 +212,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
     private void Drain(long nowMs)
     {
         _bodies.Observe(nowMs);
-        // What a try that is refused adds waits for the next turn.
+        // The result of a refused retry waits for the next iteration.
         for (var left = _answers.Count; left > 0 && _answers.TryDequeue(out var answer); left--)
         {
             if (_pending.TryGetValue(answer.Key, out var pending))
@@ -234,8 +233,8 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 }
                 else
                 {
-                    // The invariant held for it, so this is a kernel and a binding that do not belong together.
-                    Freeze(pending, "its answer cannot be read");
+                    // It has passed the invariant, so the kernel and its binding do not match.
+                    Freeze(pending, "its result cannot be read");
                 }
 
                 break;
@@ -253,7 +252,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
                 Freeze(pending, "the kernel refused it");
                 break;
             case TaskOutcome.Failed when !pending.Completed && ++pending.Tries > TriesMax:
-                Freeze(pending, $"nobody computed it: {answer.Failure}");
+                Freeze(pending, $"no machine computed it: {answer.Failure}");
                 break;
             case TaskOutcome.Failed when !pending.Completed:
                 Submit(pending, nowMs + RetryMs);
@@ -279,7 +278,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         _cascade.Complete(pending.Task.Key, answer.Bodies, answer.Impacts);
     }
 
-    // Better bodies that stand still than a world that waits for them.
+    // Stopping one island keeps the other bodies from waiting for ever.
     private void Freeze(Pending pending, string why)
     {
         _failure = $"An island of {pending.Task.Moving} bodies stands still: {why}.";

@@ -1,17 +1,17 @@
 namespace Egregore.Physics.Server;
 
-/// <summary>The cascade of rigid bodies.</summary>
+/// <summary>The metrics of one world's physics.</summary>
 /// <param name="Awake">Bodies awake.</param>
 /// <param name="Islands">Islands of the newest frame.</param>
 /// <param name="Frames">Frames committed.</param>
-/// <param name="FramesLate">Of them, those that came more than a frame after their time.</param>
+/// <param name="FramesLate">Frames committed more than a frame late.</param>
 /// <param name="LateMsMax">The longest that a frame was late.</param>
 /// <param name="LateMs">The longest over the last second.</param>
 /// <param name="Tasks">Tasks submitted.</param>
-/// <param name="TasksDiscarded">Of them, those that a change of the world made useless.</param>
-/// <param name="ByHelpers">Answers that came from helpers.</param>
-/// <param name="ByTruth">Answers that truth computed.</param>
-/// <param name="Corrections">Wrong answers put right.</param>
+/// <param name="TasksDiscarded">Tasks discarded because the game changed a body.</param>
+/// <param name="ByHelpers">Results from helpers.</param>
+/// <param name="ByTruth">Results that the server computed.</param>
+/// <param name="Corrections">Wrong results corrected.</param>
 public sealed record PhysicsInfo(
     int Awake,
     int Islands,

@@ -20,20 +20,21 @@ internal sealed class PhysicsService : IPhysicsService
     public WorldModule Open(PhysicsModule module, IWorldHost world)
     {
         var definition = world.Transactor.Definition;
-        var options = module.OptionsFor(definition.Motion!);
+        var (motion, options) = (definition.Motion!, module.Options);
+        var isFlat = motion.IsFlat && !module.Is3D;
+        var gravity = module.Gravity ?? (motion as ICollidingMotion)?.ObstacleGravity ?? (isFlat ? 0 : 20);
         var problem =
-            module.Is3D
-            && definition.Motion is { IsFlat: true }
-            && (definition.Motion is not Still || definition.ZoneCells > 0)
+            module.Is3D && motion.IsFlat && (motion is not Still || definition.ZoneCells > 0)
                 ? "Is3D is true, but the game's motion or its zones are 2D"
-            : module.Map is not null && !options.IsFlat ? "a Map is 2D, but the bodies move in 3D; use IsSolid"
-            : options.Gravity is not (>= 0 and <= 100)
-                ? FormattableString.Invariant($"Gravity is {options.Gravity}; it must be 0 to 100")
-            : CascadeBounds.Problem(options) is { } option ? $"Options.{option}"
+            : module.Map is not null && !isFlat ? "a Map is 2D, but the bodies move in 3D; use IsSolid"
+            : gravity is not (>= 0 and <= 100)
+                ? FormattableString.Invariant($"Gravity is {gravity}; it must be 0 to 100")
+            : options is not { SpeedMax: >= 1 and <= 200, FallMax: >= 1 and <= 100_000, BodiesMax: >= 1 and <= 100_000 }
+                ? "Options.SpeedMax must be 1 to 200, and Options.FallMax and Options.BodiesMax 1 to 100,000"
             : !BodyWorld.HasBodies(world.Transactor) ? "no table has a RigidBody field; add one, or remove the module"
             : null;
         return problem is null
-            ? new PhysicsHost(module, options, _work, world)
+            ? new PhysicsHost(module, new CascadeTuning(isFlat, gravity, options.SpeedMax), _work, world)
             : throw new EgregoreEnvironmentException($"PhysicsModule: {problem}");
     }
 }

@@ -7,14 +7,13 @@ using Egregore.Work;
 namespace Egregore.Physics.Server;
 
 /// <summary>
-/// Islands as tasks of the physics kernel. What leaves is relative to a corner of the island and has no names: bodies
-/// are their place in a list, blocks are boxes.
+/// Encodes islands for the physics kernel. Helpers get positions relative to a corner of the island, and no ids.
 /// </summary>
 internal static class RapierIslands
 {
     private const float BlockUnits = BodyState.BlockUnits;
 
-    // Pairs that touch are of no use here: who may meet is parted by reach.
+    // The broad phase needs no list of touching pairs.
     private const int PairsMax = 0;
 
     // A contact has the lesser friction, which is then the body's own.
@@ -86,7 +85,7 @@ internal static class RapierIslands
         return input;
     }
 
-    /// <summary>The bodies in the order asked, and their impacts; null if the output is not one of this task.</summary>
+    /// <summary>The bodies in the task's order, and their impacts; null if the output does not fit the task.</summary>
     public static (BodyState[] Bodies, Impact[] Impacts)? Read(IslandTask task, ReadOnlySpan<byte> output)
     {
         if (PhysicsOutput.Read(output, out var answer) is not null || answer.BodyCount != task.Bodies.Count)
@@ -126,7 +125,7 @@ internal static class RapierIslands
     private static bool HasCentreIn(in BodyState body, in BodyState player) =>
         BodyGap.IsWithin(body with { Shape = BodyShape.Sphere, Half = default }, player, 0);
 
-    // The difference first, in whole numbers: what leaves says nothing of where in the world this is.
+    // Subtracting integers first keeps rounding from revealing where in the world this is.
     private static float Relative(int units, int block) => (units - (block * BodyState.BlockUnits)) / BlockUnits;
 
     private static int Absolute(float blocks, int block) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -7,7 +8,8 @@ namespace Egregore.Physics;
 /// Steps meet a body where it was <see cref="DelayMs"/> before their tick. That is about where pages draw it, and a
 /// client has those rows already, so it predicts what the server computes.
 /// </remarks>
-internal sealed class BodyIndex : IObstacles
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class BodyIndex : IObstacles
 {
     // A client steps ahead of the server, and its rows are behind. Up to this round trip, it predicts exactly.
     private const int RoundTripMs = 150;
@@ -22,7 +24,7 @@ internal sealed class BodyIndex : IObstacles
     // Players step over an edge of this height, such as that of a box that is not quite level.
     private const int EdgeHeight = Extent.PerUnit / 16;
 
-    private readonly IRowMap?[] _rows;
+    private readonly Dictionary<(Table Table, object Key), TrackedBody> _bodies = [];
     private readonly Dictionary<long, List<TrackedBody>> _squares = [];
     private readonly List<TrackedBody> _near = [];
 
@@ -32,19 +34,16 @@ internal sealed class BodyIndex : IObstacles
     private readonly bool _hasGravity;
     private int _reachUnits;
 
-    public BodyIndex(Database db)
+    internal BodyIndex(Database db)
     {
-        _rows = new IRowMap?[db.Tables.Length];
-        for (var i = 0; i < _rows.Length; i++)
-            _rows[i] = (db.Tables[i].Definition.Bodies as BodyTable)?.CreateMap();
         _isFlat = db.Definition.Motion!.IsFlat;
-        _hasGravity = db.Definition.Motion is not IPhysicalMotion { BodyGravity: 0 };
+        _hasGravity = db.Definition.Motion is not ICollidingMotion { ObstacleGravity: 0 };
         DelayMs = db.Definition.SmoothDelayMs + RoundTripMs;
     }
 
     public int DelayMs { get; }
 
-    public int Count { get; private set; }
+    public int Count => _bodies.Count;
 
     /// <summary>On the server: <see cref="CascadeOptions.BodiesMax"/>.</summary>
     public int CountMax { get; set; } = int.MaxValue;
@@ -58,39 +57,39 @@ internal sealed class BodyIndex : IObstacles
     /// <summary>On the server: told of a changed row that walls may depend on, with its cell if it has one.</summary>
     public Action<Cell?>? WallsChanged { get; set; }
 
-    public TrackedBody? Find(Table table, object row) => _rows[table.Definition.Ordinal]?.Find(row);
+    /// <summary>The body of a row of a table with bodies.</summary>
+    public TrackedBody BodyOf(Table table, object row) =>
+        _bodies[(table, ((BodyTable)table.Definition.Extension!).BoxedKeyOf(row))];
 
-    public void OnChange(Table table, object? before, object? after)
+    internal void OnChange(Table table, object? before, object? after)
     {
         if ((after ?? before) is not { } row)
             return;
-        if (_rows[table.Definition.Ordinal] is not { } rows)
+        if (table.Definition.Extension is not BodyTable kind)
         {
             if (table.IsReadBySteps)
                 WallsChanged?.Invoke(table.CellOf(row));
             return;
         }
 
-        if (rows.Find(row) is not { } body)
+        var key = kind.BoxedKeyOf(row);
+        if (!_bodies.TryGetValue((table, key), out var body))
         {
-            rows.Set(row, body = new TrackedBody(table, row));
+            _bodies[(table, key)] = body = new TrackedBody(table, row);
             foreach (var deleted in _deleted)
             {
-                if (deleted.Table == table && rows.Find(deleted.Row) == body)
+                if (deleted.Table == table && key.Equals(kind.BoxedKeyOf(deleted.Row)))
                     body.Continue(deleted);
             }
-
-            Count++;
         }
 
         if (after is null)
         {
-            rows.Set(row, null);
+            _bodies.Remove((table, key));
             body.IsDeleted = true;
             if (_deleted.Count == DeletedMax)
                 _deleted.Dequeue();
             _deleted.Enqueue(body);
-            Count--;
         }
         else
         {
@@ -113,14 +112,14 @@ internal sealed class BodyIndex : IObstacles
 
     public bool IsNear(in Extent player, int units) => SolidCount > 0 && SolidsNear(player, units).Count > 0;
 
-    /// <summary>A player's box without its soles, for moves along the ground.</summary>
+    /// <summary>A player's box without its lowest 1/16 unit, for moves along the ground.</summary>
     public Extent AboveEdges(in Extent box) =>
         !_hasGravity ? box
         : _isFlat ? new(box.MinX, box.MinY, box.MinZ, box.MaxX, box.MaxY - EdgeHeight, box.MaxZ)
         : new(box.MinX, box.MinY + EdgeHeight, box.MinZ, box.MaxX, box.MaxY, box.MaxZ);
 
     /// <summary>
-    /// The bodies that stop players, and may have been within so many units. Valid until the next call.
+    /// The bodies that stop players, and may have been within this distance. Valid until the next call.
     /// </summary>
     public List<TrackedBody> SolidsNear(in Extent box, int units)
     {

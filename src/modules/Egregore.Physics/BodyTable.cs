@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Physics.Journal;
 using Egregore.Wire;
 using Egregore.World;
@@ -9,7 +10,8 @@ namespace Egregore.Physics;
 /// A browser may join before it has created the game's modules. So all that clients need comes from the tables and the
 /// motion, and nothing from the <see cref="PhysicsModule"/>.
 /// </remarks>
-internal abstract class BodyTable : IBodyTable
+[EditorBrowsable(EditorBrowsableState.Never)]
+public abstract class BodyTable : ITableExtension
 {
     public const string MoveReducer = "$move_bodies";
     public const string ContactReducer = "$body_contact";
@@ -27,12 +29,21 @@ internal abstract class BodyTable : IBodyTable
 
     public abstract byte[] BytesOf(object row);
 
-    /// <summary>Creates a map from this table's rows, by their keys, to their bodies.</summary>
-    public abstract IRowMap CreateMap();
+    /// <summary>Whether a row belongs to the zone of a database.</summary>
+    public abstract bool IsLocal(Database db, object row);
 
-    public IObstacles CreateIndex(Database db) => new BodyIndex(db);
+    internal abstract object BoxedKeyOf(object row);
 
-    public void Check(Database db, object row, bool isNew)
+    public void Attach(Database db)
+    {
+        if (db.Obstacles is not null)
+            return;
+        var index = new BodyIndex(db);
+        db.Obstacles = index;
+        db.RowChanged += index.OnChange;
+    }
+
+    public void Validate(Database db, object row, bool isNew)
     {
         if (isNew && db.Obstacles is BodyIndex index && index.Count >= index.CountMax)
         {
@@ -55,7 +66,7 @@ internal abstract class BodyTable : IBodyTable
             AddCells(motion.IsFlat);
         if (world.HasReducer(MoveReducer))
             return;
-        (motion as IPhysicalMotion)?.ExpectBodies();
+        (motion as ICollidingMotion)?.ExpectObstacles();
         world.SystemReducer<BodyMoves>(MoveReducer, static (ctx, moves) =>
         {
             Find(ctx, moves.TableName).Move(ctx, moves);
@@ -113,16 +124,7 @@ internal abstract class BodyTable : IBodyTable
     private static Position Read(RawVector raw) => Position.FromRaw(raw.X, raw.Y, raw.Z);
 
     private static BodyTable Find(ReducerContext ctx, string name) =>
-        ctx.Db.Find(name)?.Definition.Bodies as BodyTable ?? throw ctx.Reject($"The table {name} has no bodies.");
-}
-
-/// <summary>Finds the <see cref="TrackedBody"/> of a row.</summary>
-internal interface IRowMap
-{
-    TrackedBody? Find(object row);
-
-    /// <summary>With null, it removes the row's entry.</summary>
-    void Set(object row, TrackedBody? body);
+        ctx.Db.Find(name)?.Definition.Extension as BodyTable ?? throw ctx.Reject($"The table {name} has no bodies.");
 }
 
 internal sealed class BodyTable<TRow, TKey>(
@@ -152,7 +154,9 @@ internal sealed class BodyTable<TRow, TKey>(
 
     public override byte[] BytesOf(object row) => ((TRow)row).ToArray();
 
-    public override IRowMap CreateMap() => new RowMap(table.Key);
+    public override bool IsLocal(Database db, object row) => db.Table(table).IsLocal((TRow)row);
+
+    internal override object BoxedKeyOf(object row) => table.Key((TRow)row);
 
     protected override void AddCells(bool isFlat)
     {
@@ -185,20 +189,5 @@ internal sealed class BodyTable<TRow, TKey>(
     {
         if (table.Codec.TryRead(key, out var read) && ctx.Table(table).Find(read) is { } row)
             onContact?.Invoke(ctx, row, contact);
-    }
-
-    private sealed class RowMap(Func<TRow, TKey> keyOf) : IRowMap
-    {
-        private readonly Dictionary<TKey, TrackedBody> _bodies = [];
-
-        public TrackedBody? Find(object row) => _bodies.TryGetValue(keyOf((TRow)row), out var body) ? body : null;
-
-        public void Set(object row, TrackedBody? body)
-        {
-            if (body is null)
-                _bodies.Remove(keyOf((TRow)row));
-            else
-                _bodies[keyOf((TRow)row)] = body;
-        }
     }
 }

@@ -21,7 +21,7 @@ public static class BodyTables
     )
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> =>
-        table.Bodies = new BodyTable<TRow, TKey>(table, bodyOf, with, onContact);
+        table.Extension = new BodyTable<TRow, TKey>(table, bodyOf, with, onContact);
 
     /// <summary>The current body, with the pose that lies a fraction of the way between two earlier ones.</summary>
     public static RigidBody Blend(RigidBody from, RigidBody to, double fraction, RigidBody current)

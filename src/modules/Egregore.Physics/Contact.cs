@@ -1,3 +1,5 @@
+using Egregore.Modules;
+
 namespace Egregore.Physics;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace Egregore.Physics;
 /// A contact is an approach of at least 0.5 units a second, so a body that rests or rolls makes none.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
+[RowHandler(typeof(RigidBody), typeof(Contact))]
 public sealed class OnContactAttribute : Attribute;
 
 /// <summary>What a body has hit: another body, a player, or else a wall or the ground.</summary>

@@ -1,5 +1,4 @@
 using Egregore.Modules;
-using Egregore.World;
 
 namespace Egregore.Physics;
 
@@ -43,27 +42,18 @@ public sealed class PhysicsModule : Module
     /// <summary>The solid blocks, in place of the motion's and the <see cref="Map"/>. Default null.</summary>
     public SolidRule? IsSolid { get; init; }
 
-    /// <summary>Timing and limits. Default null: <see cref="CascadeOptions.For2D"/> in 2D, else the defaults.</summary>
-    public CascadeOptions? Options { get; init; }
+    /// <summary>The limits of speed, fall and the number of bodies.</summary>
+    public CascadeOptions Options { get; init; } = new();
 
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) =>
         (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(this, world);
-
-    internal CascadeOptions OptionsFor(IMotionRules motion)
-    {
-        var isFlat = motion.IsFlat && !Is3D;
-        return (Options ?? (isFlat ? CascadeOptions.For2D : new())) with
-        {
-            IsFlat = isFlat,
-            Gravity = Gravity ?? (motion as IPhysicalMotion)?.BodyGravity ?? (isFlat ? 0 : 20),
-        };
-    }
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
 [TestService("Egregore.Physics.Server.PhysicsService, Egregore.Physics.Server")]
-internal interface IPhysicsService
+public interface IPhysicsService
 {
+    /// <summary>Creates a world's part of the module.</summary>
     WorldModule Open(PhysicsModule module, IWorldHost world);
 }

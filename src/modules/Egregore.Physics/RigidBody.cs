@@ -1,3 +1,5 @@
+using Egregore.Modules;
+
 namespace Egregore.Physics;
 
 /// <summary>
@@ -8,6 +10,8 @@ namespace Egregore.Physics;
 /// All methods give the same result on every machine. A reducer that writes a body with a value out of range fails with
 /// an <see cref="ArgumentException"/> that names the value.
 /// </remarks>
+// Only the pose is smoothed: a change of velocity between two frames must not hold the drawn body back.
+[ManagedField(typeof(BodyTables), nameof(At), nameof(Rotation))]
 public readonly record struct RigidBody(
     Position At,
     Rotation Rotation,
@@ -24,7 +28,8 @@ public readonly record struct RigidBody(
     long MovedAtMs
 )
 {
-    internal const int CoordinateMax = 500_000;
+    /// <summary>The limit of each coordinate, in units from the origin.</summary>
+    public const int CoordinateMax = 500_000;
 
     // Pages take the layout from the order of these properties, which must be that of the parameters.
 
@@ -91,7 +96,7 @@ public readonly record struct RigidBody(
     /// <summary>Whether it is at rest, and costs nothing. Set it to false to wake the body.</summary>
     public bool IsAsleep { get; init; } = IsAsleep;
 
-    /// <summary>Changes when a reducer sets the velocity or the spin. It tells that from a push.</summary>
+    /// <summary>Changes when a reducer sets the velocity or the spin. Physics so tells that from a push.</summary>
     public byte Revision { get; private init; } = Revision;
 
     /// <summary>

@@ -1,15 +1,17 @@
+using System.ComponentModel;
 using Egregore.World;
 
 namespace Egregore.Physics;
 
 /// <summary>One row's body in a <see cref="BodyIndex"/>, with the poses of its last frames.</summary>
-internal sealed class TrackedBody(Table table, object row)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class TrackedBody(Table table, object row)
 {
     // A step is computed or replayed for up to two seconds after its tick.
     private const int KeptMs = 2_500;
     private const int PosesMax = 128;
 
-    // A body that has rested starts to move so long before its new pose.
+    // A body that has rested starts to move this long before its new pose.
     private const int GlideMs = 100;
 
     /// <summary>Oldest first. Empty while the body has had only its current pose, or does not stop players.</summary>
@@ -22,22 +24,22 @@ internal sealed class TrackedBody(Table table, object row)
 
     public Table Table => table;
 
-    public BodyTable Kind { get; } = (BodyTable)table.Definition.Bodies!;
+    public BodyTable Kind { get; } = (BodyTable)table.Definition.Extension!;
 
     public object Row { get; private set; } = row;
 
     public RigidBody Body { get; private set; }
 
-    public bool IsDeleted { get; set; }
+    public bool IsDeleted { get; internal set; }
 
     /// <summary>Clients lack hidden rows, so they could not predict being stopped by one.</summary>
     public bool StopsPlayers => !Body.IgnoresPlayers && !table.Definition.IsPrivate;
 
     /// <summary>The list of the index that it is in, and that list's key.</summary>
-    public (List<TrackedBody>? Bodies, long Key) Square { get; set; }
+    internal (List<TrackedBody>? Bodies, long Key) Square { get; set; }
 
     /// <summary>Takes over the past of a deleted body with the same key, if this is a later frame of it.</summary>
-    public void Continue(TrackedBody deleted)
+    internal void Continue(TrackedBody deleted)
     {
         if (Kind.BodyOf(Row).MovedAtMs <= deleted.Body.MovedAtMs)
             return;
@@ -46,7 +48,7 @@ internal sealed class TrackedBody(Table table, object row)
         _poses.AddRange(deleted._poses);
     }
 
-    public void Update(object row)
+    internal void Update(object row)
     {
         var before = Body;
         (Row, Body) = (row, Kind.BodyOf(row));

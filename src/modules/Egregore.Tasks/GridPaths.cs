@@ -55,7 +55,8 @@ public sealed class GridPath : ITaskResult<GridPath>
 /// <summary>Many paths on one <see cref="PathGrid"/>, in the order in which they were asked for.</summary>
 public sealed class GridPaths : ITaskResult<GridPaths>, IReadOnlyList<GridPath>
 {
-    internal const long CellFuel = 600;
+    /// <summary>The fuel for each cell that a search visits, for estimates.</summary>
+    public const long CellFuel = 600;
 
     private readonly GridPath[] _paths;
 

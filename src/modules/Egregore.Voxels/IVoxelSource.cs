@@ -1,19 +1,19 @@
 namespace Egregore.Voxels;
 
-/// <summary>What movement needs to know of a voxel.</summary>
+/// <summary>How a voxel affects movement.</summary>
 [Flags]
 public enum VoxelClass : byte
 {
     /// <summary>Free.</summary>
     Air = 0,
 
-    /// <summary>Stops a body.</summary>
+    /// <summary>Stops a player.</summary>
     Solid = 1,
 
-    /// <summary>A body swims in it.</summary>
+    /// <summary>A player swims in it.</summary>
     Liquid = 2,
 
-    /// <summary>Not known on this machine. It stops a body.</summary>
+    /// <summary>Not known on this machine. It stops a player.</summary>
     Unknown = 3,
 }
 

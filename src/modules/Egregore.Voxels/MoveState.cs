@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 
 namespace Egregore.Voxels;
 
@@ -16,7 +16,7 @@ public enum MoveButtons : byte
     Crouch = 64,
 }
 
-/// <summary>What a step left the body doing; computed by it, never an input.</summary>
+/// <summary>A player's condition after a step.</summary>
 [Flags]
 public enum MoveFlags : byte
 {
@@ -29,7 +29,7 @@ public enum MoveFlags : byte
     Swimming = 2,
 }
 
-/// <summary>A player's wish for one tick.</summary>
+/// <summary>A player's input for one tick.</summary>
 /// <param name="Buttons">What is held down.</param>
 /// <param name="Yaw">Heading, 65,536 to the turn: 0 looks to -z, a quarter turn to -x (anticlockwise from
 /// above).</param>
@@ -37,8 +37,7 @@ public enum MoveFlags : byte
 public readonly record struct MoveInput(MoveButtons Buttons, ushort Yaw, sbyte Pitch);
 
 /// <summary>
-/// A body's whole state after a tick, with the input that led to it: 24 bytes on the wire, and the state itself, not a
-/// rounding of it.
+/// A player's exact state after a tick, with the input that led to it. Its layout is stored: do not reorder the fields.
 /// </summary>
 /// <param name="X">Middle of the feet, in 1/4096 block.</param>
 /// <param name="Y">Under the feet, in 1/4096 block; up.</param>
@@ -49,7 +48,8 @@ public readonly record struct MoveInput(MoveButtons Buttons, ushort Yaw, sbyte P
 /// <param name="Yaw">As in <see cref="MoveInput"/>.</param>
 /// <param name="Pitch">As in <see cref="MoveInput"/>.</param>
 /// <param name="Buttons">The input of the step that made this state.</param>
-/// <param name="Flags">What the step left the body doing.</param>
+/// <param name="Flags">The player's condition.</param>
+[StructLayout(LayoutKind.Sequential, Size = SizeBytes)]
 public readonly record struct MoveState(
     int X,
     int Y,
@@ -63,7 +63,7 @@ public readonly record struct MoveState(
     MoveFlags Flags
 )
 {
-    /// <summary>Bytes on the wire; the last one is spare and 0.</summary>
+    /// <summary>Its size. The last byte is padding, and is 0.</summary>
     public const int SizeBytes = 24;
 
     /// <summary>Units of a block.</summary>
@@ -76,56 +76,24 @@ public readonly record struct MoveState(
 
     /// <summary>Standing still in the middle of a block's floor.</summary>
     public static MoveState AtBlock(int x, int y, int z) =>
-        new(
-            (x << BlockShift) + (BlockUnits / 2),
-            y << BlockShift,
-            (z << BlockShift) + (BlockUnits / 2),
-            0,
-            0,
-            0,
-            0,
-            0,
-            MoveButtons.None,
-            MoveFlags.None
-        );
+        default(MoveState) with
+        {
+            X = (x << BlockShift) + (BlockUnits / 2),
+            Y = y << BlockShift,
+            Z = (z << BlockShift) + (BlockUnits / 2),
+        };
 
-    // int x, y, z | short vx, vy, vz | ushort yaw | sbyte pitch | byte buttons | byte flags | byte spare;
-    // little-endian.
-
-    /// <summary>Reads any 24 bytes. False: another length, or a spare that is not 0.</summary>
+    /// <summary>Reads any 24 bytes. Returns false for another length, or if the last byte is not 0.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out MoveState state)
     {
-        state = default;
-        if (bytes.Length != SizeBytes)
-            return false;
-        state = new MoveState(
-            BinaryPrimitives.ReadInt32LittleEndian(bytes),
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]),
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]),
-            BinaryPrimitives.ReadInt16LittleEndian(bytes[12..]),
-            BinaryPrimitives.ReadInt16LittleEndian(bytes[14..]),
-            BinaryPrimitives.ReadInt16LittleEndian(bytes[16..]),
-            BinaryPrimitives.ReadUInt16LittleEndian(bytes[18..]),
-            (sbyte)bytes[20],
-            (MoveButtons)bytes[21],
-            (MoveFlags)bytes[22]
-        );
-        return bytes[23] == 0;
+        state = bytes.Length == SizeBytes ? MemoryMarshal.Read<MoveState>(bytes) : default;
+        return bytes is { Length: SizeBytes } and [.., 0];
     }
 
     /// <summary>Writes <see cref="SizeBytes"/> bytes.</summary>
     public void Write(Span<byte> destination)
     {
-        destination[23] = 0;
-        BinaryPrimitives.WriteInt32LittleEndian(destination, X);
-        BinaryPrimitives.WriteInt32LittleEndian(destination[4..], Y);
-        BinaryPrimitives.WriteInt32LittleEndian(destination[8..], Z);
-        BinaryPrimitives.WriteInt16LittleEndian(destination[12..], VelocityX);
-        BinaryPrimitives.WriteInt16LittleEndian(destination[14..], VelocityY);
-        BinaryPrimitives.WriteInt16LittleEndian(destination[16..], VelocityZ);
-        BinaryPrimitives.WriteUInt16LittleEndian(destination[18..], Yaw);
-        destination[20] = (byte)Pitch;
-        destination[21] = (byte)Buttons;
-        destination[22] = (byte)Flags;
+        MemoryMarshal.Write(destination, in this);
+        destination[SizeBytes - 1] = 0;
     }
 }

@@ -1,16 +1,11 @@
 namespace Egregore.Voxels;
 
 /// <summary>
-/// The numbers of movement for one tick rate, in 1/4096 block and ticks. Part of the rules: every node of a world uses
-/// the same. Derived in integers from speeds in blocks a second.
+/// The sizes, speeds and accelerations of movement for one tick rate, in 1/4096 block and ticks. They are derived in
+/// integers, so that all machines agree.
 /// </summary>
 public sealed class MovementLimits
 {
-    /// <summary>
-    /// Most ticks between two states that are still judged; beyond it they are ignored. One second at 20 Hz.
-    /// </summary>
-    public const int GapTicksMax = 20;
-
     private MovementLimits(int hz)
     {
         TickRateHz = hz;
@@ -25,11 +20,6 @@ public sealed class MovementLimits
         GroundAcceleration = PerTickSquared(500, hz);
         AirAcceleration = PerTickSquared(120, hz);
         SwimAcceleration = PerTickSquared(120, hz);
-        for (var velocity = Jump; velocity > Swim; velocity -= Gravity)
-        {
-            JumpTicks++;
-            JumpRise += velocity;
-        }
     }
 
     /// <summary>The limits at 20 ticks a second.</summary>
@@ -56,19 +46,19 @@ public sealed class MovementLimits
     /// <summary>4.3 blocks a second.</summary>
     public int Walk { get; }
 
-    /// <summary>6.0 blocks a second: the fastest a body moves by its own, along the ground.</summary>
+    /// <summary>6.0 blocks a second: a player's top speed along the ground.</summary>
     public int Sprint { get; }
 
-    /// <summary>What no body exceeds: a sprint, and what the rounding of two axes may add.</summary>
+    /// <summary>The limit of horizontal speed: a sprint, plus the rounding of two axes.</summary>
     public int SpeedMax => Sprint + 2;
 
     /// <summary>1.6 blocks a second.</summary>
     public int Crouch { get; }
 
-    /// <summary>2.5 blocks a second, along and up or down.</summary>
+    /// <summary>2.5 blocks a second, in any direction.</summary>
     public int Swim { get; }
 
-    /// <summary>0.8 blocks a second: a swimmer who does nothing.</summary>
+    /// <summary>0.8 blocks a second: a swimmer without input.</summary>
     public int Sink { get; }
 
     /// <summary>8 blocks a second: 1.2 to 1.6 blocks high, so one block can be climbed and two cannot.</summary>
@@ -77,23 +67,17 @@ public sealed class MovementLimits
     /// <summary>40 blocks a second: the fastest fall.</summary>
     public int Terminal { get; }
 
-    /// <summary>28 blocks a second, a second.</summary>
+    /// <summary>28 blocks a second squared.</summary>
     public int Gravity { get; }
 
-    /// <summary>50 blocks a second, a second; friction is the same.</summary>
+    /// <summary>50 blocks a second squared; friction is the same.</summary>
     public int GroundAcceleration { get; }
 
-    /// <summary>12 blocks a second, a second.</summary>
+    /// <summary>12 blocks a second squared.</summary>
     public int AirAcceleration { get; }
 
-    /// <summary>12 blocks a second, a second.</summary>
+    /// <summary>12 blocks a second squared.</summary>
     public int SwimAcceleration { get; }
-
-    /// <summary>Ticks from a jump until the next could start at the earliest.</summary>
-    internal int JumpTicks { get; }
-
-    /// <summary>How far a body rises in them.</summary>
-    internal int JumpRise { get; }
 
     /// <summary>The limits for a tick rate.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Not 10 to 60.</exception>
@@ -102,19 +86,6 @@ public sealed class MovementLimits
         ArgumentOutOfRangeException.ThrowIfLessThan(tickRateHz, 10);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(tickRateHz, 60);
         return tickRateHz == 20 ? Default : new MovementLimits(tickRateHz);
-    }
-
-    /// <summary>An upper bound of the rise in so many ticks, jumps one after the other included.</summary>
-    internal int RiseMax(int ticks)
-    {
-        var rise = ticks / JumpTicks * JumpRise;
-        var velocity = Jump;
-        for (var i = 0; i < ticks % JumpTicks; i++)
-        {
-            rise += velocity;
-            velocity -= Gravity;
-        }
-        return rise;
     }
 
     private static int PerTick(int tenthsOfBlocks, int hz) => tenthsOfBlocks * MoveState.BlockUnits / (10 * hz);

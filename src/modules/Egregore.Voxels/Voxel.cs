@@ -11,7 +11,7 @@ namespace Egregore.Voxels;
 /// the blocks.
 /// </summary>
 /// <typeparam name="TVoxels">Looks up blocks. Use a struct, because a new one is created for each step.</typeparam>
-public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMotion
+public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMotion
     where TVoxels : IVoxelSource
 {
     private const int FlagsOffset = 22;
@@ -52,7 +52,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
     /// <inheritdoc/>
     public int RewindMs { get; init; }
 
-    int IPhysicalMotion.BodyGravity => 20;
+    int ICollidingMotion.ObstacleGravity => 20;
 
     /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
     protected virtual MovementLimits Limits => MovementLimits.Default;
@@ -88,19 +88,19 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMoti
             held.Yaw,
             Math.Max(held.Pitch, (sbyte)-sbyte.MaxValue)
         );
-        VoxelMovement.StepAmongBodies(body, wish, Voxels(step), Limits, step).Write(next);
+        VoxelMovement.Step(body, wish, Voxels(step), Limits, step).Write(next);
     }
 
-    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z) =>
+    bool ICollidingMotion.IsSolid(in StepContext step, int x, int y, int z) =>
         (Voxels(step).At(x, y, z) & VoxelClass.Solid) != 0;
 
-    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    Extent ICollidingMotion.BoxOf(ReadOnlySpan<byte> state)
     {
         MoveState.TryRead(state, out var body);
         return VoxelMovement.BoxAt(body.X, body.Y, body.Z, Limits);
     }
 
-    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    Position ICollidingMotion.WishOf(ReadOnlySpan<byte> state)
     {
         MoveState.TryRead(state, out var body);
         var (x, z) = VoxelMovement.Wish(body.Input, body.Flags.HasFlag(MoveFlags.Swimming), Limits);

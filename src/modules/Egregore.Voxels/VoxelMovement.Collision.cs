@@ -3,48 +3,11 @@ namespace Egregore.Voxels;
 public static partial class VoxelMovement
 {
     // A body is the box [x - w, x + w) [y, y + h) [z - w, z + w). A move along an axis looks at each layer of voxels
-    // that its leading face enters, in order, so that no speed passes through a wall; what the body overlaps already
-    // does not hold it, so that it can leave a voxel that was placed onto it.
+    // that its leading face enters, in order, so that it cannot tunnel at any speed. Voxels that it overlaps already
+    // do not stop it, so it can leave one that was placed onto it.
     private ref partial struct Body<TVoxels>
     {
         private const int Shift = MoveState.BlockShift;
-
-        public bool Overlaps() =>
-            AnySolid(
-                Low(_x) >> Shift,
-                High(_x) >> Shift,
-                _y >> Shift,
-                Top() >> Shift,
-                Low(_z) >> Shift,
-                High(_z) >> Shift
-            );
-
-        /// <summary>
-        /// Whether it overlaps a solid voxel that another place of it does not reach: steps never lead into one.
-        /// </summary>
-        public bool OverlapsBeyond(in Body<TVoxels> other)
-        {
-            for (var x = Low(_x) >> Shift; x <= High(_x) >> Shift; x++)
-            {
-                for (var z = Low(_z) >> Shift; z <= High(_z) >> Shift; z++)
-                {
-                    for (var y = _y >> Shift; y <= Top() >> Shift; y++)
-                    {
-                        if ((At(x, y, z) & VoxelClass.Solid) != 0 && !other.Reaches(x, y, z))
-                            return true;
-                    }
-                }
-            }
-            return false;
-        }
-
-        private readonly bool Reaches(int x, int y, int z) =>
-            x >= Low(_x) >> Shift
-            && x <= High(_x) >> Shift
-            && y >= _y >> Shift
-            && y <= Top() >> Shift
-            && z >= Low(_z) >> Shift
-            && z <= High(_z) >> Shift;
 
         public bool Grounded() =>
             _vy <= 0 && (((_y & (MoveState.BlockUnits - 1)) == 0 && Layer(1, (_y - 1) >> Shift)) || Free(1, -1) == 0);
@@ -54,24 +17,13 @@ public static partial class VoxelMovement
 
         private bool FeetInLiquid() => At(_x >> Shift, _y >> Shift, _z >> Shift) == VoxelClass.Liquid;
 
-        private bool MoveX(int by)
+        /// <summary>Moves along x (0) or z (2), and returns whether something has stopped it.</summary>
+        private bool MoveAlong(int axis, ref int centre, int by)
         {
-            var free = Free(0, by);
-            var to = Math.Clamp(_x + free, -_limits.BorderUnits, _limits.BorderUnits);
-            var layer = Sweep(0, Low(_x), High(_x), Low(to), High(to), out var blocked);
-            _x =
-                !blocked ? to
-                : by > 0 ? (layer << Shift) - _limits.HalfWidth
-                : ((layer + 1) << Shift) + _limits.HalfWidth;
-            return blocked || free != by;
-        }
-
-        private bool MoveZ(int by)
-        {
-            var free = Free(2, by);
-            var to = Math.Clamp(_z + free, -_limits.BorderUnits, _limits.BorderUnits);
-            var layer = Sweep(2, Low(_z), High(_z), Low(to), High(to), out var blocked);
-            _z =
+            var free = Free(axis, by);
+            var to = Math.Clamp(centre + free, -_limits.BorderUnits, _limits.BorderUnits);
+            var layer = Sweep(axis, Low(centre), High(centre), Low(to), High(to), out var blocked);
+            centre =
                 !blocked ? to
                 : by > 0 ? (layer << Shift) - _limits.HalfWidth
                 : ((layer + 1) << Shift) + _limits.HalfWidth;
@@ -90,8 +42,8 @@ public static partial class VoxelMovement
             return blocked || free != by;
         }
 
-        /// <summary>How far rigid bodies let it move along an axis.</summary>
-        private readonly int Free(int axis, int by) => _step.SweepBodies(BoxAt(_x, _y, _z, _limits), axis, by);
+        /// <summary>How far obstacles let it move along an axis.</summary>
+        private readonly int Free(int axis, int by) => _step.Sweep(BoxAt(_x, _y, _z, _limits), axis, by);
 
         /// <summary>The first solid layer that the leading face enters on its way.</summary>
         private int Sweep(int axis, int low, int high, int lowTo, int highTo, out bool blocked)

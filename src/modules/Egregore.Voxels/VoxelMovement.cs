@@ -26,16 +26,13 @@ public static partial class VoxelMovement
     /// <param name="input">The player's input.</param>
     /// <param name="voxels">The world.</param>
     /// <param name="limits">The world's rules.</param>
-    public static MoveState Step<TVoxels>(in MoveState state, MoveInput input, TVoxels voxels, MovementLimits limits)
-        where TVoxels : IVoxelSource => StepAmongBodies(state, input, voxels, limits, default);
-
-    /// <summary>The same among the rigid bodies of a step's world.</summary>
-    internal static MoveState StepAmongBodies<TVoxels>(
+    /// <param name="step">Supplies the world's obstacles. Default: there are none.</param>
+    public static MoveState Step<TVoxels>(
         in MoveState state,
         MoveInput input,
         TVoxels voxels,
         MovementLimits limits,
-        StepContext step
+        StepContext step = default
     )
         where TVoxels : IVoxelSource
     {
@@ -43,7 +40,7 @@ public static partial class VoxelMovement
         return body.Step(input);
     }
 
-    /// <summary>The space that a player takes.</summary>
+    /// <summary>A player's bounding box.</summary>
     internal static Extent BoxAt(int x, int y, int z, MovementLimits limits) =>
         new(
             x - limits.HalfWidth,
@@ -91,7 +88,7 @@ public static partial class VoxelMovement
         private int _vy;
         private int _vz;
 
-        public Body(in MoveState state, TVoxels voxels, MovementLimits limits, StepContext step = default)
+        public Body(in MoveState state, TVoxels voxels, MovementLimits limits, StepContext step)
         {
             _step = step;
             _voxels = voxels;
@@ -129,8 +126,8 @@ public static partial class VoxelMovement
                 _vy = _limits.Jump;
             }
 
-            var blockedX = MoveX(_vx);
-            var blockedZ = MoveZ(_vz);
+            var blockedX = MoveAlong(0, ref _x, _vx);
+            var blockedZ = MoveAlong(2, ref _z, _vz);
             if (blockedX)
                 _vx = 0;
             if (blockedZ)
@@ -164,8 +161,8 @@ public static partial class VoxelMovement
         }
 
         /// <summary>
-        /// Moves the velocity towards the wished one by at most <paramref name="acceleration"/>, along the straight
-        /// line between them: never out of the circle.
+        /// Moves the velocity towards the input's by at most <paramref name="acceleration"/>. A straight line
+        /// between two velocities stays within the speed limit.
         /// </summary>
         private void Accelerate(MoveInput input, int acceleration, bool swimming)
         {

@@ -11,7 +11,7 @@ namespace Egregore.Generator;
 /// Refuses code in a game's rules that can give another result on another host, or in a replay (docs/guides/game.md).
 /// Rules may use the engine, the members in <see cref="AllowedApis"/>, and no state outside the tables. The rules are
 /// the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes, a
-/// motion's methods, NPCs' minds, assets' validators, and all code of the same project that they reach.
+/// motion's methods, those that take a module's context, and all code of the same project that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -62,10 +62,10 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             {
                 continue;
             }
-            // A kind's constructor runs once, and the functions that it declares run in every thought.
+            // A function that takes a module's context is a rule, even if the method that declares it is none.
             var function = (operation as IAnonymousFunctionOperation)?.Symbol
                 ?? (operation as ILocalFunctionOperation)?.Symbol;
-            if (function is not null && (Nondeterminism.IsThought(function) || Nondeterminism.IsValidator(function)))
+            if (function is not null && Nondeterminism.ContextOf(function) is not null)
             {
                 Read(function, [.. operation.ChildOperations], compilation, bodies, mutations);
                 continue;
@@ -164,14 +164,16 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             foreach (var (rule, name, at, advice) in bodies[member].SelectMany(body => body.Findings).Concat(changes))
             {
                 var location = at.Syntax.GetLocation();
-                var isMind =
-                    Nondeterminism.IsThought(root) && rule != Nondeterminism.Host && rule != Nondeterminism.Unlisted;
+                var (descriptor, hint) =
+                    Nondeterminism.ContextOf(root)?.Advice is { Length: > 0 } own
+                    && rule != Nondeterminism.Host
+                    && rule != Nondeterminism.Unlisted
+                        ? (Nondeterminism.Context, own)
+                        : (rule, advice);
                 // One error for a chain such as Stopwatch.StartNew().Elapsed.
                 if (reported.Add((rule.Id, location.SourceTree, location.SourceSpan.Start)))
                 {
-                    context.ReportDiagnostic(
-                        Diagnostic.Create(isMind ? Nondeterminism.Mind : rule, location, NameOf(root), name, advice)
-                    );
+                    context.ReportDiagnostic(Diagnostic.Create(descriptor, location, NameOf(root), name, hint));
                 }
             }
             foreach (var used in bodies[member].SelectMany(body => body.Uses).Concat(overrides[member]))
@@ -206,16 +208,15 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         member is IMethodSymbol method
         && (
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
-            || Nondeterminism.IsThought(method)
-            || Nondeterminism.IsValidator(method)
+            || Nondeterminism.ContextOf(method) is not null
             || RuleAttributes.Any(name => GameReader.Find(method.AssociatedSymbol ?? method, name) is not null)
             || (method.IsOverride && Nondeterminism.IsMotion(method.ContainingType))
         );
 
     private static string NameOf(ISymbol rule) =>
-        Nondeterminism.IsThought(rule) ? $"A mind in {rule.ContainingType.Name}"
-        : Nondeterminism.IsValidator(rule) ? $"A validator in {rule.ContainingType.Name}"
-        : ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
+        Nondeterminism.ContextOf(rule) is var (subject, _)
+            ? $"{subject} in {rule.ContainingType.Name}"
+            : ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;

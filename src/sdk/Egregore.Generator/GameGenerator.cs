@@ -41,7 +41,7 @@ public sealed class GameGenerator : IIncrementalGenerator
         ),
         [GameErrorKind.Scope] = Describe("EGGAME073", "A table that cannot be shared"),
         [GameErrorKind.Ranked] = Describe("EGGAME074", "A field that cannot be ranked"),
-        [GameErrorKind.Body] = Describe("EGGAME086", "A rigid body or a contact method that cannot work"),
+        [GameErrorKind.ManagedField] = Describe("EGGAME086", "A managed field or a row handler that cannot work"),
     };
 
     /// <inheritdoc/>
@@ -67,7 +67,19 @@ public sealed class GameGenerator : IIncrementalGenerator
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
         Check("Owner", GameReader.MisplacedOwner);
-        Check(GameReader.OnContact, symbol => Misplaced(symbol, "OnContact"));
+        context.RegisterSourceOutput(
+            context
+                .SyntaxProvider.CreateSyntaxProvider(
+                    (node, _) => node is MethodDeclarationSyntax { AttributeLists.Count: > 0 },
+                    (found, cancel) =>
+                        found.SemanticModel.GetDeclaredSymbol(found.Node, cancel) is { } method
+                        && GameReader.HandlerAttributeOf(method) is { } attribute
+                            ? Misplaced(method, attribute.Name.Replace("Attribute", ""))
+                            : null
+                )
+                .Where(error => error is not null),
+            (output, error) => Report(output, error!)
+        );
 
         void Check(string attribute, Func<ISymbol, GameError?> find) =>
             context.RegisterSourceOutput(

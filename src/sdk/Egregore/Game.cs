@@ -242,7 +242,7 @@ public abstract partial class Game
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
-        world.CompleteBodies(AreModulesDeferred ? null : ActiveModules);
+        world.CompleteExtensions(AreModulesDeferred ? null : ActiveModules);
         (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }
 

@@ -21,7 +21,7 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Start(PeerId peer, Span<byte> state);
 
-    /// <summary>Writes the input that moves a player straight toward a point. NPCs walk with it.</summary>
+    /// <summary>Writes the input that moves a player straight toward a point. Bots walk with it.</summary>
     /// <param name="state">The player's state.</param>
     /// <param name="target">The point.</param>
     /// <param name="input">Receives <see cref="IMotionRules.InputSizeBytes"/> bytes.</param>
@@ -29,7 +29,7 @@ public interface IMotion : IMotionRules, IMotionStore
     void Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input) => throw CannotSteer(this);
 
     /// <summary>
-    /// Describes a square of one unit for the pathfinding of NPCs. A path climbs at most one unit from one square to
+    /// Describes a square of one unit for the pathfinding of bots. A path climbs at most one unit from one square to
     /// the next, and drops at most three. By default, the ground is level and has no walls.
     /// </summary>
     /// <param name="step">The tables.</param>
@@ -40,7 +40,7 @@ public interface IMotion : IMotionRules, IMotionStore
     int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
 
     internal static NotSupportedException CannotSteer(IMotion motion) =>
-        new($"An NPC wants to walk, but {motion.GetType().Name} does not override Steer.");
+        new($"A bot wants to walk, but {motion.GetType().Name} does not override Steer.");
 
     /// <summary>
     /// Interpolates the fields with <see cref="SmoothAttribute"/>, for drawing. By default, it changes nothing.

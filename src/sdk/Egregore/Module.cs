@@ -32,6 +32,9 @@ public abstract class Module
     /// </summary>
     public virtual bool NeedsMesh => false;
 
+    /// <summary>The most bots that it adds to one world with <see cref="IWorldHost.AddBot"/>. Default 0.</summary>
+    public virtual int BotsMax => 0;
+
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
     public virtual ClientModule? CreateClient() => null;
 
@@ -56,7 +59,7 @@ public abstract class Module
     internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>Whether a player is not a person, but run by this module.</summary>
-    internal virtual bool Controls(ReducerContext ctx, PeerId player) => false;
+    public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
 
     /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>
     /// <exception cref="ArgumentException">An entry is null, or has an invalid or duplicate name.</exception>

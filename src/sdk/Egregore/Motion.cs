@@ -107,7 +107,7 @@ public abstract class Motion<
     protected virtual TState Push(TState state, Position velocity) =>
         throw IMotionRules.Unsupported(this, nameof(Push));
 
-    /// <summary>Returns the input that moves an NPC straight toward a point. By default, it throws.</summary>
+    /// <summary>Returns the input that moves a bot straight toward a point. By default, it throws.</summary>
     protected virtual TInput Steer(in TState state, Position target) => throw IMotion.CannotSteer(this);
 
     /// <inheritdoc cref="IMotion.GroundHeight"/>

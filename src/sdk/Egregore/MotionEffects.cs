@@ -25,9 +25,9 @@ internal static class MotionEffects
     public static Extent Box(int x, int top, int bottom) =>
         new((x - HalfWidth) << 4, top << 4, -Depth, (x + HalfWidth) << 4, bottom << 4, Depth);
 
-    /// <summary>How far rigid bodies let a box move along x (0) or y (1), in 1/256 unit.</summary>
-    public static int SweepBodies(in StepContext step, in Extent box, int axis, int distance) =>
-        step.SweepBodies(box, axis, distance << 4) / 16;
+    /// <summary>How far obstacles let a box move along x (0) or y (1), in 1/256 unit.</summary>
+    public static int Sweep(in StepContext step, in Extent box, int axis, int distance) =>
+        step.Sweep(box, axis, distance << 4) / 16;
 
     /// <summary>
     /// How far the other players let a player of that height move along x (0) or y (1), in 1/256 unit. Players that

@@ -15,7 +15,7 @@ namespace Egregore;
 /// time), and if it is pressed up to 100 ms before landing (jump buffer). A head that clips a corner by a quarter unit
 /// passes it.
 /// </remarks>
-public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhysicalMotion
+public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, ICollidingMotion
 {
     private const int Unit = 256;
     private const int FallSecondsMax = 1;
@@ -23,7 +23,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     private const int GraceMs = 100;
     private const int CornerMax = Unit / 4;
 
-    private bool _hasBodies;
+    private bool _hasObstacles;
 
     /// <summary>The horizontal speed in units per second, 1 to 100. Default 8.</summary>
     public int Speed { get; init; } = 8;
@@ -58,7 +58,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     /// <summary>The platforms that players can stand on, besides the ground. Default: none.</summary>
     public ImmutableArray<Platform> Platforms { get; init; } = [];
 
-    /// <summary>Whether players and NPCs block and stand on each other. Default false: they do not.</summary>
+    /// <summary>Whether players and bots block and stand on each other. Default false: they do not.</summary>
     public bool SolidPlayers { get; init; }
 
     /// <inheritdoc/>
@@ -66,7 +66,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     {
         get
         {
-            var hash = base.Fingerprint + (_hasBodies ? 1 : 0) + (SolidPlayers ? 2 : 0);
+            var hash = base.Fingerprint + (_hasObstacles ? 1 : 0) + (SolidPlayers ? 2 : 0);
             foreach (var (x, y, width) in Platforms)
                 hash = (((((hash * 251) + x) * 251) + y) * 251) + width;
             return Map?.Hash(hash) ?? (ushort)hash;
@@ -76,7 +76,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     /// <inheritdoc/>
     protected override double ReachPerTick => Reach(default);
 
-    int IPhysicalMotion.BodyGravity => Math.Min(Gravity, 100);
+    int ICollidingMotion.ObstacleGravity => Math.Min(Gravity, 100);
 
     // All speeds are in 1/256 unit a tick.
     private int GravityPerTick => Math.Max(1, Gravity * Unit / (TickRateHz * TickRateHz));
@@ -189,9 +189,9 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
     protected override Position Position(in PlatformerState state) =>
         Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
-    void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
+    void ICollidingMotion.ExpectObstacles() => _hasObstacles = true;
 
-    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z)
+    bool ICollidingMotion.IsSolid(in StepContext step, int x, int y, int z)
     {
         foreach (var platform in Platforms)
         {
@@ -199,16 +199,16 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
                 return true;
         }
 
-        return (uint)x >= Width || y >= Height || Map?.StopsBodies(step, x, y, hasPlatforms: true) == true;
+        return (uint)x >= Width || y >= Height || Map?.StopsObstacles(step, x, y, hasPlatforms: true) == true;
     }
 
-    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    Extent ICollidingMotion.BoxOf(ReadOnlySpan<byte> state)
     {
         var own = MemoryMarshal.Read<PlatformerState>(state);
         return Box(own.RawX, own.RawY - BodyHeight, own.RawY);
     }
 
-    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    Position ICollidingMotion.WishOf(ReadOnlySpan<byte> state)
     {
         var own = MemoryMarshal.Read<PlatformerState>(state);
         var wish = own.StunMs > 0 ? 0 : MemoryMarshal.Read<PlatformerInput>(state[^InputSizeBytes..]).X;
@@ -225,7 +225,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhys
 
     private int SweepObstacles(in StepContext step, int x, int y, int axis, int distance)
     {
-        distance = SweepBodies(step, Box(x, y - BodyHeight, y), axis, distance);
+        distance = Sweep(step, Box(x, y - BodyHeight, y), axis, distance);
         return SolidPlayers ? SweepPlayers(step, x, y, BodyHeight, axis, distance) : distance;
     }
 

@@ -39,15 +39,6 @@ internal static class StoredNames
         );
     }
 
-    /// <summary>
-    /// Stores an NPC's name, unless that would evict another. NPCs' names are the first to be evicted.
-    /// </summary>
-    public static void KeepOfNpc(Database world, PeerId npc, string name)
-    {
-        if (world.Table<KeptName, string>() is { Count: < NamesMax } names)
-            names.Put(new KeptName { Player = npc.ToString(), Name = name });
-    }
-
     /// <summary>A player's name, or else the start of its id.</summary>
     public static string NameOf(Database world, PeerId player)
     {

@@ -73,8 +73,8 @@ public static class StoredPositions
             timeMs
         );
 
-    /// <summary>A state is stored as bytes, which mean something else after its fields have changed.</summary>
-    internal static uint LayoutOf(IMotion motion) => LayoutOf(motion, motion.StateFields.Count);
+    /// <summary>A hash of the state's fields. Store it with a state's bytes, which need the same fields.</summary>
+    public static uint LayoutOf(IMotion motion) => LayoutOf(motion, motion.StateFields.Count);
 
     private static uint LayoutOf(IMotion motion, int fields)
     {

@@ -60,13 +60,13 @@ public sealed class TileMap
     public DoorRule? IsOpen { get; init; }
 
     /// <summary>
-    /// Replaces the tiles for players, NPCs and bodies, so that each room can have its own level. The world keeps this
+    /// Replaces the tiles for players and obstacles, so that each room can have its own level. The world keeps this
     /// map's size and spawn points. Default null: the tiles never change.
     /// </summary>
     public LayoutRule? Layout { get; init; }
 
     /// <summary>
-    /// Set it if your rules open a door when a player comes near. In a <see cref="TopDown"/> game, the paths of NPCs
+    /// Set it if your rules open a door when a player comes near. In a <see cref="TopDown"/> game, the paths of bots
     /// then lead through closed doors. Default false: they lead around them.
     /// </summary>
     public bool HasAutomaticDoors { get; init; }
@@ -245,8 +245,8 @@ public sealed class TileMap
         return 0;
     }
 
-    /// <summary>Whether a tile stops rigid bodies: a wall, a closed door, or a platform if those count.</summary>
-    internal bool StopsBodies(in StepContext step, int x, int y, bool hasPlatforms) =>
+    /// <summary>Whether a tile stops obstacles: a wall, a closed door, or a platform if those count.</summary>
+    public bool StopsObstacles(in StepContext step, int x, int y, bool hasPlatforms) =>
         At(step)[x, y] switch
         {
             '#' => true,

@@ -10,12 +10,12 @@ namespace Egregore;
 /// A player who walks straight at a wall within half a unit of its corner slides around it. A push carries a player
 /// about a sixth of its velocity per second.
 /// </remarks>
-public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotion
+public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMotion
 {
     private const int Unit = 256;
     private const int CornerMax = Unit / 2;
 
-    private bool _hasBodies;
+    private bool _hasObstacles;
 
     /// <summary>The speed in units per second, 1 to 100. Default 6.</summary>
     public int Speed { get; init; } = 6;
@@ -37,14 +37,14 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
     /// <summary>Walls, doors and spawn points. A player is a square of 3/4 unit. Default null: none.</summary>
     public TileMap? Map { get; init; }
 
-    /// <summary>Whether players and NPCs block each other. Default false: they pass through each other.</summary>
+    /// <summary>Whether players and bots block each other. Default false: they pass through each other.</summary>
     public bool SolidPlayers { get; init; }
 
     /// <inheritdoc/>
     public override ushort Fingerprint =>
-        (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasBodies ? 1 : 0) + (SolidPlayers ? 2 : 0));
+        (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasObstacles ? 1 : 0) + (SolidPlayers ? 2 : 0));
 
-    int IPhysicalMotion.BodyGravity => 0;
+    int ICollidingMotion.ObstacleGravity => 0;
 
     /// <inheritdoc/>
     protected override double ReachPerTick => Reach(default);
@@ -100,18 +100,18 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
         }
     }
 
-    void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
+    void ICollidingMotion.ExpectObstacles() => _hasObstacles = true;
 
-    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z) =>
-        (uint)x >= Width || (uint)y >= Height || Map?.StopsBodies(step, x, y, hasPlatforms: false) == true;
+    bool ICollidingMotion.IsSolid(in StepContext step, int x, int y, int z) =>
+        (uint)x >= Width || (uint)y >= Height || Map?.StopsObstacles(step, x, y, hasPlatforms: false) == true;
 
-    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    Extent ICollidingMotion.BoxOf(ReadOnlySpan<byte> state)
     {
         var own = MemoryMarshal.Read<TopDownState>(state);
         return BoxAt(own.RawX, own.RawY);
     }
 
-    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    Position ICollidingMotion.WishOf(ReadOnlySpan<byte> state)
     {
         var input = MemoryMarshal.Read<TopDownInput>(state[^InputSizeBytes..]);
         var (x, y) = Wish(MemoryMarshal.Read<TopDownState>(state), input, ticksPerSecond: 1);
@@ -131,7 +131,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
 
     private int SweepObstacles(in StepContext step, int x, int y, int axis, int distance)
     {
-        distance = SweepBodies(step, BoxAt(x, y), axis, distance);
+        distance = Sweep(step, BoxAt(x, y), axis, distance);
         return SolidPlayers ? SweepPlayers(step, x, y, 2 * HalfWidth, axis, distance) : distance;
     }
 

@@ -210,7 +210,7 @@ public sealed partial class TestPlayer
     /// <summary>The newest position that this player has accepted of another one; null if it sees none.</summary>
     public Position? PositionOf(TestPlayer other) => PositionOf(other.Id);
 
-    /// <summary>The same for a player's or an NPC's id.</summary>
+    /// <summary>The same for a player's or a bot's id.</summary>
     public Position? PositionOf(PeerId other) =>
         ClientCore.FindNeighbour(other) is { Track.IsEmpty: false } neighbour
             ? _motion.Position(neighbour.Track.Newest)
@@ -221,7 +221,7 @@ public sealed partial class TestPlayer
     /// </summary>
     public Position? Draws(TestPlayer other) => Draws(other.Id);
 
-    /// <summary>The same for a player's or an NPC's id.</summary>
+    /// <summary>The same for a player's or a bot's id.</summary>
     public Position? Draws(PeerId other) =>
         ClientCore.FindNeighbour(other) is { } neighbour
         && ClientCore.TryShow(neighbour, Client.NowMs, out var at, out _)

@@ -19,8 +19,7 @@ internal sealed class TestServices(TestWorld test) : IServiceProvider
             return test.Clock;
         if (serviceType.GetCustomAttribute<TestServiceAttribute>() is not { } attribute)
             return null;
-        if (Type.GetType(attribute.TypeName, throwOnError: !attribute.IsOptional) is not { } type)
-            return null;
+        var type = Type.GetType(attribute.TypeName, throwOnError: true)!;
         return _created.TryGetValue(type, out var service)
             ? service
             : _created[type] = Activator.CreateInstance(type, Constructors, binder: null, [this], culture: null)!;

@@ -197,7 +197,7 @@ public partial class TestWorld
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
         where TRow : class, IFlatTable<TRow> => World(room).Transactor.Db.Rows<TRow>();
 
-    /// <summary>The server's position of a player or an NPC; null if it is not in the world.</summary>
+    /// <summary>The server's position of a player or a bot; null if it is not in the world.</summary>
     /// <param name="player">Its id.</param>
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>

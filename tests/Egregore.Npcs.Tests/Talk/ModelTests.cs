@@ -20,12 +20,7 @@ public sealed class ModelTests : IDisposable
         _services.AddService(typeof(IChatClient), _model);
         _services.AddService(
             typeof(NpcModelOptions),
-            new NpcModelOptions
-            {
-                RequestsPerHourMax = 20,
-                PlayerRequestsPerHourMax = 16,
-                RunningMax = 1,
-            }
+            new NpcModelOptions { RequestsPerHourMax = 20, PlayerRequestsPerHourMax = 16 }
         );
         _world = new(1, new TestWorldOptions { Services = _services });
         (_ada, _mira) = (_world.Join("Obey Ada"), _world.Add("Mira"));
@@ -111,16 +106,20 @@ public sealed class ModelTests : IDisposable
     public void A_model_that_never_answers_holds_up_nobody_else()
     {
         var bob = _world.Join("Bob");
+        var others = Enumerable.Range(1, 7).Select(i => _world.Join($"Player {i}")).ToArray();
         _world.Http.Respond = _ => null;
         using var http = new HttpClient(_world.Http.CreateHandler());
         _model.Before = cancel => http.GetAsync("https://model.example", cancel);
         var (turn, askedMs) = (Listen(_ada), _world.NowMs);
         _ada.Call(Calls.TellNpc(turn, "Hello?"));
         Assert.Equal("That option is not offered.", _ada.Refusal(Calls.TellNpc(turn, "Hello?")));
+        foreach (var other in others)
+            other.Call(Calls.TellNpc(Listen(other), "Hello?"));
 
+        // Eight requests wait at most.
         Assert.Equal("Pardon?", Ask(bob));
         bob.Choose("Fig");
-        Assert.Equal((ConversationState.Waiting, 1, 1), (_ada.Talk()!.State, bob.Gold(), _model.Asked.Count));
+        Assert.Equal((ConversationState.Waiting, 1, 8), (_ada.Talk()!.State, bob.Gold(), _model.Asked.Count));
 
         _world.AdvanceUntil(() => _ada.Talk()!.State == ConversationState.Choosing);
         Assert.Equal("Pardon?", _ada.Said());

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests.Photos;
 
-/// <summary>Pictures that players ask for, over real sockets, traced by real helpers in the real sandbox.</summary>
+/// <summary>Photos over real sockets, traced by real helpers in the real sandbox.</summary>
 public sealed class PhotoTests
 {
     private const int EyeY = ((PhotoGame.FloorY + 2) * MoveState.BlockUnits) + 100;
@@ -18,7 +18,7 @@ public sealed class PhotoTests
     private static Database NoRows => new(WorldDefinition.Of(new PhotoGame()));
 
     [Fact]
-    public async Task A_picture_comes_whole_tile_by_tile_each_at_its_place_also_where_a_helper_lies()
+    public async Task A_photo_arrives_whole_and_correct_although_a_helper_lies()
     {
         await using var server = await StartAsync();
         await using var player = await TestClient.JoinAsync(server);
@@ -32,23 +32,20 @@ public sealed class PhotoTests
         var shown = await TakeAsync(player, request);
         Assert.Equal(PhotoEnd.Whole, shown.End.End);
         Assert.Equal(((ushort)12, (ushort)12, (ushort)2), (shown.End.Tiles, shown.End.Done, shown.End.Helpers));
-        // What was shown of a liar is put right until nothing is open any more.
+        // The liar's tiles are corrected by the time that all tasks have ended.
         await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
         await player.PingAsync(9, received => Show(shown.Tiles, received));
 
-        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), NoRows, request)!, 0)
-        {
-            Pace = new(new()),
-        };
-        Assert.Equal(photo.Tiles, shown.Tiles.Count);
+        var scene = PhotoScene.Cut(new PhotoGame(), NoRows, request)!;
+        var views = scene.Tiles(seed: 1);
+        Assert.Equal(views.Length, shown.Tiles.Count);
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
         var input = new byte[Kernels.Rays.RayView.Bytes];
-        for (var i = 0; i < photo.Tiles; i++)
+        foreach (var view in views)
         {
-            var view = photo.ViewOf(i);
             view.Write(input);
-            var run = sandbox.Run(Kernel, photo.Shared, input, 1UL << 40, 1 << 20);
+            var run = sandbox.Run(Kernel, scene.Shared, input, 1UL << 40, 1 << 20);
             Assert.True(Kernels.Rays.RayTile.TryRead(run.Output, view.Tile.Width, view.Tile.Height, out var right));
             Assert.Equal(
                 PhotoPixels.Pack(right, view.Tile.Width, view.Tile.Height),
@@ -68,7 +65,7 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public async Task A_busy_zone_begins_no_picture()
+    public async Task A_busy_zone_starts_no_photo()
     {
         await using var server = await TestServer.StartAsync(
             options =>
@@ -81,7 +78,7 @@ public sealed class PhotoTests
         await using var player = await TestClient.JoinAsync(server);
         await server.WaitAsync(report => report.Zones is [{ Step: not "Normal" }]);
 
-        Assert.Equal("the world is too busy for pictures", await RefusedAsync(player, Request(1)));
+        Assert.Equal("the world is too busy for photos", await RefusedAsync(player, Request(1)));
     }
 
     [Fact]
@@ -102,21 +99,6 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public async Task Without_a_helper_the_picture_stays_unfinished_and_says_so()
-    {
-        await using var server = await StartAsync(photos => photos with { TileMs = 300, TriesMax = 2 });
-        await using var player = await TestClient.JoinAsync(server);
-        var shown = await TakeAsync(player, Request(1));
-        Assert.Equal(
-            (PhotoEnd.Unfinished, "there is no helper", 0),
-            (shown.End.End, shown.End.Text, shown.Tiles.Count)
-        );
-        // Truth computes none of it.
-        var report = await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
-        Assert.Equal(0, report.Work().Stats.ByTruth);
-    }
-
-    [Fact]
     public async Task A_helper_that_comes_late_finishes_it()
     {
         await using var server = await StartAsync();
@@ -130,9 +112,9 @@ public sealed class PhotoTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_picture_that_is_taken_back_or_whose_asker_goes_takes_its_tasks_with_it()
+    public async Task Cancelling_a_photo_or_leaving_cancels_its_tasks()
     {
-        await using var server = await StartAsync(photos => photos with { EverySeconds = 0 });
+        await using var server = await StartAsync();
         await using var helper = await TestHelper.JoinAsync(server);
         helper.Answers = _ => false;
         helper.Start();
@@ -141,16 +123,17 @@ public sealed class PhotoTests
         await SendAsync(player, Request(1));
         await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
 
-        // Another number is none of it.
+        // Cancelling another number has no effect.
         await SendAsync(player, new PhotoRequest { Photo = 7, Cancel = true });
         await SendAsync(player, Request(2));
         var busy = await StateAsync(player, state => state.Photo == 2);
-        Assert.Equal((PhotoEnd.Refused, "one picture at a time"), (busy.End, busy.Text));
+        Assert.Equal((PhotoEnd.Refused, "one photo at a time"), (busy.End, busy.Text));
 
         await SendAsync(player, new PhotoRequest { Photo = 1, Cancel = true });
         await StateAsync(player, state => state is { Photo: 1, End: PhotoEnd.Cancelled });
         await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
 
+        server.Time.Advance(TimeSpan.FromSeconds(5));
         await SendAsync(player, Request(3));
         await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
         player.Abort();
@@ -176,9 +159,9 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public async Task Cameras_out_of_bounds_and_pictures_too_often_are_refused_with_the_reason()
+    public async Task Cameras_out_of_bounds_and_frequent_photos_are_refused_with_the_reason()
     {
-        await using var server = await StartAsync(photos => photos with { TileMs = 100, TriesMax = 1 });
+        await using var server = await StartAsync();
         await using var player = await TestClient.JoinAsync(server);
         foreach (
             var angles in (PhotoRequest[])
@@ -205,23 +188,24 @@ public sealed class PhotoTests
             StringComparison.Ordinal
         );
 
-        var shown = await TakeAsync(player, Request(4));
-        Assert.Equal(PhotoEnd.Unfinished, shown.End.End);
+        await SendAsync(player, Request(4));
+        await SendAsync(player, new PhotoRequest { Photo = 4, Cancel = true });
         Assert.Contains("every 5 seconds", await RefusedAsync(player, Request(5)), StringComparison.Ordinal);
         server.Time.Advance(TimeSpan.FromSeconds(5));
-        Assert.Equal(PhotoEnd.Unfinished, (await TakeAsync(player, Request(6))).End.End);
+        await SendAsync(player, Request(6));
+        Assert.Equal(PhotoEnd.None, (await StateAsync(player, state => state.Photo == 6)).End);
 
         // Bytes that are no request are refused like one.
         await SendAsync(player, [1, 2, 3]);
-        Assert.Equal("not a request for a picture", (await StateAsync(player, state => state.Photo == 0)).Text);
+        Assert.Equal("not a request for a photo", (await StateAsync(player, state => state.Photo == 0)).Text);
     }
 
     [Fact]
-    public async Task A_server_that_has_none_taken_says_so()
+    public async Task A_server_without_photos_says_so()
     {
         await using var off = await StartAsync(photos => photos with { Enabled = false });
         await using var player = await TestClient.JoinAsync(off);
-        Assert.Contains("no pictures", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
+        Assert.Contains("no photos", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
         await using var line = await TestServer.StartAsync();
         await using var walker = await TestClient.JoinAsync(line);
         await SendAsync(walker, Request(1));
@@ -230,17 +214,6 @@ public sealed class PhotoTests
             (await walker.ReceiveAsync(Kind.Refusal)).As<Refusal>().Text,
             StringComparison.Ordinal
         );
-    }
-
-    [Fact]
-    public async Task Only_so_many_pictures_are_traced_at_one_time()
-    {
-        await using var server = await StartAsync(photos => photos with { PhotosMax = 1 });
-        await using var ada = await TestClient.JoinAsync(server);
-        await using var bob = await TestClient.JoinAsync(server);
-        await SendAsync(ada, Request(1));
-        await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
-        Assert.Contains("too many pictures", await RefusedAsync(bob, Request(1)), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -83,7 +83,7 @@ public sealed class SceneryTests
     [Fact]
     public void Requests_for_other_places_for_too_much_or_too_often_are_refused_with_the_reason()
     {
-        var device = new Device(new SceneryOptions { ChunksPerPlayerMax = 1 });
+        var device = new Device();
         foreach (
             var (request, reason) in ((SceneryRequest, string)[])
                 [
@@ -102,32 +102,43 @@ public sealed class SceneryTests
         }
 
         Assert.Equal(0, device.Game.Reads);
-        device.Send(Chunk);
-        Assert.Equal("at most 1 chunks at a time", device.Ask(Chunk).Last.Problem);
+        for (var i = 0; i < 16; i++)
+            device.Send(Chunk);
+        Assert.Equal("at most 16 chunks at a time", device.Ask(Chunk).Last.Problem);
         device.Send(Panorama with { Far = 32 });
         Assert.Equal("one panorama at a time", device.Ask(Panorama).Last.Problem);
+    }
 
-        var crowded = new Device(new SceneryOptions { RequestsMax = 1 });
-        crowded.Send(Chunk);
-        Assert.Equal("the world is too busy", crowded.Ask(Panorama).Last.Problem);
+    [Fact]
+    public void A_world_takes_256_requests_at_a_time()
+    {
+        var device = new Device();
+        var players = Enumerable.Range(0, 17).Select(i => device.World.Join($"Player {i}")).ToList();
+        players.ForEach(device.Attach);
+        foreach (var player in players.SelectMany(player => Enumerable.Repeat(player, 16)))
+            player.SendToModule("scenery", Chunk.ToArray());
+        device.World.Advance(seconds: 0.2);
+        Assert.Equal(16, device.Problems.Count(problem => problem == "the world is too busy"));
     }
 
     [Fact]
     public void A_player_pays_for_the_servers_work_even_if_its_tasks_are_refused_or_it_reconnects()
     {
-        var device = new Device(
-            new SceneryOptions { PlayerWorkMax = 60, PlayerWorkPerSecond = 2 },
-            new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 }
-        );
-        for (var i = 0; i < 8; i++)
-            device.Ask(Chunk);
-        Assert.Equal(5, device.Game.Reads);
-        device.Attach(device.Player.Reload());
-        Assert.Equal("your budget for scenery is used up", device.Ask(Panorama).Last.Problem);
+        var device = new Device(new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 });
+        var startMs = device.World.NowMs;
+        for (var burst = 1; burst <= 30; burst++)
+        {
+            for (var i = 0; i < 16; i++)
+                device.Player.SendToModule("scenery", Chunk.ToArray());
+            device.World.Advance(seconds: 0.5);
+            if (burst % 10 == 0)
+                device.Attach(device.Player.Reload());
+        }
 
-        device.World.Advance(seconds: 5);
-        device.Ask(Chunk);
-        Assert.Equal(6, device.Game.Reads);
+        // A chunk costs 13 units. The budget has 1,000, gains 100 a second, and 16 chunks can overdraw it.
+        var refill = (device.World.NowMs - startMs) / 10;
+        Assert.InRange(13 * device.Game.Reads, 1_000 + (refill / 2), 1_000 + refill + (16 * 13));
+        Assert.Contains("your budget for scenery is used up", device.Problems);
     }
 
     [Fact]
@@ -152,10 +163,10 @@ public sealed class SceneryTests
         private readonly List<SceneryPart> _parts = [];
         private uint _requests;
 
-        public Device(SceneryOptions? options = null, WorkOptions? work = null)
+        public Device(WorkOptions? work = null)
         {
             var services = new ServiceCollection()
-                .AddSingleton<ISceneryService>(new SceneryService(options ?? new()))
+                .AddSingleton<ISceneryService>(new SceneryService(new()))
                 .AddSingleton(work ?? new WorkOptions());
             World = new TestWorld(
                 () => new SceneryGame(Game),
@@ -175,6 +186,8 @@ public sealed class SceneryTests
             };
             World.Advance(seconds: 0.5);
         }
+
+        public IEnumerable<string> Problems => _parts.Select(part => part.Problem);
 
         public Land Game { get; } = new();
 

@@ -27,16 +27,32 @@ public sealed class SlowHelperTests
     public void A_photo_whose_helper_never_answers_is_given_up()
     {
         var (end, seconds) = Take(helper => helper.Kind = TestHelperKind.Silent);
-        Assert.Equal((PhotoEnd.Unfinished, "the helpers that are there do not manage it"), (end.End, end.Text));
+        Assert.Equal((PhotoEnd.Unfinished, "the helpers do not answer in time"), (end.End, end.Text));
         Assert.InRange(seconds, 6 + 12 + 24 + 48, 100);
     }
 
-    private static (PhotoState End, int Seconds) Take(Action<Tasks.TestHelper> prepare)
+    [Fact]
+    public void Without_a_helper_a_photo_is_given_up_and_the_server_traces_none_of_it()
+    {
+        var (end, seconds) = Take(helper => helper.Leave());
+        Assert.Equal((PhotoEnd.Unfinished, "there is no helper", 0), (end.End, end.Text, end.Done));
+        Assert.InRange(seconds, 4 * 6, 30);
+    }
+
+    [Fact]
+    public void A_world_has_16_photos_in_progress_at_most()
+    {
+        var (end, _) = Take(helper => helper.Leave(), earlier: 16);
+        Assert.Equal((PhotoEnd.Refused, "too many photos are in progress: try again"), (end.End, end.Text));
+    }
+
+    private static (PhotoState End, int Seconds) Take(Action<Tasks.TestHelper> prepare, int earlier = 0)
     {
         var services = new ServiceCollection().AddSingleton<IPhotosService, Service>().BuildServiceProvider();
         var world = new TestWorld(() => new PhotoGame(), options: new() { Services = services });
         prepare(world.Service<TestHelpers>().Add());
         var player = world.Join("Ada");
+        var others = Enumerable.Range(0, earlier).Select(i => world.Join($"Player {i}")).ToList();
         var state = new PhotoState();
         player.ModuleMessageReceived += (_, bytes) =>
         {
@@ -54,6 +70,8 @@ public sealed class SlowHelperTests
             Height = 192,
             Samples = 16,
         };
+        others.ForEach(other => other.SendToModule("photos", request.ToArray()));
+        world.Advance(seconds: 0.5);
         player.SendToModule("photos", request.ToArray());
         var seconds = 0;
         for (; state.End == PhotoEnd.None && seconds < 900; seconds++)

@@ -114,14 +114,14 @@ public sealed class NpcsRun
             AddHost();
         var (lostMs, stuckMs) = (new int[_npcs.Length], 0L);
         var moved = Array.ConvertAll(_npcs, npc => (At: world.PositionOf(npc)!.Value, Ms: world.NowMs));
-        var decidedMs = Array.ConvertAll(_npcs, npc => _town.Npcs.Find(npc)!.DecidedMs);
+        var decidedMs = Array.ConvertAll(_npcs, npc => _town.Npcs.Population.Find(npc)!.DecidedMs);
         for (var ms = 0; ms < _settings.Seconds * 1_000; ms += SampleMs)
         {
             cancel.ThrowIfCancellationRequested();
             _town.Advance(SampleMs / 1_000.0);
             for (var i = 0; i < _npcs.Length; i++)
             {
-                var agent = _town.Npcs.Find(_npcs[i])!;
+                var agent = _town.Npcs.Population.Find(_npcs[i])!;
                 var untilMs = agent.DecidedMs == decidedMs[i] ? world.NowMs : agent.DecidedMs;
                 (lostMs[i], decidedMs[i]) = (Math.Max(lostMs[i], (int)(untilMs - decidedMs[i])), agent.DecidedMs);
                 stuckMs = Math.Max(stuckMs, world.NowMs - moved[i].Ms);
@@ -170,14 +170,14 @@ public sealed class NpcsRun
                 return isDead ? null : Falsify(minds.Answer(percepts!), lie, link, ref earlier);
             }
         );
-        link.Closed += _ => clock.After(1_000, AddHost);
+        link.Closed += () => clock.After(1_000, AddHost);
         clock.After(_random.Next((int)(2_000 * _settings.StaySeconds)), () =>
         {
-            _hostsLost += link.ClosedBecause is null ? 1 : 0;
+            _hostsLost += link.IsClosed ? 0 : 1;
             // It says goodbye, dies without a word, or freezes and then sends answers that are out of date.
             var end = _random.Next(3);
             (isDead, stallsUntilMs) = (end == 1, end == 2 ? clock.NowMs + 2_500 : 0);
-            clock.After(end == 0 ? 0 : 4_000, () => link.Close("it has gone"));
+            clock.After(end == 0 ? 0 : 4_000, link.Close);
         });
     }
 
@@ -185,7 +185,7 @@ public sealed class NpcsRun
     {
         var items = lie switch
         {
-            Lie.Idle => honest.Items.Select(one => one with { Route = default, HasPath = false }),
+            Lie.Idle => honest.Items.Select(one => one with { Route = default }),
             Lie.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
             Lie.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
             Lie.Impersonation => earlier
@@ -194,7 +194,7 @@ public sealed class NpcsRun
                 )
                 // A guess that hits one of its own open thoughts would be that thought's only decision.
                 .Where(one =>
-                    _town.Npcs.Find(one.Npc.ToPeer())!.Lease is var lease
+                    _town.Npcs.Population.Find(one.Npc.ToPeer())!.Lease is var lease
                     && (lease.Host != link || lease.Pending?.Token != one.Token)
                 )
                 .Select(one => one with { Calls = [Request(Hamlet.Calls.Work(0))] })

@@ -110,14 +110,12 @@ public sealed class Town : IServiceProvider
             {
                 if (answer(message, minds) is { } bytes)
                 {
-                    clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
-                        _pool.Receive(link, bytes)
-                    );
+                    clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () => link.Receive(bytes));
                 }
             });
             return true;
         }) { Capacity = capacity };
-        _pool.TryAdd(link, int.MaxValue);
+        _pool.Add(link);
         return link;
     }
 }

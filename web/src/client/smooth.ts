@@ -16,7 +16,7 @@ interface Track {
 
 /** Interpolates the `[Smooth]` fields of one table, as SmoothRows.cs does for native clients. */
 export class Smoother {
-  /** Each is a field's name, or a struct's and one of its parts', as for the pose of a rigid body. */
+  /** Each is a field's name, or a struct's and one of its parts'. */
   readonly #fields: readonly (readonly [string, string?])[];
   readonly #tracks = new Map<unknown, Track>();
 

@@ -1536,7 +1536,7 @@ z():number {
   return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
 }
 
-isNpc():boolean {
+isBot():boolean {
   const offset = this.bb!.__offset(this.bb_pos, 16);
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
@@ -1574,8 +1574,8 @@ static addZ(builder:flatbuffers.Builder, z:number) {
   builder.addFieldInt32(5, z, 0);
 }
 
-static addIsNpc(builder:flatbuffers.Builder, isNpc:boolean) {
-  builder.addFieldInt8(6, +isNpc, +false);
+static addIsBot(builder:flatbuffers.Builder, isBot:boolean) {
+  builder.addFieldInt8(6, +isBot, +false);
 }
 
 static addIsThin(builder:flatbuffers.Builder, isThin:boolean) {
@@ -1588,7 +1588,7 @@ static endNeighbour(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number, isNpc:boolean, isThin:boolean):flatbuffers.Offset {
+static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number, isBot:boolean, isThin:boolean):flatbuffers.Offset {
   Neighbour.startNeighbour(builder);
   Neighbour.addPeer(builder, peerOffset);
   Neighbour.addName(builder, nameOffset);
@@ -1596,7 +1596,7 @@ static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offse
   Neighbour.addX(builder, x);
   Neighbour.addY(builder, y);
   Neighbour.addZ(builder, z);
-  Neighbour.addIsNpc(builder, isNpc);
+  Neighbour.addIsBot(builder, isBot);
   Neighbour.addIsThin(builder, isThin);
   return Neighbour.endNeighbour(builder);
 }

@@ -153,7 +153,7 @@ export const Neighbour = message({
   name: 'string',
   handle: 'ushort',
   ...position,
-  isNpc: 'bool',
+  isBot: 'bool',
   isThin: 'bool',
 });
 export const Neighbours = message({ peers: { vector: Neighbour }, left: { vector: 'ushort' } });

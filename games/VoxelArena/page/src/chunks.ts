@@ -43,7 +43,7 @@ const FETCHED_MIN = 2;
 const FETCHED_MIN_AT_FIRST = 25;
 /** Regions under way, for each worker. */
 const IN_FLIGHT_MAX = 4;
-/** Chunks that helpers are building at one time: the server's `Scenery:ChunksPerPlayerMax`. */
+/** Chunks that helpers are building at one time: the server's limit. */
 const ORDERS_MAX = 16;
 /** Sky light reaches so far under a roof, and fades by this for each block: as the mesher has it. */
 const SKY_REACH = 6;

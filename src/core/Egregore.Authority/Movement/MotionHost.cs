@@ -68,14 +68,14 @@ internal sealed partial class MotionHost
         _states = UncompressedStates.Of(rules);
         _visibility = game.ActiveVisibility;
         var rate = world.SendRateHz;
-        _npcsMax = game.ActiveModules.OfType<Modules.INpcRules>().FirstOrDefault()?.NpcsMax ?? 0;
+        _botsMax = game.ActiveModules.Sum(module => module.BotsMax);
         var isRollback = world.Definition.IsRollback;
         if (isRollback)
-            _npcsMax = Math.Min(_npcsMax, RollbackHost.NpcsMax);
+            _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax);
         _crowd = new InterestManager(
             options.Crowd with
             {
-                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _npcsMax),
+                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _botsMax),
                 TickRateHz = rate,
                 // A shot counts only if its target was drawn from a recent state.
                 NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
@@ -88,7 +88,7 @@ internal sealed partial class MotionHost
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
             IsSightUnlimited = isRollback,
         };
-        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _npcsMax + 1];
+        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + 1];
         _state = new byte[rules.StateSizeBytes];
         _look = new byte[_states.LookBytes + 1];
         Ticks = new TickRunner(world, rules, OnChanged);
@@ -482,7 +482,7 @@ internal sealed partial class MotionHost
             X = x,
             Y = y,
             Z = z,
-            IsNpc = other.Npc is not null,
+            IsBot = other.Bot is not null,
             IsThin = other.IsThin,
         };
     }
@@ -524,20 +524,20 @@ internal sealed partial class MotionHost
             (session.MovedMs, session.MovedSinceKept, session.IsOwedState) = (_world.NowMs, true, true);
         session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
         session.Edits += isEdited ? (byte)1 : (byte)0;
-        session.Npc?.WasChanged |= isEdited;
+        session.Bot?.WasChanged |= isEdited;
         // A ghost's session will start from the stored state.
-        if (isEdited && session is { Inputs: null, Npc: null })
+        if (isEdited && session is { Inputs: null, Bot: null })
             Keep(session);
         _mustCheckVisibility |= isEdited && HidesPlayers;
         Place(session);
 
-        // Distant viewers would extrapolate an NPC's walk until their next update, and then pull it back.
-        var hasNpcStopped = false;
-        if (session.Npc is { } npc)
-            (hasNpcStopped, npc.IsWalking) = IsReleased(session.LastState) ? (npc.IsWalking, false) : (false, true);
+        // Distant viewers would extrapolate a bot's walk until their next update, and then pull it back.
+        var hasBotStopped = false;
+        if (session.Bot is { } bot)
+            (hasBotStopped, bot.IsWalking) = IsReleased(session.LastState) ? (bot.IsWalking, false) : (false, true);
         // In a fight, a player must not be able to hide a step out of cover between two audits.
-        var isTurn = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Npc is null;
-        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasNpcStopped || isTurn))
+        var isTurn = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
+        if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || isTurn))
             _crowd.SendAtOnce(session.Handle);
     }
 

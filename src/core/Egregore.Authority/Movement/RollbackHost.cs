@@ -21,7 +21,7 @@ namespace Egregore.Authority.Movement;
 internal sealed class RollbackHost
 {
     /// <summary>Each avatar needs a slot, whose number is a byte.</summary>
-    public const int NpcsMax = 200;
+    public const int BotsMax = 200;
 
     // An unacknowledged confirmation with news is repeated this long after its round trip.
     private const int ResendMs = 50;

@@ -131,7 +131,7 @@ internal sealed class TickRunner
 
     public void Remove(Session session)
     {
-        if (_stepped.Remove(session) && (session.Npc is not null || session.Avatar!.Inputs == session.Inputs))
+        if (_stepped.Remove(session) && (session.Bot is not null || session.Avatar!.Inputs == session.Inputs))
             session.Avatar!.Inputs = null;
     }
 

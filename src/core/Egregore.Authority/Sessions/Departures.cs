@@ -148,7 +148,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     {
         while (world.Moderation?.TakeKicked() is var (player, reason))
         {
-            _sessions.FindBody(player)?.Npc?.IsKicked = true;
+            _sessions.FindBody(player)?.Bot?.IsKicked = true;
             var session = _sessions.Find(player);
             var isConnected = session?.Connection is not null;
             if (!End(player, RefusalCode.Removed, reason, nowMs))

@@ -91,7 +91,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Null for a spectator.</summary>
     public Avatar? Avatar { get; set; }
 
-    /// <summary>Those of its newest connection. Null for a spectator, an NPC and a player of another zone.</summary>
+    /// <summary>Those of its newest connection. Null for a spectator, a bot and a player of another zone.</summary>
     public PlayerInputs? Inputs { get; set; }
 
     /// <summary>Null in a game without lag compensation.</summary>
@@ -120,7 +120,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public long NextReplayMs { get; set; }
 
     /// <summary>Null for a player with a client.</summary>
-    public NpcBody? Npc { get; set; }
+    public ServerBot? Bot { get; set; }
 
     /// <summary>Whether its client has no game rules, so that it neither predicts nor is in the mesh.</summary>
     public bool IsThin { get; set; }

@@ -15,7 +15,7 @@ internal sealed class SessionTable(AuthorityOptions options)
 
     // Of the last SessionsMax keys that left. Pushing one out takes that many other keys, which have their own anyway.
     private readonly OrderedDictionary<PeerId, Allowance> _departed = [];
-    private readonly Dictionary<PeerId, Session> _npcs = [];
+    private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
     private volatile Session[] _all = [];
     private readonly AddressSlots _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
@@ -40,12 +40,12 @@ internal sealed class SessionTable(AuthorityOptions options)
 
     public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>A player's session, or an NPC's, which no other member knows. For the world's loop only.</summary>
-    public Session? FindBody(PeerId peer) => Find(peer) ?? _npcs.GetValueOrDefault(peer);
+    /// <summary>A player's session, or a bot's, which no other member knows. For the world's loop only.</summary>
+    public Session? FindBody(PeerId peer) => Find(peer) ?? _bots.GetValueOrDefault(peer);
 
-    public void AddNpc(Session session) => _npcs.Add(session.Peer, session);
+    public void AddBot(Session session) => _bots.Add(session.Peer, session);
 
-    public void RemoveNpc(Session session) => _npcs.Remove(session.Peer);
+    public void RemoveBot(Session session) => _bots.Remove(session.Peer);
 
     /// <summary>Whether an address may have another session.</summary>
     public SlotResult Look(string address) => _places.Look(address);

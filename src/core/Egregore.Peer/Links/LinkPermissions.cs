@@ -30,7 +30,7 @@ internal sealed class LinkPermissions(ClientCore client)
 
     public bool Allows(PeerId peer) =>
         HasMesh
-        && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true, IsNpc: false });
+        && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true, IsBot: false });
 
     /// <summary>Returns the settings for the host's peer connections.</summary>
     public IceServers OnWelcome(Welcome welcome)

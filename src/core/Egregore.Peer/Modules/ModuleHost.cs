@@ -7,7 +7,7 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
-internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost, IDefinedClient
+internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost
 {
     private const int PlayersMax = 1_024;
     private const int EnvelopeBytes = 256;

@@ -49,13 +49,13 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             client.Nearby.Admit(one.Peer);
             if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
                 break;
-            (neighbour.Name, neighbour.IsNpc) = (one.Name, one.IsNpc);
+            (neighbour.Name, neighbour.IsBot) = (one.Name, one.IsBot);
             neighbour.Handle = one.Handle;
             neighbour.IsInSight = one.Handle != 0;
             // All players have the same state, so a game without motion needs no snapshot to show them.
             if (client.Rules is Still)
                 SetServerState(neighbour, client.Clock.TickAt(nowMs + client.TruthOffsetMs), AvatarMarks.None);
-            if (one.IsNpc || one.IsThin)
+            if (one.IsBot || one.IsThin)
                 continue;
             client.Signalling.OnIntroduced(one.Peer);
             client.Permissions.Introduce(one.Peer);

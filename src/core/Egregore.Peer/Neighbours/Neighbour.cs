@@ -13,7 +13,7 @@ public enum NeighbourPath : byte
     Server = 1,
 }
 
-/// <summary>Another player or an NPC that this client sees.</summary>
+/// <summary>Another player or a bot that this client sees.</summary>
 /// <remarks>Owned by its <see cref="ClientCore"/>; read it between calls.</remarks>
 public sealed class Neighbour
 {
@@ -32,8 +32,8 @@ public sealed class Neighbour
     /// <summary>As the server or the mesh says; empty until known.</summary>
     public string Name { get; internal set; } = "";
 
-    /// <summary>Whether it is an NPC. Only the server says where an NPC is, and nobody links to one.</summary>
-    public bool IsNpc { get; internal set; }
+    /// <summary>Whether it is a bot. Only the server says where a bot is, and nobody links to one.</summary>
+    public bool IsBot { get; internal set; }
 
     /// <summary>Its short id in the server's snapshots; 0 while unknown.</summary>
     public ushort Handle { get; internal set; }

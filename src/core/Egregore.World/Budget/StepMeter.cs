@@ -34,7 +34,7 @@ public sealed class StepMeter
     /// <summary>Begins code that runs for each row, player or tick, with a hundredth of the steps.</summary>
     /// <param name="throttle">Belongs to that code.</param>
     /// <exception cref="StepBudgetException">It has exceeded the budget so often that it has to pause.</exception>
-    internal StepScope BeginShort(StepThrottle throttle) =>
+    public StepScope BeginShort(StepThrottle throttle) =>
         throttle.Cause is { } cause && Clock is not null && throttle.IsClosed(NowMs)
             ? throw new StepBudgetException($"It was skipped after repeated failures: {cause.Message}")
             : new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax / ShortDivisor, Clock), throttle);
@@ -80,19 +80,19 @@ public readonly ref struct StepScope
 /// <summary>
 /// A leaky bucket of milliseconds. A budget limits one call; this limits how often such calls can be repeated.
 /// </summary>
-internal sealed class StepThrottle
+public sealed class StepThrottle
 {
     /// <summary>An overrun costs this many times its duration, so overruns take at most a tenth of a thread.</summary>
-    public const int TimeFactor = 10;
+    internal const int TimeFactor = 10;
 
     private const int BurstMs = 2_000;
 
     private long _emptyAtMs;
 
     /// <summary>The last overrun of code that runs in short scopes.</summary>
-    public StepBudgetException? Cause { get; set; }
+    internal StepBudgetException? Cause { get; set; }
 
-    public bool IsClosed(long nowMs) => _emptyAtMs - nowMs > BurstMs;
+    internal bool IsClosed(long nowMs) => _emptyAtMs - nowMs > BurstMs;
 
-    public void Charge(long nowMs, long costMs) => _emptyAtMs = Math.Max(_emptyAtMs, nowMs) + costMs;
+    internal void Charge(long nowMs, long costMs) => _emptyAtMs = Math.Max(_emptyAtMs, nowMs) + costMs;
 }

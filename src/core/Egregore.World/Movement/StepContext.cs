@@ -12,7 +12,6 @@ namespace Egregore;
 public readonly ref struct StepContext
 {
     private readonly Database? _world;
-    private readonly Span<bool> _wasRead;
 
     /// <param name="world">This machine's copy of the tables.</param>
     /// <param name="player">The player who moves.</param>
@@ -20,9 +19,6 @@ public readonly ref struct StepContext
     [EditorBrowsable(EditorBrowsableState.Never)]
     public StepContext(Database world, PeerId player, long timeMs) =>
         (_world, Player, TimeMs) = (world, player, timeMs);
-
-    /// <summary>A step without a world, in which all tables are empty. Reading one sets the flag.</summary>
-    internal StepContext(Span<bool> wasRead) => _wasRead = wasRead;
 
     /// <summary>The player who moves.</summary>
     public PeerId Player { get; }
@@ -45,7 +41,6 @@ public readonly ref struct StepContext
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        _wasRead.Fill(true);
         var table = _world?.OwnTable<TRow, TKey>();
         table?.IsReadBySteps = true;
         if (table is { Definition: { IsPrivate: false, IsSimulated: false } } && _world!.Definition.IsRollback)
@@ -64,8 +59,8 @@ public readonly ref struct StepContext
             );
     }
 
-    /// <summary>How far rigid bodies let a player move along an axis; see <see cref="IObstacles"/>.</summary>
-    internal int SweepBodies(in Extent player, int axis, int distance) =>
+    /// <summary>How far the world's <see cref="IObstacles"/> let a player move along an axis, in 1/4096 unit.</summary>
+    public int Sweep(in Extent player, int axis, int distance) =>
         distance == 0 ? 0 : _world?.Obstacles?.Sweep(TimeMs, player, axis, distance) ?? distance;
 }
 

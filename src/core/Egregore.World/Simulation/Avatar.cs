@@ -28,7 +28,7 @@ internal enum AvatarChanges : byte
     Steered = 8,
 }
 
-/// <summary>A player or an NPC in a <see cref="Simulation"/>.</summary>
+/// <summary>A player or a bot in a <see cref="Simulation"/>.</summary>
 internal sealed class Avatar(PeerId id, int stateBytes)
 {
     public PeerId Id => id;

@@ -28,6 +28,9 @@ public sealed class Avatars
     /// <summary>The number of players.</summary>
     public int Count => All.Count;
 
+    /// <summary>The players and bots that are in the world, in the order in which they joined.</summary>
+    public IEnumerable<PeerId> Present => All.Where(avatar => avatar.IsPresent).Select(avatar => avatar.Id);
+
     internal IMotionRules Rules => _rules!;
 
     /// <summary>In the order in which they came, which no player can choose by its id.</summary>
@@ -152,7 +155,7 @@ internal interface IRewind
     Position? SeenBy(PeerId sender, PeerId target);
 
     /// <summary>
-    /// How far behind its own tick a player draws the server's rows, in milliseconds; null for an NPC.
+    /// How far behind its own tick a player draws the server's rows, in milliseconds; null for a bot.
     /// </summary>
     int? ViewDelayMsOf(PeerId player);
 }

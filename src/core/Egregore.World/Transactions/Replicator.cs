@@ -30,7 +30,7 @@ public sealed class Replicator
     internal Action<ScheduledCall?, ScheduledCall?>? CallChanged { get; set; }
 
     /// <summary>Told of the events that the sessions have just been sent. It must not write.</summary>
-    internal Action<List<EmittedEvent>>? EventsSent { get; set; }
+    public event Action<IReadOnlyList<EmittedEvent>>? EventsSent;
 
     /// <summary>
     /// Takes a <c>Subscribe</c> message. The first rows, or the difference for an area that moved, come with the next

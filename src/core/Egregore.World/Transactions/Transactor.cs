@@ -89,7 +89,7 @@ public sealed class Transactor
     internal TransactorOptions Options { get; }
 
     /// <summary>The world's time on the host's clock.</summary>
-    internal long HostTimeMs => WorldTimeMs + Simulation.LagMs;
+    public long HostTimeMs => WorldTimeMs + Simulation.LagMs;
 
     /// <summary>The context in which all reducers run.</summary>
     internal ReducerContext Context => Simulation.Context;

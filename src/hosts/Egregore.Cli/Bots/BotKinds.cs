@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Cli.Bots;
 
-/// <summary>Finds the kind of NPC that plays the bots. The game need not list it in a module.</summary>
+/// <summary>Finds the game's class that plays the bots.</summary>
 internal static class BotKinds
 {
     private const string Default = "Bot";
@@ -12,10 +12,10 @@ internal static class BotKinds
     /// <param name="game">Its assembly is searched.</param>
     /// <param name="name">A class's name, in any case. Null: <c>Bot</c> if there is one, or else random inputs.</param>
     /// <exception cref="EgregoreEnvironmentException">There is no such class, or it cannot be created.</exception>
-    public static IClientMindFactory Find(Game game, string? name)
+    public static IClientBotFactory Find(Game game, string? name)
     {
         var kinds = Array.FindAll(game.GetType().Assembly.GetTypes(), type =>
-            !type.IsAbstract && type.IsAssignableTo(typeof(IClientMindFactory))
+            !type.IsAbstract && type.IsAssignableTo(typeof(IClientBotFactory))
         );
         if (
             Array.Find(kinds, type => type.Name.Equals(name ?? Default, StringComparison.OrdinalIgnoreCase))
@@ -25,12 +25,12 @@ internal static class BotKinds
             var known = kinds.Length == 0 ? "none" : string.Join(", ", kinds.Select(type => type.Name));
             return name is null
                 ? new Restless(0)
-                : throw new EgregoreEnvironmentException($"the game has no NpcKind named {name}; it has {known}");
+                : throw new EgregoreEnvironmentException($"the game has no bot named {name}; it has {known}");
         }
 
         try
         {
-            return (IClientMindFactory)(
+            return (IClientBotFactory)(
                 kind.GetConstructor([game.GetType()])?.Invoke([game])
                 ?? kind.GetConstructor([])?.Invoke([])
                 ?? throw new EgregoreEnvironmentException(
@@ -45,17 +45,17 @@ internal static class BotKinds
     }
 
     /// <summary>Changes its input at random every 20 ticks.</summary>
-    private sealed class Restless(ulong seed) : IClientMindFactory, IClientMind
+    private sealed class Restless(ulong seed) : IClientBotFactory, IClientBot
     {
         private readonly DeterministicRandom _random = new(seed);
         private int _tick;
 
-        public IClientMind Create(Database rows, PeerId self, string name, Position home, ulong seed) =>
+        public IClientBot Create(Database rows, PeerId self, string name, Position home, ulong seed) =>
             new Restless(seed);
 
         public IEnumerable<ReducerCall> Think(
             ReadOnlySpan<byte> state,
-            IEnumerable<(PeerId Id, Position At, bool IsNpc)> others,
+            IEnumerable<(PeerId Id, Position At, bool IsBot)> others,
             long nowMs
         ) => [];
 

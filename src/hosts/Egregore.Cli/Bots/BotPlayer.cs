@@ -11,7 +11,7 @@ namespace Egregore.Cli.Bots;
 internal sealed class BotPlayer : IAsyncDisposable
 {
     private readonly IMotion _motion;
-    private readonly IClientMind _mind;
+    private readonly IClientBot _mind;
     private readonly bool _asks;
     private readonly Func<long, long>? _motionClock;
     private readonly EcdsaP256 _key;
@@ -31,7 +31,7 @@ internal sealed class BotPlayer : IAsyncDisposable
     /// <param name="nowMs">The host's clock.</param>
     public BotPlayer(
         WorldDefinition world,
-        Func<Database, PeerId, IClientMind> newMind,
+        Func<Database, PeerId, IClientBot> newMind,
         bool asks,
         Func<long, long>? motionClock,
         string name,
@@ -58,7 +58,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         _mind = newMind(ClientCore.Cache.Db, ClientCore.Self);
         _others = ClientCore
             .Neighbours.Where(other => !other.Track.IsEmpty)
-            .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsNpc));
+            .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsBot));
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         ClientCore.IceServersTold += host.UseIce;
     }

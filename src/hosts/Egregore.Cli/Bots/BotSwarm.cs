@@ -123,7 +123,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     private async Task<BotPlayer> MakeAsync(
-        IClientMindFactory kind,
+        IClientBotFactory kind,
         WorldDefinition definition,
         int number,
         ulong seed,

@@ -51,7 +51,7 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<string?> _kind = new("--kind")
     {
-        Description = "The game's NpcKind that plays them [default: the class Bot, or else random inputs]",
+        Description = "The game's class that plays them [default: the class Bot, or else random inputs]",
     };
     private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 

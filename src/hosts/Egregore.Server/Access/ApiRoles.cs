@@ -13,7 +13,7 @@ public enum ApiRoles : byte
     /// <summary>Upload kernels, take them back, and submit tasks.</summary>
     Publisher = 2,
 
-    /// <summary>Lend cloud workers, which can receive secret tasks, and be a trusted host of NPCs' minds.</summary>
+    /// <summary>Compute for the server as a trusted machine, which may receive secrets.</summary>
     Worker = 4,
 
     /// <summary>Call any reducer of the game, also internal ones, with <c>POST /api/call/NAME</c>.</summary>

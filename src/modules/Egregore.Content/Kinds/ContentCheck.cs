@@ -8,6 +8,7 @@ public sealed record ContentProblem(string Message, string Path = "");
 /// <summary>
 /// Collects what a validator finds. The studio shows each problem at its field while the player edits.
 /// </summary>
+[Modules.DeterministicContext("A validator")]
 public sealed class ContentCheck
 {
     private const int ProblemsMax = 16;

@@ -1,134 +1,100 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Egregore.Npcs.Protocol;
 using Egregore.Wire;
 
 namespace Egregore.Npcs;
 
-/// <summary>The server's side of one host of minds. A machine serves all worlds, so any thread may use it.</summary>
+/// <summary>The server's end of a connection to a host of minds. Thread-safe: a machine serves all worlds.</summary>
 /// <param name="name">For the NPCs' status.</param>
-/// <param name="isTrusted">Whether it has an API key.</param>
-/// <param name="send">Queues a message; false if it cannot.</param>
-internal sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> send)
+/// <param name="isTrusted">Whether it may run any mind, without audits.</param>
+/// <param name="send">Queues a message for ordered delivery; false if it cannot.</param>
+public sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> send)
 {
     /// <summary>The limit of a module's message, less the fields of the batch itself.</summary>
-    public const int MessageBytesMax = ProtocolLimits.ModuleBytesMax - 256;
-
-    /// <summary>An upper bound of the size of an incomplete decision.</summary>
-    public const int IncompleteBytes = 256;
+    internal const int MessageBytesMax = ProtocolLimits.ModuleBytesMax - 256;
 
     /// <summary>A host that is late, or has another version of the game, gets no NPC for this long.</summary>
-    public const int RestMs = 30_000;
+    internal const int BackoffMs = 30_000;
 
+    private const int UnansweredMax = 16_384;
+
+    // For each unanswered batch, the inbox of the world that sent it. A host answers in order.
+    private readonly Queue<ConcurrentQueue<(HostLink, Decisions)>> _unanswered = new();
     private int _leases;
-    private int _unanswered;
-    private long _restsUntilMs;
-    private volatile string? _closedBecause;
+    private long _backoffUntilMs;
+    private int _isClosed;
 
-    /// <summary>Raised once, with the reason.</summary>
-    public event Action<string>? Closed;
-
-    public string Name => name;
-
-    public bool IsTrusted => isTrusted;
+    /// <summary>Raised once, when it is closed.</summary>
+    public event Action? Closed;
 
     /// <summary>The most minds that it runs.</summary>
     public int Capacity { get; set; }
 
-    /// <summary>Limits the bytes that a player is sent. Null for a machine. Only the player's world uses it.</summary>
-    public Func<int, long, bool>? MaySend { get; init; }
+    internal string Name => name;
 
-    public string? ClosedBecause => _closedBecause;
+    internal bool IsTrusted => isTrusted;
 
-    public int Free => Capacity - Volatile.Read(ref _leases);
+    internal bool IsClosed => Volatile.Read(ref _isClosed) != 0;
 
-    public bool IsUsable(long nowMs) =>
-        _closedBecause is null && Capacity > 0 && nowMs >= Volatile.Read(ref _restsUntilMs);
+    /// <summary>Limits the bytes that a player is sent. Null for a machine.</summary>
+    internal Func<int, long, bool>? MaySend { get; init; }
 
-    public void TakeLease() => Interlocked.Increment(ref _leases);
+    internal int Free => Capacity - Volatile.Read(ref _leases);
 
-    public void ReturnLease() => Interlocked.Decrement(ref _leases);
-
-    /// <summary>Ends its leases, and gives it none for a while.</summary>
-    public void Rest(long nowMs) => Volatile.Write(ref _restsUntilMs, nowMs + RestMs);
+    /// <summary>Hands a message of the host to its world. A malformed one closes the link.</summary>
+    public void Receive(ReadOnlySpan<byte> message)
+    {
+        ConcurrentQueue<(HostLink, Decisions)>? inbox;
+        lock (_unanswered)
+            _unanswered.TryDequeue(out inbox);
+        if (IsClosed || inbox is null)
+            return;
+        if (Decisions.TryRead(message, out var decisions) == VerifyError.None)
+            inbox.Enqueue((this, decisions!));
+        else
+            Close();
+    }
 
     /// <summary>Ends its leases for good.</summary>
-    public void Close(string reason)
+    public void Close()
     {
-        if (Interlocked.CompareExchange(ref _closedBecause, reason, null) is null)
-            Closed?.Invoke(reason);
+        if (Interlocked.Exchange(ref _isClosed, 1) == 0)
+            Closed?.Invoke();
     }
 
-    public void Send(Percepts percepts, long nowMs)
-    {
-        Interlocked.Increment(ref _unanswered);
-        if (send(percepts.ToArray()))
-            return;
-        Interlocked.Decrement(ref _unanswered);
-        Rest(nowMs);
-    }
+    internal bool IsUsable(long nowMs) => !IsClosed && Capacity > 0 && nowMs >= Volatile.Read(ref _backoffUntilMs);
 
-    /// <summary>Verifies a message. Null if it answers nothing, or if it is malformed, which closes the link.</summary>
-    public Decisions? Read(ReadOnlySpan<byte> message)
+    internal void AddLeases(int count) => Interlocked.Add(ref _leases, count);
+
+    /// <summary>Ends its leases, and gives it none for a while.</summary>
+    internal void BackOff(long nowMs) => Volatile.Write(ref _backoffUntilMs, nowMs + BackoffMs);
+
+    internal void Send(byte[] percepts, ConcurrentQueue<(HostLink, Decisions)> inbox, long nowMs)
     {
-        // One thread reads, so the count cannot fall in between.
-        if (_closedBecause is not null || Volatile.Read(ref _unanswered) <= 0)
-            return null;
-        Interlocked.Decrement(ref _unanswered);
-        if (Decisions.TryRead(message, out var read) == VerifyError.None)
-            return read;
-        Close("it sent a malformed message");
-        return null;
+        lock (_unanswered)
+        {
+            if (_unanswered.Count < UnansweredMax && send(percepts))
+                _unanswered.Enqueue(inbox);
+            else
+                BackOff(nowMs);
+        }
     }
 }
 
-/// <summary>The machines that run minds for all worlds of one server. Any thread may use it.</summary>
-internal sealed class NpcHostPool
+/// <summary>A server's service that lists the machines that run minds for all its worlds. Thread-safe.</summary>
+public sealed class NpcHostPool
 {
-    private readonly ConcurrentDictionary<uint, ConcurrentQueue<(HostLink Host, Decisions Decisions)>> _inboxes = new();
-    private readonly Lock _lock = new();
-    private volatile HostLink[] _hosts = [];
-    private uint _lastWorld;
+    private HostLink[] _hosts = [];
 
-    public HostLink[] Hosts => _hosts;
+    /// <summary>The hosts that are not closed.</summary>
+    public IReadOnlyList<HostLink> Hosts => _hosts;
 
-    /// <summary>Adds a host until it is closed. Returns false if there are that many of its trust already.</summary>
-    public bool TryAdd(HostLink host, int countMax)
+    /// <summary>Adds a host until it is closed.</summary>
+    public void Add(HostLink host)
     {
-        lock (_lock)
-        {
-            if (_hosts.Count(other => other.IsTrusted == host.IsTrusted) >= countMax)
-                return false;
-            host.Closed += _ => Remove(host);
-            _hosts = [.. _hosts, host];
-            return true;
-        }
-    }
-
-    /// <summary>
-    /// Hands a host's message to its world. An inbox holds at most the answers that its world has asked for.
-    /// </summary>
-    /// <returns>False if the message is not an answer.</returns>
-    public bool Receive(HostLink host, ReadOnlySpan<byte> message)
-    {
-        if (host.Read(message) is not { } decisions)
-            return false;
-        _inboxes.GetValueOrDefault(decisions.World)?.Enqueue((host, decisions));
-        return true;
-    }
-
-    /// <summary>Returns the world's number.</summary>
-    public uint AddWorld(ConcurrentQueue<(HostLink Host, Decisions Decisions)> inbox)
-    {
-        var world = Interlocked.Increment(ref _lastWorld);
-        _inboxes[world] = inbox;
-        return world;
-    }
-
-    public void RemoveWorld(uint world) => _inboxes.TryRemove(world, out _);
-
-    private void Remove(HostLink host)
-    {
-        lock (_lock)
-            _hosts = Array.FindAll(_hosts, other => other != host);
+        host.Closed += () =>
+            ImmutableInterlocked.Update(ref _hosts, hosts => Array.FindAll(hosts, other => other != host));
+        ImmutableInterlocked.Update(ref _hosts, hosts => [.. hosts, host]);
     }
 }

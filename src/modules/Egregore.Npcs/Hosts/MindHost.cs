@@ -6,65 +6,55 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-/// <summary>
-/// Runs minds for one world, from percepts alone. It owns nothing: all that it keeps is a cache of what the server has
-/// sent. The server runs one too, to check untrusted hosts.
-/// </summary>
+/// <summary>Runs thoughts from percepts alone, and keeps no state. The server has one too, for audits.</summary>
 /// <param name="world">Supplies the game's definition. Its rows are not read.</param>
-internal sealed class MindHost(Database world)
+public sealed class MindHost(Database world)
 {
-    private const int CachedMs = 120_000;
+    /// <summary>An upper bound of the size of an incomplete decision.</summary>
+    internal const int IncompleteBytes = 256;
 
     private readonly NpcsModule _module = Of(world.Definition);
-    private readonly IMotion _motion = (IMotion)world.Definition.Motion!;
-    private readonly Table _memories = world.Table<NpcMemory, string>();
     private readonly Mind _mind = new(world);
-    private readonly Navigator _navigator = new((IMotion)world.Definition.Motion!, null);
-    private readonly Dictionary<ActorId, View> _views = [];
-    private long _sweptMs;
 
     /// <summary>Hosts and servers with the same signature make the same decisions, unless only code differs.</summary>
-    public ulong Signature { get; } = SignatureOf(world.Definition);
-
-    public long Thoughts { get; private set; }
+    internal ulong Signature { get; } = SignatureOf(world.Definition);
 
     /// <summary>Answers a message of the server.</summary>
     public Decisions Answer(Percepts percepts)
     {
         if (percepts.Signature != Signature)
-            return new Decisions { World = percepts.World, IsOtherGame = true };
+            return new Decisions { IsOtherGame = true };
         var decisions = new List<Decision>(percepts.Items.Length);
         // The server sends few enough percepts for incomplete answers to fit.
-        var room = HostLink.MessageBytesMax - (percepts.Items.Length * HostLink.IncompleteBytes);
+        var room = HostLink.MessageBytesMax - (percepts.Items.Length * IncompleteBytes);
         foreach (var percept in percepts.Items)
         {
-            if (percept.Knowledge is { } knowledge)
-                _views[percept.Npc] = ViewOf(percept, knowledge);
-            var decision = _views.TryGetValue(percept.Npc, out var view) ? Decide(percept, view) : null;
-            var extra = decision is null ? 0 : decision.SizeMax - HostLink.IncompleteBytes;
-            if (decision is null || extra > room)
-                (decision, extra) = (Incomplete(percept), 0);
-            decisions.Add(decision);
-            room -= extra;
+            var decision = Decide(percept);
+            var extra = decision.SizeMax - IncompleteBytes;
+            decisions.Add(extra <= room ? decision : Incomplete(percept));
+            room -= extra <= room ? extra : 0;
         }
 
-        if (percepts.Items is [{ TimeMs: var nowMs }, ..] && nowMs - _sweptMs > CachedMs)
-        {
-            _sweptMs = nowMs;
-            foreach (var (npc, view) in _views)
-            {
-                if (nowMs - view.Percept?.TimeMs > CachedMs)
-                    _views.Remove(npc);
-            }
-        }
-
-        return new Decisions { World = percepts.World, Items = [.. decisions] };
+        return new Decisions { Items = [.. decisions] };
     }
 
-    /// <summary>What an honest host answers; null if it leaves the thought to the server.</summary>
-    public Decision? Decide(Percept percept, Knowledge knowledge) => Decide(percept, ViewOf(percept, knowledge));
+    /// <summary>What an honest host answers.</summary>
+    internal Decision Decide(Percept percept)
+    {
+        var view = new View(_module.Kinds[percept.Kind], percept);
+        try
+        {
+            var decision = _mind.Think(view, percept.TimeMs);
+            return view.IsIncomplete ? Incomplete(percept) : decision with { Token = percept.Token };
+        }
+        // The server runs the thought itself, and logs the exception if it gets the same one.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return Incomplete(percept);
+        }
+    }
 
-    internal static Decision Incomplete(Percept percept) =>
+    private static Decision Incomplete(Percept percept) =>
         new()
         {
             Npc = percept.Npc,
@@ -91,87 +81,50 @@ internal sealed class MindHost(Database world)
         return string.Join('\n', words).Aggregate(0xCBF29CE484222325, (hash, c) => (hash ^ c) * 0x100000001B3);
     }
 
-    private View ViewOf(Percept percept, Knowledge knowledge) =>
-        new(_module.Kinds[percept.Kind], percept.Npc.ToPeer(), knowledge)
-        {
-            Name = knowledge.Name,
-            Home = knowledge.Home.ToPosition(),
-            SpawnedMs = knowledge.SpawnedMs,
-            Memories = [.. knowledge.Memories.Select(row => _memories.ReadRow(row.Bytes.Span)).OfType<NpcMemory>()],
-        };
-
-    private Decision? Decide(Percept percept, View view)
+    private sealed class View : MindView
     {
-        view.Begin(percept);
-        Thoughts++;
-        try
-        {
-            var decision = _mind.Think(view, percept.TimeMs) with { Token = percept.Token };
-            if (view.IsIncomplete)
-                return null;
-            if (decision.Route.Gait != Gait.Walk || !Walker.IsNew(percept.Route, decision.Route))
-                return decision;
-            var path = _navigator.Find(_motion.Position(view.State), decision.Route, percept.TimeMs);
-            return path is null || _navigator.LacksRows
-                ? decision
-                : decision with
-                {
-                    HasPath = true,
-                    Steps = path.Value,
-                };
-        }
-        // The server runs the thought itself, and logs the exception if it gets the same one.
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            return null;
-        }
-    }
+        private readonly Percept _percept;
 
-    private sealed class View(NpcKind kind, PeerId id, Knowledge knowledge) : MindView(kind, id)
-    {
-        // Each read's rows, decoded when they are first used.
-        private readonly object[]?[] _rows = new object[knowledge.Reads.Length][];
-
-        public Percept? Percept { get; private set; }
+        public View(NpcKind kind, Percept percept)
+            : base(kind, percept.Npc.ToPeer())
+        {
+            (_percept, Plan, Memories) = (percept, percept.Plan, Decode<NpcMemory>(percept.Memories));
+            (Name, Home, SpawnedMs) = (percept.Name, percept.Home.ToPosition(), percept.SpawnedMs);
+            Events.AddRange(percept.Events);
+        }
 
         /// <summary>Whether the mind has asked for something that the server has not sent.</summary>
         public bool IsIncomplete { get; private set; }
 
-        public override ReadOnlySpan<byte> State => Percept!.State.Span;
+        public override ReadOnlySpan<byte> State => _percept.State.Span;
 
-        public override Route Route => Percept!.Route;
+        public override Route Route => _percept.Route;
 
-        public void Begin(Percept percept)
+        public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
         {
-            (Percept, Plan, IsIncomplete) = (percept, percept.Plan, false);
-            Events.Clear();
-            Events.AddRange(percept.Events.AsSpan());
+            IsIncomplete |= !_percept.ReadsNearby;
+            seen.AddRange(
+                _percept.Nearby.Select(other => (other.Id.ToPeer(), other.At.ToPosition(), other.IsNpc != 0))
+            );
         }
 
-        public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen)
+        public override TRow[] Read<TRow>(Table table, byte[]? key)
         {
-            IsIncomplete |= !Percept!.HasLooked;
-            foreach (var other in Percept!.Nearby)
-                seen.Add((other.Id.ToPeer(), other.At.ToPosition(), other.IsNpc != 0));
+            var read = _percept.Reads.FirstOrDefault(read =>
+                read.TableName == table.Definition.Name
+                && read.IsAll == (key is null)
+                && read.Key.Span.SequenceEqual(key)
+            );
+            IsIncomplete |= read is null;
+            return Decode<TRow>(read?.Rows ?? []);
         }
 
-        public override object? Find(Table table, ReadOnlySpan<byte> key) =>
-            Read(table, isAll: false, key) is [var row] ? row : null;
-
-        public override void List(Table table, List<object> rows) => rows.AddRange(Read(table, isAll: true, []));
-
-        private object[] Read(Table table, bool isAll, ReadOnlySpan<byte> key)
-        {
-            for (var i = 0; i < _rows.Length; i++)
-            {
-                var read = knowledge.Reads[i];
-                if (read.TableId == table.Definition.Id && read.IsAll == isAll && key.SequenceEqual(read.Key.Span))
-                    return _rows[i] ??= [.. read.Rows.Select(row => table.ReadRow(row.Bytes.Span)!)];
-            }
-
-            IsIncomplete = true;
-            return [];
-        }
+        private static TRow[] Decode<TRow>(IEnumerable<Blob> rows)
+            where TRow : class, IFlatTable<TRow> =>
+            [
+                .. rows.Select(blob => TRow.TryRead(blob.Bytes.Span, out var row) == VerifyError.None ? row : null)
+                    .OfType<TRow>(),
+            ];
     }
 }
 
@@ -186,7 +139,7 @@ internal sealed class PlayerHost : ClientModule
     {
         if (Percepts.TryRead(message, out var percepts) != VerifyError.None)
             return;
-        _minds ??= new MindHost(new Database(((IDefinedClient)Host).Definition));
+        _minds ??= new MindHost(new Database(Host.Definition!));
         Host.SendToServer(_minds.Answer(percepts!).ToArray());
     }
 }

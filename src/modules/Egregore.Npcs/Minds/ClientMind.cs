@@ -9,7 +9,7 @@ namespace Egregore.Npcs;
 /// A mind that plays a real client, for load tests. It reads the client's cache, keeps its memory in the process, and
 /// learns neither of events nor of refused calls.
 /// </summary>
-internal sealed class ClientMind : MindView, IClientMind
+internal sealed class ClientMind : MindView, IClientBot
 {
     private const int MemoriesMax = 64;
 
@@ -18,7 +18,7 @@ internal sealed class ClientMind : MindView, IClientMind
     private readonly Walker _walker;
     private readonly Navigator _navigator;
     private readonly byte[] _state;
-    private IEnumerable<(PeerId Id, Position At, bool IsNpc)> _others = [];
+    private IEnumerable<(PeerId Id, Position At, bool IsBot)> _others = [];
     private long _dueMs;
 
     public ClientMind(NpcKind kind, Database rows, PeerId id, string name, Position home, ulong seed)
@@ -37,7 +37,7 @@ internal sealed class ClientMind : MindView, IClientMind
 
     public IEnumerable<ReducerCall> Think(
         ReadOnlySpan<byte> state,
-        IEnumerable<(PeerId Id, Position At, bool IsNpc)> others,
+        IEnumerable<(PeerId Id, Position At, bool IsBot)> others,
         long nowMs
     )
     {
@@ -63,18 +63,16 @@ internal sealed class ClientMind : MindView, IClientMind
         _walker.Steer(state, input, nowMs);
     }
 
-    public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen)
+    public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
     {
         var (here, players, npcs) = (_motion.Position(State), 0, 0);
         seen.AddRange(
             _others
                 .Where(other => _motion.GroundDistance(here, other.At) <= Kind.Sight)
                 .OrderBy(other => _motion.GroundDistance(here, other.At))
-                .Where(other => (other.IsNpc ? ++npcs : ++players) <= NearbyMax)
+                .Where(other => (other.IsBot ? ++npcs : ++players) <= NearbyMax)
         );
     }
 
-    public override object? Find(Table table, ReadOnlySpan<byte> key) => table.FindBytes(key);
-
-    public override void List(Table table, List<object> rows) => rows.AddRange(Candidates(table));
+    public override TRow[] Read<TRow>(Table table, byte[]? key) => [.. Candidates(table, key, _motion).Cast<TRow>()];
 }

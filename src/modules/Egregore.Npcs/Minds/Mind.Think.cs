@@ -78,7 +78,7 @@ public sealed partial class Mind
         using (BeginBudget())
         {
             foreach (var message in view.Events)
-                Hear(message.Bytes.Span);
+                HandleEvent(message.Bytes.Span);
             Choose(Sense());
             if (_plan.Actions != 0)
                 Act(view.Kind.Actions[(byte)_plan.Actions - 1]);
@@ -93,7 +93,6 @@ public sealed partial class Mind
             Calls = [.. _calls],
             Notes = [.. _notes],
             Problem = Shorten(_problem ?? ""),
-            HasLooked = _nearby is not null,
         };
     }
 
@@ -117,7 +116,7 @@ public sealed partial class Mind
         return _world.Meter.BeginShort(throttle);
     }
 
-    private void Hear(ReadOnlySpan<byte> bytes)
+    private void HandleEvent(ReadOnlySpan<byte> bytes)
     {
         ModuleMessageView.TryRead(bytes, out var message);
         foreach (var rule in _view.Kind.Events)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Modules;
 using Egregore.Npcs.Protocol;
 using Egregore.Wire;
 using Egregore.World;
@@ -23,16 +24,18 @@ public sealed record SeenPlayer(PeerId Id, Position At, bool IsNpc);
 /// <c>&amp;&amp;</c> to run them in order. Steps are told apart by the order in which the action reaches them, and an
 /// action has at most 64.
 /// </remarks>
+[DeterministicContext(
+    "A mind",
+    "all NPCs of a kind share its code, and each thought may run on another machine: use npc.TimeMs, npc.Random and "
+        + "npc.Remember, or call a reducer"
+)]
 public sealed partial class Mind
 {
     internal const int CallsMax = 4;
     internal const int NotesMax = 32;
 
-    private const int KeyBytesMax = 256;
-
     private readonly Dictionary<Type, Table> _tables = [];
-    private readonly List<(PeerId Id, Position At, bool IsNpc)> _seen = [];
-    private readonly List<object> _rows = [];
+    private readonly List<(PeerId Id, Position At, bool IsBot)> _seen = [];
     private SeenPlayer[]? _nearby;
 
     /// <summary>The NPC's id as a player.</summary>
@@ -79,11 +82,8 @@ public sealed partial class Mind
             if (_nearby is not null)
                 return _nearby;
             _seen.Clear();
-            _view.Look(_seen);
-            _nearby = _seen.Count == 0 ? [] : new SeenPlayer[_seen.Count];
-            for (var i = 0; i < _nearby.Length; i++)
-                _nearby[i] = new SeenPlayer(_seen[i].Id, _seen[i].At, _seen[i].IsNpc);
-            return _nearby;
+            _view.FindNearby(_seen);
+            return _nearby = [.. _seen.Select(other => new SeenPlayer(other.Id, other.At, other.IsBot))];
         }
     }
 
@@ -120,12 +120,12 @@ public sealed partial class Mind
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        var table =
-            TableOf<TRow>() as Table<TRow, TKey>
+        var table = TableOf<TRow>();
+        var codec = (table.Definition as TableDefinition<TRow, TKey>)?.Codec
             ?? throw new ArgumentException($"The key of {typeof(TRow).Name} is not of the type {typeof(TKey).Name}.");
-        var size = table.Typed.Codec.SizeBytes(key);
-        var bytes = size <= KeyBytesMax ? stackalloc byte[size] : new byte[size];
-        return (TRow?)_view.Find(table, bytes[..table.Typed.Codec.Write(key, bytes)]);
+        var bytes = new byte[codec.SizeBytes(key)];
+        Array.Resize(ref bytes, codec.Write(key, bytes));
+        return _view.Read<TRow>(table, bytes).FirstOrDefault();
     }
 
     /// <inheritdoc cref="Find{TRow, TKey}"/>
@@ -146,12 +146,7 @@ public sealed partial class Mind
     /// </summary>
     /// <exception cref="ArgumentException">There is no such table, or it is private.</exception>
     public IReadOnlyList<TRow> Rows<TRow>()
-        where TRow : class, IFlatTable<TRow>
-    {
-        _rows.Clear();
-        _view.List(TableOf<TRow>(), _rows);
-        return _rows.ConvertAll(static row => (TRow)row);
-    }
+        where TRow : class, IFlatTable<TRow> => _view.Read<TRow>(TableOf<TRow>(), key: null);
 
     /// <summary>The memory with this topic and player, or null.</summary>
     public NpcMemory? Recall(string topic, PeerId about = default)

@@ -36,20 +36,19 @@ internal abstract class MindView(NpcKind kind, PeerId id)
     public abstract Route Route { get; }
 
     /// <summary>Adds the players that it sees, nearest first.</summary>
-    public abstract void Look(List<(PeerId Id, Position At, bool IsNpc)> seen);
+    public abstract void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen);
 
-    /// <summary>The row of an encoded key, if it may see that row.</summary>
-    public abstract object? Find(Table table, ReadOnlySpan<byte> key);
+    /// <summary>The rows that it may see: that of an encoded key, or without a key all within its sight.</summary>
+    public abstract TRow[] Read<TRow>(Table table, byte[]? key)
+        where TRow : class, IFlatTable<TRow>;
 
-    /// <summary>Adds the rows that it may see.</summary>
-    public abstract void List(Table table, List<object> rows);
-
-    /// <summary>A table's rows within its sight, some of which may be hidden from it.</summary>
-    protected IEnumerable<object> Candidates(Table table)
+    /// <summary>The same rows, including those that are hidden from it.</summary>
+    protected IEnumerable<object> Candidates(Table table, byte[]? key, IMotion motion)
     {
+        if (key is not null)
+            return table.FindBytes(key) is { } found ? [found] : [];
         if (!table.Definition.HasCells)
             return table.RowsFor(id);
-        var motion = table.Database.Definition.Motion!;
         var (x, z) = motion.Ground(motion.Position(State));
         var (low, high) = (CellAt(x - kind.Sight, z - kind.Sight), CellAt(x + kind.Sight, z + kind.Sight));
         return from column in Enumerable.Range(low.X, high.X - low.X + 1)

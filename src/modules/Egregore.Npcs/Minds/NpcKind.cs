@@ -31,14 +31,19 @@ public enum NpcHosts
 /// on their <see cref="Mind"/>: keep state in its memory, and not in fields. A kind has at most 64 facts, 64 actions
 /// and 64 goals.
 /// </remarks>
-public abstract class NpcKind : IClientMindFactory
+[Stateless]
+public abstract class NpcKind : IClientBotFactory
 {
     private const int CountMax = 64;
 
     /// <summary>
     /// Identifies the kind in stored rows. Default: the class's name in lower case, as in <c>smith</c>.
     /// </summary>
-    public virtual string Name => field ??= Game.Lower(GetType().Name);
+    public virtual string Name =>
+        field ??= string.Concat(
+                GetType().Name.Split('`')[0].Select((c, i) => i > 0 && char.IsAsciiLetterUpper(c) ? $"-{c}" : $"{c}")
+            )
+            .ToLowerInvariant();
 
     /// <summary>The time between two thoughts, 50 to 60,000 milliseconds. Default 250.</summary>
     public int ThinkMs
@@ -172,7 +177,7 @@ public abstract class NpcKind : IClientMindFactory
             MemoryMarshal.Write(input, change(npc, MemoryMarshal.Read<TInput>(input)));
         };
 
-    IClientMind IClientMindFactory.Create(Database rows, PeerId self, string name, Position home, ulong seed)
+    IClientBot IClientBotFactory.Create(Database rows, PeerId self, string name, Position home, ulong seed)
     {
         Validate();
         return new ClientMind(this, rows, self, name, home, seed);

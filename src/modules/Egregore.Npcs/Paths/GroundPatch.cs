@@ -1,30 +1,36 @@
-using Egregore.Modules;
-
 namespace Egregore.Npcs;
 
 /// <summary>The squares at which a path starts and ends, and the floor on which it runs.</summary>
 internal readonly record struct Trip((int X, int Z) From, (int X, int Z) To, int Level);
 
 /// <summary>A copy of the rectangle of ground that one search has covered.</summary>
-/// <param name="origin">Its lowest square.</param>
-/// <param name="width">Its number of columns.</param>
-/// <param name="level">The floor that was sampled.</param>
-/// <param name="heights">Row by row: 0 for a wall, or 128 plus the height above that floor.</param>
-internal sealed class GroundPatch((int X, int Z) origin, int width, int level, byte[] heights)
+public sealed class GroundPatch
 {
-    public bool Covers(Trip trip) => trip.Level == level && IsWalkable(trip.From) && IsWalkable(trip.To);
+    /// <summary>The most units that a step climbs.</summary>
+    public const int ClimbMax = 1;
 
-    public bool IsWalkable((int X, int Z) square) =>
+    /// <summary>The most units that a step drops.</summary>
+    public const int DropMax = 3;
+
+    private readonly (int X, int Z) _origin;
+    private readonly int _level;
+
+    internal GroundPatch((int X, int Z) origin, int width, int level, byte[] heights) =>
+        (_origin, Width, _level, Heights) = (origin, width, level, heights);
+
+    /// <summary>Its number of columns.</summary>
+    public int Width { get; }
+
+    /// <summary>Row by row: 0 for a wall, or 128 plus the height above the floor that was sampled.</summary>
+    public ReadOnlyMemory<byte> Heights { get; }
+
+    internal bool Covers(Trip trip) => trip.Level == _level && IsWalkable(trip.From) && IsWalkable(trip.To);
+
+    internal bool IsWalkable((int X, int Z) square) =>
         CellOf(square) is var (x, y)
-        && (uint)x < width
-        && (uint)y < heights.Length / width
-        && heights[(y * width) + x] != 0;
+        && (uint)x < Width
+        && (uint)y < Heights.Length / Width
+        && Heights.Span[(y * Width) + x] != 0;
 
-    public (int X, int Y) CellOf((int X, int Z) square) => (square.X - origin.X, square.Z - origin.Z);
-
-    public IHelperGrid ToGrid(IPathHelpers helpers)
-    {
-        var weights = Array.ConvertAll(heights, static height => Math.Min(height, (byte)1));
-        return helpers.CreateGrid(width, weights, heights, Navigator.ClimbMax, Navigator.DropMax);
-    }
+    internal (int X, int Y) CellOf((int X, int Z) square) => (square.X - _origin.X, square.Z - _origin.Z);
 }

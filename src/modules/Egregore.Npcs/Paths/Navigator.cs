@@ -4,18 +4,16 @@ using Egregore.World;
 namespace Egregore.Npcs;
 
 /// <summary>
-/// A* over the squares of <see cref="IMotion.GroundHeight"/>, within a window of 256 by 256. A path is a direction for
-/// each step. Diagonal steps do not cut corners.
+/// A* (Hart, Nilsson and Raphael, 1968) over the squares of <see cref="IMotion.GroundHeight"/>, within a window of 256
+/// by 256. A path is a direction for each step. Diagonal steps do not cut corners.
 /// </summary>
 /// <param name="motion">Describes the ground.</param>
-/// <param name="world">Null on a host, which can search only where the ground depends on no row.</param>
-internal sealed class Navigator(IMotion motion, Database? world)
+/// <param name="world">The rows on which the ground depends.</param>
+internal sealed class Navigator(IMotion motion, Database world)
 {
     public const int Side = 256;
     public const int StepsMax = 1_024;
     public const int SquaresMax = 32_768;
-    public const int ClimbMax = 1;
-    public const int DropMax = 3;
     public const int TileLifeMs = 10_000;
 
     private const short Wall = short.MinValue;
@@ -46,9 +44,6 @@ internal sealed class Navigator(IMotion motion, Database? world)
 
     /// <summary>The squares that the last search has visited.</summary>
     public int Visited { get; private set; }
-
-    /// <summary>On a host: whether the last search has met ground that depends on rows. Its result is void.</summary>
-    public bool LacksRows { get; private set; }
 
     public static (int X, int Z) SquareOf(IMotion motion, Position at) =>
         (at.RawX >> 8, (motion.IsFlat ? at.RawY : at.RawZ) >> 8);
@@ -126,7 +121,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
     }
 
     /// <summary>Samples the ground around an NPC again, since it may have changed.</summary>
-    public void Forget(Position here, Position target)
+    public void Invalidate(Position here, Position target)
     {
         var (x, z) = SquareOf(motion, here);
         for (var corner = 0; corner < 4; corner++)
@@ -137,7 +132,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
     }
 
     private static bool CanStep(int from, int to) =>
-        to != Wall && (from == Wall || (to - from <= ClimbMax && from - to <= DropMax));
+        to != Wall && (from == Wall || (to - from <= GroundPatch.ClimbMax && from - to <= GroundPatch.DropMax));
 
     private static int Estimate(int dx, int dz) =>
         (10 * Math.Max(Math.Abs(dx), Math.Abs(dz))) + (4 * Math.Min(Math.Abs(dx), Math.Abs(dz)));
@@ -148,7 +143,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
     private void Open(int x, int z, int level, long nowMs)
     {
         Array.Clear(_window);
-        (_origin, _level, _nowMs, LacksRows, Visited) = ((x, z), level, nowMs, false, 0);
+        (_origin, _level, _nowMs, Visited) = ((x, z), level, nowMs, 0);
     }
 
     private void Block(int x, int z)
@@ -209,7 +204,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
         squares[start] = new Square(search, 0, 0, IsClosed: false);
         open.Enqueue(start, 0);
         Span<bool> isFree = stackalloc bool[4];
-        while (Visited < squaresMax && !LacksRows && open.TryDequeue(out var at, out _))
+        while (Visited < squaresMax && open.TryDequeue(out var at, out _))
         {
             if (squares[at].IsClosed)
                 continue;
@@ -232,7 +227,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
                 if (!canStep || (squares[next].Search == search && squares[next].Cost <= cost))
                     continue;
                 squares[next] = new Square(search, cost, (byte)direction, IsClosed: false);
-                // No two priorities are equal, so that every host finds the same path.
+                // No two priorities are equal, so that the path does not depend on the queue.
                 var left = Estimate(goalX - toX, goalZ - toZ);
                 open.Enqueue(next, ((long)(cost + left) << 32) | ((long)left << 16) | (uint)next);
             }
@@ -264,24 +259,22 @@ internal sealed class Navigator(IMotion motion, Database? world)
     private short[] Load(int column, int line)
     {
         var key = (X: (_origin.X >> 4) + column, Z: (_origin.Z >> 4) + line, _level);
-        if (!_tiles.TryGetValue(key, out var tile) || (world is not null && _nowMs - tile.SampledMs > TileLifeMs))
+        if (!_tiles.TryGetValue(key, out var tile) || _nowMs - tile.SampledMs > TileLifeMs)
         {
             if (_tiles.Count == TilesMax)
                 _tiles.Clear();
             _tiles[key] = tile = Sample(key.X << 4, key.Z << 4);
         }
 
-        LacksRows |= tile.LacksRows;
         return tile.Heights;
     }
 
     private Tile Sample(int x, int z)
     {
-        Span<bool> wasRead = [false];
-        var step = world is null ? new StepContext(wasRead) : new StepContext(world, default, _nowMs);
-        using var scope = world is null || motion.MetersItself ? default : world.Meter.Begin();
+        var step = new StepContext(world, default, _nowMs);
+        using var scope = world.Meter.Begin();
         var heights = new short[256];
-        for (var i = 0; i < heights.Length && !wasRead[0]; i++)
+        for (var i = 0; i < heights.Length; i++)
         {
             heights[i] = motion.GroundHeight(step, x + (i & 15), z + (i >> 4), _level) is { } height
                 ? (short)Math.Clamp((long)height - _level, Wall + 1, short.MaxValue)
@@ -290,10 +283,10 @@ internal sealed class Navigator(IMotion motion, Database? world)
 
         // A column of blocks takes about as long as four squares of a search.
         Work += motion.IsFlat ? heights.Length / 4 : heights.Length * 4;
-        return new Tile(heights, _nowMs, wasRead[0]);
+        return new Tile(heights, _nowMs);
     }
 
-    private readonly record struct Tile(short[] Heights, long SampledMs, bool LacksRows);
+    private readonly record struct Tile(short[] Heights, long SampledMs);
 
     private readonly record struct Square(int Search, int Cost, byte Direction, bool IsClosed);
 

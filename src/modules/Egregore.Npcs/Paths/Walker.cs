@@ -8,7 +8,7 @@ namespace Egregore.Npcs;
 /// The fast half of a mind: it turns the last decision into an input at every tick of the motion. It never waits for a
 /// thought, and does not allocate.
 /// </summary>
-internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriver
+internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriver
 {
     /// <summary>A square of the path counts as reached at this distance from its centre, in units.</summary>
     public const double Slack = 0.4;
@@ -81,7 +81,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     {
         var here = motion.Position(npc.State);
         if (HasStalled)
-            navigator.Forget(here, _target);
+            navigator.Invalidate(here, _target);
         if (nowMs >= _obstaclesUntilMs)
             _obstacles.Clear();
         var route = Route with { Target = _target.ToPoint() };

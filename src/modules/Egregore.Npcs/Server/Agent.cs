@@ -2,14 +2,13 @@ using Egregore.Modules;
 using Egregore.Npcs.Protocol;
 using Egregore.Wire;
 using Egregore.World;
-using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
 /// <summary>
 /// One NPC on the server. Every row that its mind gets, here or on a host, passes through this class.
 /// </summary>
-internal sealed class Agent : MindView
+internal sealed class Agent : MindView, IBotDriver
 {
     public const int EventsMax = 16;
 
@@ -17,22 +16,22 @@ internal sealed class Agent : MindView
     private const int RelevantCells = 6;
     private const int ReadsMax = 32;
 
-    // Looking around is the dearest part of a percept, so it ends when the mind has not used it for this long.
-    private const int LooksMs = 5_000;
-
     private readonly NpcWorld _world;
-    private readonly List<Read> _reads = [];
-    private NpcMemory[]? _sentMemories;
 
-    public Agent(NpcWorld world, NpcKind kind, PeerId id, INpcBody body)
+    // What its thoughts on the server have read since it got its host. Each percept has the current answers.
+    private readonly List<(Table Table, byte[]? Key)> _reads = [];
+    private bool _readsNearby;
+
+    public Agent(NpcWorld world, NpcKind kind, PeerId id, IBot body)
         : base(kind, id)
     {
         (_world, Body) = (world, body);
         Walker = new Walker(world.Motion, world.Mind, this);
         CallsDueMs = new long[kind.Allowed.Count];
+        body.Driver = this;
     }
 
-    public INpcBody Body { get; }
+    public IBot Body { get; }
 
     public Walker Walker { get; }
 
@@ -46,9 +45,6 @@ internal sealed class Agent : MindView
 
     /// <summary>When a decision was last applied.</summary>
     public long DecidedMs { get; set; }
-
-    /// <summary>When a thought last looked around.</summary>
-    public long? LookedMs { get; set; }
 
     public long PausedUntilMs { get; set; }
 
@@ -69,60 +65,49 @@ internal sealed class Agent : MindView
 
     public override Route Route => Walker.Route;
 
-    public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen) =>
-        Body.Look(Kind.Sight, NearbyMax, seen);
-
-    public override object? Find(Table table, ReadOnlySpan<byte> key)
+    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
     {
-        Record(table, isAll: false, key);
-        return FindVisible(table, key);
+        try
+        {
+            Walker.Steer(state, input, nowMs);
+        }
+        // An exception of the game's motion must not stop the world.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            input.Clear();
+            _world.OnException(this, Plan, e, nowMs);
+        }
     }
 
-    public override void List(Table table, List<object> rows)
+    public override void FindNearby(List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        Record(table, isAll: true, []);
-        ListVisible(table, rows);
+        _readsNearby |= Lease.Host is not null;
+        Body.FindNearby(Kind.Sight, NearbyMax, seen);
     }
 
-    /// <summary>Forgets what its mind has read. Its next thought on the server records that again.</summary>
-    public void ForgetReads()
+    public override TRow[] Read<TRow>(Table table, byte[]? key)
     {
+        if (Lease.Host is not null)
+            Record(table, key);
+        return [.. Visible(table, key).Cast<TRow>()];
+    }
+
+    /// <summary>Takes its mind back from its host. If a thought was under way, the server runs it at once.</summary>
+    public void EndLease(long nowMs)
+    {
+        Lease.Host?.AddLeases(-1);
+        if (Lease.Pending is not null)
+            ThinkAtMs = nowMs;
+        (Lease.Host, Lease.Pending, Lease.EndedMs, _readsNearby) = (null, null, nowMs, false);
         _reads.Clear();
-        Lease.Knowledge = null;
     }
 
-    /// <summary>What a host needs for one thought: the answers to all that the mind has read on the server.</summary>
+    /// <summary>All that a host needs for one thought.</summary>
     public Percept Perceive(int kind, ulong token, long nowMs)
     {
-        var (rows, seen) = (_world.ScratchRows, _world.ScratchSeen);
-        var isKnown = Lease.Knowledge is not null && _sentMemories == Memories;
-        foreach (var read in _reads)
-        {
-            rows.Clear();
-            if (read.IsAll)
-                ListVisible(read.Table, rows);
-            else if (FindVisible(read.Table, read.Key) is { } row)
-                rows.Add(row);
-            isKnown &= !read.Update(rows);
-        }
-
-        if (!isKnown)
-        {
-            _sentMemories = Memories;
-            Lease.Knowledge = new Knowledge
-            {
-                Name = Name,
-                Home = Home.ToPoint(),
-                SpawnedMs = SpawnedMs,
-                Memories = [.. Memories.Select(memory => new Blob { Bytes = memory.ToArray() })],
-                Reads = [.. _reads.Select(read => read.Answer!)],
-            };
-        }
-
-        seen.Clear();
-        var looks = nowMs - LookedMs <= LooksMs + Kind.ThinkMs;
-        if (looks)
-            Look(seen);
+        List<(PeerId Id, Position At, bool IsBot)> seen = [];
+        if (_readsNearby)
+            FindNearby(seen);
         return new Percept
         {
             Npc = Id.ToActor(),
@@ -132,79 +117,48 @@ internal sealed class Agent : MindView
             State = State.ToArray(),
             Plan = Plan,
             Route = Route,
-            Knowledge = isKnown ? null : Lease.Knowledge,
-            HasLooked = looks,
-            Nearby =
-            [
-                .. seen.ConvertAll(static one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsNpc ? 1 : 0)),
-            ],
+            Name = Name,
+            Home = Home.ToPoint(),
+            SpawnedMs = SpawnedMs,
+            Memories = [.. Memories.Select(memory => new Blob { Bytes = memory.ToArray() })],
+            Reads = [.. _reads.Select(read => Answer(read.Table, read.Key))],
+            ReadsNearby = _readsNearby,
+            Nearby = [.. seen.Select(one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsBot ? 1 : 0))],
             Events = [.. Events],
         };
     }
 
-    private object? FindVisible(Table table, ReadOnlySpan<byte> key) =>
-        table.FindBytes(key) is { } row
-        && (table.CellOf(row) is not { } cell || cell.DistanceTo(Cell.Of(Here, _world.Motion.IsFlat)) <= RelevantCells)
-        && table.IsVisibleTo(Id, row, _world.RuleThrottle)
-            ? row
-            : null;
+    private IEnumerable<object> Visible(Table table, byte[]? key) =>
+        Candidates(table, key, _world.Motion)
+            .Where(row =>
+                !(table.CellOf(row)?.DistanceTo(Cell.Of(Here, _world.Motion.IsFlat)) > RelevantCells)
+                && table.IsVisibleTo(Id, row, _world.RuleThrottle)
+            );
 
-    private void ListVisible(Table table, List<object> rows)
+    private void Record(Table table, byte[]? key)
     {
-        foreach (var row in Candidates(table))
-        {
-            if (table.IsVisibleTo(Id, row, _world.RuleThrottle))
-                rows.Add(row);
-        }
-    }
-
-    private void Record(Table table, bool isAll, ReadOnlySpan<byte> key)
-    {
-        if (Lease.Host is null)
+        if (
+            _reads.Exists(read =>
+                read.Table == table && (read.Key is null) == (key is null) && read.Key.AsSpan().SequenceEqual(key)
+            )
+        )
             return;
-        foreach (var read in _reads)
-        {
-            if (read.Table == table && read.IsAll == isAll && key.SequenceEqual(read.Key))
-                return;
-        }
-
         if (_reads.Count == ReadsMax)
             _reads.RemoveAt(0);
-        _reads.Add(new Read(table, isAll, key.ToArray()));
+        _reads.Add((table, key));
     }
 
-    private sealed class Read(Table table, bool isAll, byte[] key)
+    private TableRead Answer(Table table, byte[]? key)
     {
-        private object[] _rows = [];
-
-        public Table Table => table;
-
-        public bool IsAll => isAll;
-
-        public byte[] Key => key;
-
-        public TableRead? Answer { get; private set; }
-
-        /// <summary>Returns whether the answer has changed. Rows are immutable, so references tell.</summary>
-        public bool Update(List<object> rows)
+        return new TableRead
         {
-            var isSame = Answer is not null && rows.Count == _rows.Length;
-            for (var i = 0; isSame && i < _rows.Length; i++)
-                isSame = ReferenceEquals(rows[i], _rows[i]);
-            if (isSame)
-                return false;
-            _rows = [.. rows];
-            Answer = new TableRead
-            {
-                TableId = table.Definition.Id,
-                IsAll = isAll,
-                Key = key,
-                Rows = [.. rows.Select(Encode)],
-            };
-            return true;
-        }
+            TableName = table.Definition.Name,
+            IsAll = key is null,
+            Key = key,
+            Rows = [.. Visible(table, key).Select(Encode)],
+        };
 
-        private Blob Encode(object row)
+        Blob Encode(object row)
         {
             var bytes = new byte[table.RowSizeMax(row)];
             return new Blob { Bytes = bytes.AsMemory(0, table.WriteRow(row, bytes)) };

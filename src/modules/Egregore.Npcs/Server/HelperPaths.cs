@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Egregore.Modules;
 using Egregore.Npcs.Protocol;
 
 namespace Egregore.Npcs;
@@ -21,7 +19,6 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
     private const double DriftMax = 2;
 
     private readonly List<Area> _areas = [];
-    private readonly ConcurrentQueue<(Order Order, ImmutableArray<(int X, int Y)> Cells)> _answers = new();
 
     /// <summary>Finds an NPC's path at once, or orders it.</summary>
     /// <returns>False if it was ordered.</returns>
@@ -37,7 +34,10 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
         {
             if (walker.TryFindPath(navigator, nowMs, area.Orders.Count == 0 ? TaskSquares : PathSquares))
                 return true;
-            area.Orders.Add(new Order(agent, agent.Here, walker.Route, trip));
+            var (from, route, ground) = (agent.Here, walker.Route, area.Ground);
+            area.Orders.Add(
+                new(ground.CellOf(trip.From), ground.CellOf(trip.To), cells => Apply(agent, from, route, trip, cells))
+            );
             return false;
         }
 
@@ -50,36 +50,32 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
     /// <summary>Sends this tick's orders.</summary>
     public void Flush(long nowMs)
     {
-        for (var i = _areas.Count - 1; i >= 0; i--)
+        foreach (var area in _areas)
         {
-            if (_areas[i].Orders.Count > 0)
-                Send(_areas[i]);
-            if (nowMs >= _areas[i].UntilMs)
-                _areas.RemoveAt(i);
+            helpers.Find(area.Ground, area.Orders, area.SquaresEach);
+            area.Orders.Clear();
         }
+
+        _areas.RemoveAll(area => nowMs >= area.UntilMs);
     }
 
-    /// <summary>Applies the paths that have arrived. The server repeats a search whose answer is of no use.</summary>
-    public void Collect()
+    /// <summary>Applies a helper's path. The server repeats a search whose answer is of no use.</summary>
+    private void Apply(Agent agent, Position from, Route route, Trip trip, ImmutableArray<(int X, int Y)> cells)
     {
-        while (_answers.TryDequeue(out var answer))
+        agent.WaitsForPath = false;
+        // The way may lead over ground beyond the area.
+        if (cells.IsEmpty)
+            ExpireAround(trip.From);
+        if (agent.IsRemoved || !agent.Walker.NeedsPath)
+            return;
+        if (cells.IsEmpty || Walker.IsNew(route, agent.Walker.Route) || agent.Here.DistanceTo(from) > DriftMax)
         {
-            var ((agent, from, route, trip), cells) = answer;
-            agent.WaitsForPath = false;
-            // The way may lead over ground beyond the area.
-            if (cells.IsEmpty)
-                ExpireAround(trip.From);
-            if (agent.IsRemoved || !agent.Walker.NeedsPath)
-                continue;
-            if (cells.IsEmpty || Walker.IsNew(route, agent.Walker.Route) || agent.Here.DistanceTo(from) > DriftMax)
-            {
-                agent.Walker.CanWaitForPath = false;
-                continue;
-            }
-
-            agent.Walker.Follow(StepsOf(cells), from);
-            counters.HelperPaths++;
+            agent.Walker.CanWaitForPath = false;
+            return;
         }
+
+        agent.Walker.Follow(StepsOf(cells), from);
+        counters.HelperPaths++;
     }
 
     private static byte[] StepsOf(ImmutableArray<(int X, int Y)> cells)
@@ -112,29 +108,10 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
         }
     }
 
-    private void Send(Area area)
-    {
-        var (ground, grid) = (area.Ground, area.Grid ??= area.Ground.ToGrid(helpers));
-        foreach (var orders in area.Orders.Chunk(grid.PathsMax))
-        {
-            var ends = Array.ConvertAll(orders, order =>
-                (ground.CellOf(order.Trip.From), ground.CellOf(order.Trip.To))
-            );
-            grid.Find(ends, area.SquaresEach, (index, cells) => _answers.Enqueue((orders[index], cells)));
-        }
-
-        area.Orders.Clear();
-    }
-
-    /// <summary>An NPC has at most one order, which bounds the queue of answers.</summary>
-    private readonly record struct Order(Agent Agent, Position From, Route Route, Trip Trip);
-
     private sealed record Area(GroundPatch Ground, int SquaresEach)
     {
         public long UntilMs { get; set; }
 
-        public IHelperGrid? Grid { get; set; }
-
-        public List<Order> Orders { get; } = [];
+        public List<PathOrder> Orders { get; } = [];
     }
 }

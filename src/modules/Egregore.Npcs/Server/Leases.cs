@@ -15,38 +15,31 @@ internal sealed class Lease
     /// <summary>The percept that waits for its decision. There is never more than one.</summary>
     public Percept? Pending { get; set; }
 
-    /// <summary>What the host has cached; null: nothing.</summary>
-    public Knowledge? Knowledge { get; set; }
-
-    /// <summary>With a host: when the NPC's reads are recorded anew. Without: when it may get a host.</summary>
-    public long RenewMs { get; set; }
+    /// <summary>When its last lease ended; null if it has had none.</summary>
+    public long? EndedMs { get; set; }
 
     /// <summary>The first thought from this time on is audited. The host cannot know it.</summary>
     public long AuditAtMs { get; set; }
 }
 
-/// <summary>
-/// Lends one world's minds to hosts, one thought at a time. The server keeps all state, and applies at most one
-/// decision for each fencing token, so no NPC can be doubled or lost. See docs/decisions/0088-minds-on-other-hosts.md.
-/// </summary>
-internal sealed class Leases
+/// <summary>Lends one world's minds to hosts, one thought at a time.</summary>
+/// <remarks>
+/// The server keeps all state. Each percept carries a fencing token (Kleppmann, 2016), and the server applies at most
+/// one decision for it, so no NPC can be doubled or lost. A thought is a pure function of its percept, so the server
+/// audits an untrusted host by running one again. See docs/decisions/0088-minds-on-other-hosts.md.
+/// </remarks>
+internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost server)
 {
     // A player's answers share its rate limit for reducer calls.
     private const int FlushMs = 100;
     private const int PlayerBytesPerSecond = 64 << 10;
     private const int PerceptBytesMax = 16 << 10;
-    private const int RenewMs = 60_000;
 
     // An NPC whose host has failed stays on the server for this long, so that a series of bad hosts cannot stall it.
     private const int QuarantineMs = 10_000;
     private const int BannedMax = 1_024;
 
-    private readonly NpcWorld _world;
-    private readonly NpcsModule _module;
-    private readonly IWorldHost _host;
-    private readonly NpcHostPool? _pool;
-    private readonly uint _number;
-    private readonly DeterministicRandom _secret;
+    private readonly NpcHostPool? _pool = server.Services.GetService(typeof(NpcHostPool)) as NpcHostPool;
     private readonly ConcurrentQueue<(HostLink Host, Decisions Decisions)> _inbox = new();
     private readonly Dictionary<PeerId, HostLink> _players = [];
     private readonly OrderedDictionary<PeerId, bool> _banned = [];
@@ -54,17 +47,9 @@ internal sealed class Leases
     private ulong _lastToken;
     private long _flushedMs;
 
-    public Leases(NpcWorld world, NpcsModule module, IWorldHost host)
-    {
-        (_world, _module, _host) = (world, module, host);
-        _secret = new DeterministicRandom(0) { Source = ((INpcWorld)host).NextSecret };
-        _pool = host.Services.GetService(typeof(NpcHostPool)) as NpcHostPool;
-        _number = _pool?.AddWorld(_inbox) ?? 0;
-    }
+    public IEnumerable<HostLink> Hosts => (_pool?.Hosts ?? []).Concat(_players.Values);
 
-    public int HostCount => _players.Count + (_pool?.Hosts.Length ?? 0);
-
-    private MindHost Auditor => field ??= new MindHost(_host.Transactor.Db);
+    private MindHost Auditor => field ??= new MindHost(server.Transactor.Db);
 
     /// <summary>A player has changed its offer. 0 withdraws it.</summary>
     public void SetOffer(PeerId player, int capacity)
@@ -74,11 +59,11 @@ internal sealed class Leases
             if (capacity == 0 || _banned.ContainsKey(player))
                 return;
             var bytes = new TokenBucket(PlayerBytesPerSecond, PlayerBytesPerSecond, 0);
-            _players[player] = link = new HostLink($"player {player}", false, message => _host.Send(player, message))
+            _players[player] = link = new HostLink($"player {player}", false, message => server.Send(player, message))
             {
                 MaySend = (count, nowMs) => bytes.TryTake(count, nowMs),
             };
-            link.Closed += _ => Ban(player);
+            link.Closed += () => Ban(player);
         }
 
         link.Capacity = capacity;
@@ -87,13 +72,10 @@ internal sealed class Leases
     }
 
     /// <summary>A player's connection has ended, so its answers will not come.</summary>
-    public void Disconnect(PeerId player, long nowMs) => _players.GetValueOrDefault(player)?.Rest(nowMs);
+    public void Disconnect(PeerId player, long nowMs) => _players.GetValueOrDefault(player)?.BackOff(nowMs);
 
-    public void Receive(PeerId player, ReadOnlySpan<byte> message)
-    {
-        if (_players.TryGetValue(player, out var link) && link.Read(message) is { } decisions)
-            _inbox.Enqueue((link, decisions));
-    }
+    public void Receive(PeerId player, ReadOnlySpan<byte> message) =>
+        _players.GetValueOrDefault(player)?.Receive(message);
 
     /// <summary>Applies the decisions that have arrived.</summary>
     public void Collect(long nowMs)
@@ -101,7 +83,7 @@ internal sealed class Leases
         for (var left = _inbox.Count; left > 0 && _inbox.TryDequeue(out var answer); left--)
         {
             if (answer.Decisions.IsOtherGame)
-                answer.Host.Rest(nowMs);
+                answer.Host.BackOff(nowMs);
             foreach (var decision in answer.Decisions.Items)
                 Accept(answer.Host, decision, nowMs);
         }
@@ -113,20 +95,20 @@ internal sealed class Leases
         var lease = agent.Lease;
         if (lease.Host is not { } host)
             return false;
-        if (nowMs - lease.Pending?.TimeMs >= _module.HostTimeoutMs)
+        if (nowMs - lease.Pending?.TimeMs >= module.HostTimeoutMs)
         {
             if (host.IsTrusted && host.IsUsable(nowMs))
-                _world.Fail("a host", new TimeoutException(LateText(host)));
-            host.Rest(nowMs);
-            _world.Counters.Timeouts++;
+                server.LogFailure("a host", new TimeoutException(LateText(host)));
+            host.BackOff(nowMs);
+            world.Counters.Timeouts++;
         }
 
         if (!host.IsUsable(nowMs) || host.Free < 0)
         {
             // A host that has lied may have left a plan that looks legal.
-            if (host is { IsTrusted: false, ClosedBecause: not null })
+            if (host is { IsTrusted: false, IsClosed: true })
                 agent.Plan = default;
-            Release(agent, nowMs);
+            agent.EndLease(nowMs);
         }
 
         return lease.Pending is not null;
@@ -136,26 +118,22 @@ internal sealed class Leases
     public bool TrySend(Agent agent, long nowMs)
     {
         var lease = agent.Lease;
-        if (nowMs >= lease.RenewMs)
+        // The first thought of a lease runs on the server, which so learns what the mind reads.
+        if (lease.Host is not { } host)
         {
-            if (lease.Host is null && !TryLease(agent, nowMs))
-                return false;
-            lease.RenewMs = nowMs + RenewMs;
-            agent.ForgetReads();
+            TryLease(agent, nowMs);
             return false;
         }
 
-        if (lease.Host is not { } host)
-            return false;
-        var percept = agent.Perceive(_module.Kinds.IndexOf(agent.Kind), ++_lastToken, nowMs);
-        var size = Math.Max(percept.SizeMax, HostLink.IncompleteBytes);
+        var percept = agent.Perceive(module.Kinds.IndexOf(agent.Kind), ++_lastToken, nowMs);
+        var size = Math.Max(percept.SizeMax, MindHost.IncompleteBytes);
         if (size > PerceptBytesMax || host.MaySend?.Invoke(size, nowMs) == false)
         {
-            Release(agent, nowMs);
+            agent.EndLease(nowMs);
             return false;
         }
 
-        // Half of the answer is left for paths and calls.
+        // Half of the answer is left for calls and notes.
         if (_outboxes.TryGetValue(host, out var outbox) && outbox.Bytes + size > HostLink.MessageBytesMax / 2)
         {
             Send(host, outbox.Percepts, nowMs);
@@ -177,19 +155,6 @@ internal sealed class Leases
             Send(host, outbox.Percepts, nowMs);
         _outboxes.Clear();
     }
-
-    /// <summary>Takes a mind back. If a thought was under way, the server runs it at once.</summary>
-    public static void Release(Agent agent, long nowMs)
-    {
-        var lease = agent.Lease;
-        lease.Host?.ReturnLease();
-        if (lease.Pending is not null)
-            agent.ThinkAtMs = nowMs;
-        (lease.Host, lease.Pending, lease.RenewMs) = (null, null, nowMs + QuarantineMs);
-        agent.ForgetReads();
-    }
-
-    public void Stop() => _pool?.RemoveWorld(_number);
 
     /// <summary>Whether a decision is within the bounds that an honest host keeps.</summary>
     private static bool IsWellFormed(Decision decision, Percept percept, NpcKind kind, int inputBytes)
@@ -213,7 +178,6 @@ internal sealed class Leases
             && plan.WaitMs <= nowMs
             && decision.Route is { Gait: >= Gait.Stand and < Gait.Blocked, Within: >= 0 }
             && (decision.Input.IsEmpty || decision.Input.Length == inputBytes)
-            && decision.Steps.Length <= Navigator.StepsMax
             && decision.Calls.Length <= Mind.CallsMax
             && decision.Notes.Length <= Mind.NotesMax;
     }
@@ -221,17 +185,17 @@ internal sealed class Leases
     private void Accept(HostLink host, Decision decision, long nowMs)
     {
         if (
-            _world.Find(decision.Npc.ToPeer()) is not { Lease: { Pending: { } percept } lease } agent
+            world.Population.Find(decision.Npc.ToPeer()) is not { Lease: { Pending: { } percept } lease } agent
             || lease.Host != host
             || percept.Token != decision.Token
             || !host.IsUsable(nowMs)
         )
         {
-            _world.Counters.Fenced++;
+            world.Counters.Fenced++;
             return;
         }
 
-        if (!decision.IsIncomplete && !IsWellFormed(decision, percept, agent.Kind, _world.Motion.InputSizeBytes))
+        if (!decision.IsIncomplete && !IsWellFormed(decision, percept, agent.Kind, world.Motion.InputSizeBytes))
         {
             Dismiss(host, "it sent a decision that is out of bounds");
             return;
@@ -243,44 +207,38 @@ internal sealed class Leases
         if (!host.IsTrusted && !decision.IsIncomplete && (nowMs >= lease.AuditAtMs || hasFailed))
         {
             lease.AuditAtMs = NextAudit(nowMs);
-            _world.Counters.Audits++;
-            var honest = Auditor.Decide(percept, lease.Knowledge!);
-            if (honest is not null && !honest.ToArray().AsSpan().SequenceEqual(decision.ToArray()))
+            world.Counters.Audits++;
+            var honest = Auditor.Decide(percept);
+            if (!honest.IsIncomplete && !honest.ToArray().AsSpan().SequenceEqual(decision.ToArray()))
             {
                 Dismiss(host, $"its decision for an NPC of the kind {agent.Kind.Name} differs from the server's");
                 return;
             }
 
-            decision = honest ?? MindHost.Incomplete(percept);
+            decision = honest;
         }
 
         lease.Pending = null;
         if (decision.IsIncomplete)
         {
-            lease.Knowledge = null;
-            _world.Think(agent, nowMs);
+            world.Think(agent, nowMs);
             return;
         }
 
-        _world.Counters.HostThoughts++;
+        world.Counters.HostThoughts++;
         agent.Events.RemoveRange(0, percept.Events.Length);
-        _world.Apply(agent, decision, nowMs);
-        if (decision.HasPath && agent.Walker.NeedsPath)
-        {
-            agent.Walker.Follow(decision.Steps, _world.Motion.Position(percept.State.Span));
-            _world.Counters.HostPaths++;
-        }
+        world.Apply(agent, decision, nowMs);
     }
 
     private string LateText(HostLink host) =>
-        $"The {host.Name} has not answered in {_module.HostTimeoutMs} ms (HostTimeoutMs). It gets no NPCs for "
-        + $"{HostLink.RestMs / 1_000} seconds.";
+        $"The {host.Name} has not answered in {module.HostTimeoutMs} ms (HostTimeoutMs). It gets no NPCs for "
+        + $"{HostLink.BackoffMs / 1_000} seconds.";
 
     private void Dismiss(HostLink host, string reason)
     {
-        _world.Counters.Dismissed++;
-        _world.Fail("a host", new InvalidOperationException($"The {host.Name} hosts no more NPCs: {reason}."));
-        host.Close(reason);
+        world.Counters.Dismissed++;
+        server.LogFailure("a host", new InvalidOperationException($"The {host.Name} hosts no more NPCs: {reason}."));
+        host.Close();
     }
 
     private void Ban(PeerId player)
@@ -291,38 +249,32 @@ internal sealed class Leases
             _banned.RemoveAt(0);
     }
 
-    private long NextAudit(long nowMs) => nowMs + _secret.Next(2 * _module.AuditEveryMs);
+    private long NextAudit(long nowMs) => nowMs + (long)(server.NextRandom() % (ulong)(2 * module.AuditEveryMs));
 
-    private bool TryLease(Agent agent, long nowMs)
+    private void TryLease(Agent agent, long nowMs)
     {
-        var (hosts, best) = (agent.Kind.Hosts, (HostLink?)null);
-        if (hosts == NpcHosts.Server)
-            return false;
-        foreach (var machine in _pool?.Hosts ?? [])
-            Consider(machine);
-        foreach (var player in _players.Values)
-            Consider(player);
-
-        best?.TakeLease();
-        (agent.Lease.Host, agent.Lease.AuditAtMs) = (best, best is null ? 0 : NextAudit(nowMs));
-        return best is not null;
-
-        void Consider(HostLink host)
-        {
-            if ((host.IsTrusted || hosts == NpcHosts.Anyone) && host.Free > (best?.Free ?? 0) && host.IsUsable(nowMs))
-                best = host;
-        }
+        var allowed = agent.Kind.Hosts;
+        if (allowed == NpcHosts.Server || nowMs - agent.Lease.EndedMs < QuarantineMs)
+            return;
+        var usable = Hosts.Where(host => (host.IsTrusted || allowed == NpcHosts.Anyone) && host.IsUsable(nowMs));
+        if (usable.MaxBy(host => host.Free) is not { Free: > 0 } best)
+            return;
+        best.AddLeases(1);
+        (agent.Lease.Host, agent.Lease.AuditAtMs) = (best, NextAudit(nowMs));
     }
 
-    private void Send(HostLink host, List<Percept> percepts, long nowMs) =>
+    private void Send(HostLink host, List<Percept> percepts, long nowMs)
+    {
+        var seed = server.Transactor.Definition.Options.Seed;
         host.Send(
             new Percepts
             {
-                World = _number,
-                Seed = _host.Transactor.Definition.Options.Seed,
+                Seed = seed,
                 Signature = Auditor.Signature,
                 Items = [.. percepts],
-            },
+            }.ToArray(),
+            _inbox,
             nowMs
         );
+    }
 }

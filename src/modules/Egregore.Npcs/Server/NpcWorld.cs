@@ -19,8 +19,6 @@ internal sealed class NpcCounters
 
     public long ServerPaths { get; set; }
 
-    public long HostPaths { get; set; }
-
     /// <summary>Paths that were found as tasks.</summary>
     public long HelperPaths { get; set; }
 
@@ -36,20 +34,24 @@ internal sealed class NpcCounters
 }
 
 /// <summary>The NPCs of one world on the server: their thoughts, their calls and their steps.</summary>
-internal sealed partial class NpcWorld : WorldModule
+internal sealed class NpcWorld : WorldModule
 {
     private const int ProblemMs = 10_000;
     private const int MinuteMs = 60_000;
 
+    // The squares that pathfinding may visit in one tick, after which other NPCs wait. It takes about 5 ms.
+    private const int PathSquaresPerTick = 50_000;
+
     private readonly NpcsModule _module;
     private readonly IWorldHost _host;
-    private readonly INpcWorld _bodies;
     private readonly Leases _leases;
     private readonly Navigator _navigator;
+    private readonly IPathHelpers? _helpers;
     private readonly HelperPaths? _helperPaths;
-    private readonly Queue<Agent> _lost = new();
+    private readonly HashSet<PeerId> _changedOffers;
+    private readonly Queue<Agent> _awaitingPaths = new();
     private readonly Dictionary<(NpcKind Kind, string Reducer), int> _allowed = [];
-    private readonly HashSet<(NpcKind Kind, string Event)> _heard = [];
+    private readonly HashSet<(NpcKind Kind, string Event)> _handledEvents = [];
 
     /// <exception cref="InvalidOperationException">The game has zones, or a kind names what the game lacks.</exception>
     public NpcWorld(NpcsModule module, IWorldHost host)
@@ -57,27 +59,30 @@ internal sealed partial class NpcWorld : WorldModule
         var (db, game) = (host.Transactor.Db, host.Transactor.Definition);
         if (game.ZoneCells > 0)
             throw new InvalidOperationException("NpcsModule does not work in a game with zones: set ZoneCells to 0.");
-        (_module, _host, _bodies, Motion) = (module, host, (INpcWorld)host, (IMotion)game.Motion!);
+        (_module, _host, Motion) = (module, host, (IMotion)game.Motion!);
         foreach (var kind in module.Kinds)
             Resolve(kind, game);
         Mind = new Mind(db);
         _navigator = new Navigator(Motion, db);
         if (module.Kinds.Any(kind => kind.HelpersFindPaths))
         {
-            var helpers =
-                host.Services.GetService(typeof(IPathHelpers)) as IPathHelpers
+            _helpers = (host.Services.GetService(typeof(IPathService)) as IPathService)?.Open(host)
                 ?? throw new InvalidOperationException(
                     "A kind of NPC sets HelpersFindPaths: reference the package Egregore.Helpers."
                 );
-            _helperPaths = new HelperPaths(helpers, _navigator, Counters);
+            _helperPaths = new HelperPaths(_helpers, _navigator, Counters);
         }
 
-        (_records, _memories) = (db.Table<NpcRecord, PeerId>(), db.Table<NpcMemory, string>());
-        _volunteers = db.Table<NpcVolunteer, PeerId>();
+        Population = new Population(this, module, host);
         _leases = new Leases(this, module, host);
-        WatchRows();
-        if (_heard.Count > 0)
-            host.Transactor.Replicator.EventsSent += Hear;
+        _changedOffers = [.. db.Rows<NpcVolunteer>().Select(offer => offer.Player)];
+        db.RowChanged += (_, before, after) =>
+        {
+            if ((after ?? before) is NpcVolunteer offer)
+                _changedOffers.Add(offer.Player);
+        };
+        if (_handledEvents.Count > 0)
+            host.Transactor.Replicator.EventsSent += QueueEvents;
     }
 
     public IMotion Motion { get; }
@@ -88,21 +93,29 @@ internal sealed partial class NpcWorld : WorldModule
 
     public StepThrottle RuleThrottle { get; } = new();
 
-    public List<object> ScratchRows { get; } = [];
+    public Population Population { get; }
 
-    public List<(PeerId Id, Position At, bool IsNpc)> ScratchSeen { get; } = [];
+    public override bool IsIdle => Population.IsEmpty;
 
-    public override bool IsIdle => _agents.Count == 0 && _records.Touched!.Count == 0;
+    public override void Poll(long nowMs)
+    {
+        Population.FollowRows(nowMs);
+        foreach (var player in _changedOffers)
+            _leases.SetOffer(player, _host.Transactor.Db.Table<NpcVolunteer, PeerId>().Find(player)?.Capacity ?? 0);
+        _changedOffers.Clear();
+        if (_host.IsStopping)
+            Population.StoreStates(nowMs);
+    }
 
     public override void Tick(long nowMs)
     {
-        FollowRows(nowMs);
+        Poll(nowMs);
         _leases.Collect(nowMs);
-        _helperPaths?.Collect();
-        foreach (var agent in _agents.Values)
+        _helpers?.Poll();
+        foreach (var agent in Population.Agents)
         {
             if (agent.Body.IsKicked)
-                _changed.Add(agent.Id);
+                Population.Recheck(agent.Id);
             else if (!_leases.IsWaiting(agent, nowMs) && nowMs >= agent.ThinkAtMs && nowMs >= agent.PausedUntilMs)
                 BeginThought(agent, nowMs);
             else if (agent.Reported.Host is not null && agent.Lease.Host is null)
@@ -110,13 +123,13 @@ internal sealed partial class NpcWorld : WorldModule
             if (!agent.Walker.NeedsPath || agent.WaitsForPath)
                 continue;
             agent.WaitsForPath = true;
-            _lost.Enqueue(agent);
+            _awaitingPaths.Enqueue(agent);
         }
 
         _leases.Flush(nowMs);
         FindPaths(nowMs);
         _helperPaths?.Flush(nowMs);
-        StoreStates(isAll: nowMs - _storedMs >= _module.StoreEveryMs, nowMs);
+        Population.StoreStates(nowMs);
     }
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
@@ -127,20 +140,18 @@ internal sealed partial class NpcWorld : WorldModule
     public override object Report(long nowMs) =>
         new
         {
-            Npcs = _agents.Count,
-            Hosts = _leases.HostCount,
-            Hosted = _agents.Values.Count(agent => agent.Lease.Host is not null),
+            Npcs = Population.Agents.Count,
+            Hosts = _leases.Hosts.Count(),
+            Hosted = Population.Agents.Count(agent => agent.Lease.Host is not null),
             Counters,
         };
 
     public override void Stop()
     {
-        foreach (var agent in _agents.Values)
-            Leases.Release(agent, 0);
-        _leases.Stop();
+        foreach (var agent in Population.Agents)
+            agent.EndLease(0);
+        _helpers?.Dispose();
     }
-
-    public void Fail(string what, Exception exception) => _bodies.Fail(what, exception);
 
     /// <summary>Runs a thought on the server.</summary>
     public void Think(Agent agent, long nowMs)
@@ -168,8 +179,6 @@ internal sealed partial class NpcWorld : WorldModule
     {
         var (calls, refusal) = (0, (string?)null);
         agent.DecidedMs = nowMs;
-        if (decision.HasLooked)
-            agent.LookedMs = nowMs;
         while (calls < decision.Calls.Length && (refusal = Call(agent, decision.Calls[calls], nowMs)) is null)
             calls++;
         foreach (var note in decision.Notes)
@@ -211,7 +220,7 @@ internal sealed partial class NpcWorld : WorldModule
                 ?? throw new InvalidOperationException(
                     $"The kind of NPC {kind.Name} handles {rule.Type.Name}, which is not an [Event] of the game."
                 );
-            _heard.Add((kind, known.Name));
+            _handledEvents.Add((kind, known.Name));
         }
 
         static string Plain(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
@@ -230,7 +239,7 @@ internal sealed partial class NpcWorld : WorldModule
         // A visibility method has failed, and is about to fail in the thought.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            Leases.Release(agent, nowMs);
+            agent.EndLease(nowMs);
         }
 
         Think(agent, nowMs);
@@ -263,8 +272,8 @@ internal sealed partial class NpcWorld : WorldModule
 
     private void FindPaths(long nowMs)
     {
-        var limit = _navigator.Work + _module.PathSquaresPerTick;
-        while (_navigator.Work < limit && _lost.TryDequeue(out var agent))
+        var limit = _navigator.Work + PathSquaresPerTick;
+        while (_navigator.Work < limit && _awaitingPaths.TryDequeue(out var agent))
         {
             agent.WaitsForPath = false;
             if (agent.IsRemoved || !agent.Walker.NeedsPath)
@@ -283,7 +292,7 @@ internal sealed partial class NpcWorld : WorldModule
         }
     }
 
-    private void Hear(List<EmittedEvent> events)
+    private void QueueEvents(IReadOnlyList<EmittedEvent> events)
     {
         foreach (var emitted in events)
         {
@@ -291,9 +300,9 @@ internal sealed partial class NpcWorld : WorldModule
             var (name, blob) = (message.Name, new Blob { Bytes = emitted.Message });
             foreach (var kind in _module.Kinds)
             {
-                if (!_heard.Contains((kind, name)))
+                if (!_handledEvents.Contains((kind, name)))
                     continue;
-                foreach (var agent in _agents.Values)
+                foreach (var agent in Population.Agents)
                 {
                     if (
                         agent.Kind == kind
@@ -308,9 +317,9 @@ internal sealed partial class NpcWorld : WorldModule
         }
     }
 
-    private void OnException(Agent agent, PlanState plan, Exception exception, long nowMs)
+    public void OnException(Agent agent, PlanState plan, Exception exception, long nowMs)
     {
-        Fail($"the mind of the kind {agent.Kind.Name}", exception);
+        _host.LogFailure($"the mind of the kind {agent.Kind.Name}", exception);
         GiveUp(agent, plan, exception.Message, nowMs);
     }
 
@@ -338,22 +347,5 @@ internal sealed partial class NpcWorld : WorldModule
         var goal = plan.Goal == 0 ? "" : kind.Goals[(int)plan.Goal - 1].Name;
         var call = Calls.ReportNpc(agent.Id, goal, names.DrainToImmutable(), status.Host?.Name ?? "server", problem);
         _host.Transactor.Run(call, default, nowMs);
-    }
-
-    /// <summary>Keeps an exception of the game's motion from stopping the world.</summary>
-    private sealed class Driver(NpcWorld world, Agent agent) : INpcDriver
-    {
-        public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
-        {
-            try
-            {
-                agent.Walker.Steer(state, input, nowMs);
-            }
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                input.Clear();
-                world.OnException(agent, agent.Plan, e, nowMs);
-            }
-        }
     }
 }

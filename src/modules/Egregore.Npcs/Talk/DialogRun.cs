@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using Egregore.Language;
+using Egregore.Modules;
 using static Egregore.Npcs.DialogsModule;
 
 namespace Egregore.Npcs;
@@ -62,7 +63,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
     }
 
     [YarnFunction]
-    internal static string Player(ReducerContext ctx) => StoredNames.NameOf(ctx.Db, ctx.Sender);
+    internal static string Player(ReducerContext ctx) => BotRules.NameOf(ctx.Db, ctx.Sender);
 
     [YarnFunction]
     internal static string Npc(ReducerContext ctx) => ctx.FindNpc(ctx.TalkingTo())!.Name;
@@ -80,7 +81,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
             .Where(deed => deed.About != ctx.Sender && Deeds.IsNews(deed))
             .MaxBy(deed => deed.AtMs)
             is { } newest
-            ? $"{StoredNames.NameOf(ctx.Db, newest.About)} {Deeds.Describe(ctx.Db, newest)}"
+            ? $"{BotRules.NameOf(ctx.Db, newest.About)} {Deeds.Describe(ctx.Db, newest)}"
             : "";
 
     [YarnFunction]

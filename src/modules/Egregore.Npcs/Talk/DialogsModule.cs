@@ -138,7 +138,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     [ServerOnly]
     public override WorldModule CreateWorld(IWorldHost world)
     {
-        var npcs = game.ActiveModules.OfType<NpcsModule>().FirstOrDefault()
+        var npcs = world.Transactor.Definition.Modules.OfType<NpcsModule>().FirstOrDefault()
             ?? throw new ArgumentException("DialogsModule needs NPCs: add an NpcsModule to the game's Modules.");
         try
         {

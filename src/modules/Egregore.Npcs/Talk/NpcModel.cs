@@ -9,6 +9,9 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
 {
     private const int HourMs = 3_600_000;
 
+    // The most requests that wait for the model at once.
+    private const int RunningMax = 8;
+
     private static readonly ConditionalWeakTable<IServiceProvider, NpcModel> OfServers = [];
 
     private readonly Lock _lock = new();
@@ -84,7 +87,7 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
             }
             var own = _requestsByPlayer.GetValueOrDefault(player);
             if (
-                _running >= options.RunningMax
+                _running >= RunningMax
                 || _requests >= options.RequestsPerHourMax
                 || own >= options.PlayerRequestsPerHourMax
             )

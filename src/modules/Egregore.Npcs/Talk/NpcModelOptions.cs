@@ -26,10 +26,6 @@ public sealed record NpcModelOptions
     [Range(0, 1_000_000)]
     public int PlayerRequestsPerHourMax { get; init; } = 60;
 
-    /// <summary>The most requests that wait for the model at once.</summary>
-    [Range(1, 1_000)]
-    public int RunningMax { get; init; } = 8;
-
     /// <summary>The most tokens in an answer. A model that reasons before it answers needs more.</summary>
     [Range(16, 16_384)]
     public int OutputTokensMax { get; init; } = 200;

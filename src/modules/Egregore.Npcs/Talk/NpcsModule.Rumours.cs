@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore.Npcs;
 
 /// <content>Rumours. They spread in a loop on the server, so no host can invent or withhold one.</content>
@@ -22,8 +20,6 @@ public sealed partial class NpcsModule
     /// <summary>An NPC that has news, and when it learned the latest.</summary>
     [Table(Private = true)]
     internal partial record NpcGossip([Key] PeerId Npc, long AtMs);
-
-    internal static string NameOf(Database db, PeerId player) => StoredNames.NameOf(db, player);
 
     [Reducer(EveryMs = RumourIntervalMs)]
     private void SpreadRumours(ReducerContext ctx)

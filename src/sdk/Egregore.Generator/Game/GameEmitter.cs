@@ -198,12 +198,12 @@ internal static partial class GameEmitter
                     + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
-            if (table.Body.Length > 0)
+            if (table.Managed is var (field, manager))
             {
-                var onContact = table.OnContact.Length > 0 ? $"(ctx, r, c) => @{table.OnContact}(ctx, r, c)" : "null";
+                var handler = table.Handler.Length > 0 ? $"(ctx, r, c) => @{table.Handler}(ctx, r, c)" : "null";
                 code.Line(
-                    $"{GameReader.BodyTables}.Add(_tableOf{table.Property}, static row => row.{table.Body}, "
-                        + $"static (row, body) => row with {{ {table.Body} = body }}, {onContact});"
+                    $"{manager}.Add(_tableOf{table.Property}, static row => row.{field}, "
+                        + $"static (row, value) => row with {{ {field} = value }}, {handler});"
                 );
             }
         }

@@ -78,9 +78,9 @@ internal enum GameErrorKind
     Ranked = 74,
 
     /// <summary>
-    /// EGGAME086: a table that cannot hold rigid bodies, or a method that cannot take their contacts.
+    /// EGGAME086: a table that cannot have its managed field, or a handler with the wrong form.
     /// </summary>
-    Body = 86,
+    ManagedField = 86,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

@@ -117,11 +117,11 @@ internal sealed record TableModel(
     /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
     public string Smoothing { get; init; } = "";
 
-    /// <summary>The name of its field of type <c>RigidBody</c>; empty if it has none.</summary>
-    public string Body { get; init; } = "";
+    /// <summary>Its managed field, and the class that manages it; null if it has none.</summary>
+    public (string Field, string Manager)? Managed { get; init; }
 
-    /// <summary>The name of its contact method; empty if it has none.</summary>
-    public string OnContact { get; init; } = "";
+    /// <summary>The name of that field's handler; empty if it has none.</summary>
+    public string Handler { get; init; } = "";
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>

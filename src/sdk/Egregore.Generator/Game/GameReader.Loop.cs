@@ -58,14 +58,15 @@ internal sealed partial class GameReader
     {
         List<(string Name, string Blend)> smooth = [];
         List<string> paths = [];
-        foreach (var field in fields.Where(field => Find(field, "Smooth") is not null || IsBody(field)))
+        foreach (
+            var field in fields.Where(field => Find(field, "Smooth") is not null || Managed(field.Type) is not null)
+        )
         {
-            if (IsBody(field))
+            if (Managed(field.Type) is { } managed)
             {
-                // Only the pose: a change of velocity between two frames must not hold the drawn body back.
-                var name = field.Name;
-                smooth.Add((name, $"{BodyTables}.Blend(a.{name}, b.{name}, t, row.{name})"));
-                paths.AddRange([$"{name}.At", $"{name}.Rotation"]);
+                var (name, manager) = (field.Name, GameTypes.CSharp(TypeIn(managed, 0)));
+                smooth.Add((name, $"{manager}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                paths.AddRange(managed.ConstructorArguments[1].Values.Select(part => $"{name}.{part.Value}"));
                 continue;
             }
             if (Find(field, "Key") is null && Blend(field.Type, field.Name) is { } blend)

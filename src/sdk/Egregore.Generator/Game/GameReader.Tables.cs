@@ -83,7 +83,7 @@ internal sealed partial class GameReader
                 EarlierNames = EarlierNamesOf(record),
                 HasAutoKey = key is not null && IsAuto(key),
                 Smoothing = SmoothingOf(fields),
-                Body = BodyOf(record, fields, scope),
+                Managed = ManagedFieldOf(record, fields, scope),
             }
         );
     }

@@ -159,7 +159,7 @@ internal sealed partial class GameReader
             }
         }
         ReadVisibilityMethods();
-        ReadContactMethods();
+        ReadRowHandlers();
         ReadMigrations();
         var room = ReadRoom();
         var schema = new GameSchemaText();

@@ -41,11 +41,10 @@ internal static class Nondeterminism
             + "table, or make it readonly and never change it. For a cache, write #pragma warning disable EGGAME105"
     );
 
-    public static readonly DiagnosticDescriptor Mind = Describe(
+    public static readonly DiagnosticDescriptor Context = Describe(
         "EGGAME106",
-        "An NPC's mind depends on more than it perceives",
-        "{0} uses {1}, but all NPCs of a kind share its code, and each thought may run on another machine: "
-            + "use npc.TimeMs, npc.Random and npc.Remember, or call a reducer"
+        "A module's rule depends on more than its arguments",
+        "{0} uses {1}, but {2}"
     );
 
     public static readonly DiagnosticDescriptor Host = Describe(
@@ -68,7 +67,7 @@ internal static class Nondeterminism
         InputOutput,
         Threads,
         State,
-        Mind,
+        Context,
         Host,
         Unlisted,
     ];
@@ -153,16 +152,16 @@ internal static class Nondeterminism
     public static bool IsMotion(INamedTypeSymbol type) =>
         type.AllInterfaces.Any(contract => contract.ToDisplayString() == "Egregore.IMotion");
 
-    /// <summary>Whether a method or a lambda runs in an NPC's thought.</summary>
-    public static bool IsThought(ISymbol member) =>
-        member is IMethodSymbol method && method.Parameters.Any(parameter => IsNpcType(parameter.Type, "Mind"));
+    /// <summary>The <c>[DeterministicContext]</c> of a method's or a lambda's parameter, or null.</summary>
+    public static (string Subject, string Advice)? ContextOf(ISymbol member) =>
+        (member as IMethodSymbol)
+            ?.Parameters.Select(parameter => GameReader.Find(parameter.Type, "Modules.DeterministicContext"))
+            .FirstOrDefault(attribute => attribute is not null)
+            is { ConstructorArguments: { Length: 2 } texts }
+            ? ((string)texts[0].Value!, (string)texts[1].Value!)
+            : null;
 
-    /// <summary>Whether a method or a lambda validates an asset, which all hosts must do alike.</summary>
-    public static bool IsValidator(ISymbol member) =>
-        member is IMethodSymbol method
-        && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.Content.ContentCheck");
-
-    /// <summary>The variable of a kind's constructor that one of its lambdas assigns, or null.</summary>
+    /// <summary>The variable of a stateless class's constructor that one of its lambdas assigns, or null.</summary>
     public static ISymbol? FindCapturedWrite(IOperation operation, ISymbol owner)
     {
         var variable = (operation as ILocalReferenceOperation)?.Local
@@ -170,17 +169,15 @@ internal static class Nondeterminism
         return
             variable?.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor
             && !SymbolEqualityComparer.Default.Equals(constructor, owner)
-            && IsNpcKind(constructor.ContainingType)
+            && IsStateless(constructor.ContainingType)
             && IsWritten(operation)
             ? variable
             : null;
     }
 
-    private static bool IsNpcKind(INamedTypeSymbol type) =>
-        type.BaseType is { } parent && (IsNpcType(parent, "NpcKind") || IsNpcKind(parent));
-
-    private static bool IsNpcType(ITypeSymbol type, string name) =>
-        type.Name == name && type.ContainingAssembly?.Name == "Egregore.Npcs";
+    private static bool IsStateless(INamedTypeSymbol type) =>
+        type.BaseType is { } parent
+        && (GameReader.Find(parent, "Modules.Stateless") is not null || IsStateless(parent));
 
     /// <summary>Other hash codes can depend on the process. A game's own method is analyzed like others.</summary>
     private static bool IsStableHash(ISymbol method, bool isOwn) =>
@@ -201,7 +198,7 @@ internal static class Nondeterminism
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type) || IsNpcKind(type))
+        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type) || IsStateless(type))
         && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>

@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Modules;
 
@@ -25,6 +26,9 @@ public interface IClientHost
 
     /// <summary>The server's latest snapshot of reputations, or null if none has arrived.</summary>
     TrustSnapshot? Trust => null;
+
+    /// <summary>The game's tables, reducers and motion; null on a client without a game.</summary>
+    WorldDefinition? Definition => null;
 
     /// <summary>Whether this client can run kernels. Browsers can.</summary>
     bool RunsKernels => false;

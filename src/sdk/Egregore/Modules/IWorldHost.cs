@@ -19,6 +19,9 @@ public interface IWorldHost
     /// <summary>The players who are connected now.</summary>
     IEnumerable<PeerId> Players { get; }
 
+    /// <summary>Whether the world is about to stop, so that this is the last chance to store something.</summary>
+    bool IsStopping { get; }
+
     /// <summary>Whether the world sheds load. A module should refuse optional work meanwhile.</summary>
     bool IsOverloaded { get; }
 
@@ -40,6 +43,19 @@ public interface IWorldHost
 
     /// <summary>A player's last validated motion state; empty if there is none.</summary>
     ReadOnlySpan<byte> MotionState(PeerId player);
+
+    /// <summary>
+    /// Puts a bot into the world: in a motion state, or if that is empty at a position, or else where the motion spawns
+    /// players. It is neither stored nor announced to the game; see <see cref="BotRules"/>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The world has <see cref="Module.BotsMax"/> bots.</exception>
+    IBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state);
+
+    /// <summary>A random number that no client can predict. In a <c>TestWorld</c>, it follows from the seed.</summary>
+    ulong NextRandom();
+
+    /// <summary>Logs an exception that the module has caught in an activity, at a limited rate.</summary>
+    void LogFailure(string activity, Exception exception);
 
     /// <summary>Asks for a call of <see cref="WorldModule.Poll"/> soon. Any thread.</summary>
     void Wake();

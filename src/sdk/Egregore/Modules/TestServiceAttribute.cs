@@ -15,7 +15,4 @@ public sealed class TestServiceAttribute(string typeName) : Attribute
 {
     /// <summary>The assembly-qualified name of the class.</summary>
     public string TypeName => typeName;
-
-    /// <summary>Whether the service is null in a test that lacks the class. Default false: it throws.</summary>
-    public bool IsOptional { get; init; }
 }

@@ -1,6 +1,6 @@
 using System.Numerics;
 using Egregore.Kernels.Physics;
-using Egregore.Physics;
+using Egregore.Physics.Server;
 
 namespace Egregore.Bench.Physics;
 
@@ -13,7 +13,7 @@ internal sealed class IslandScene
     private const int Side = 10;
     private const short Floor = 48;
 
-    private static readonly CascadeOptions Options = new();
+    private static readonly CascadeTuning Tuning = new();
 
     private readonly PhysicsBody[] _bodies;
 
@@ -42,7 +42,7 @@ internal sealed class IslandScene
     }
 
     /// <summary>Steps of the solver in a frame.</summary>
-    public static int Steps => Options.StepsPerFrame;
+    public static int Steps => Tuning.StepsPerFrame;
 
     /// <summary>The next frame, as the kernel takes it.</summary>
     public byte[] Task()
@@ -51,9 +51,9 @@ internal sealed class IslandScene
         var task = new byte[PhysicsTask.SizeOf(boxes.Length, _bodies.Length, 0, 0)];
         var settings = new PhysicsSettings
         {
-            Steps = Options.StepsPerFrame,
-            StepSeconds = Options.FrameMs / 1_000f / Options.StepsPerFrame,
-            Gravity = new Vector3(0, -Options.Gravity, 0),
+            Steps = Tuning.StepsPerFrame,
+            StepSeconds = Tuning.FrameMs / 1_000f / Tuning.StepsPerFrame,
+            Gravity = new Vector3(0, -Tuning.Gravity, 0),
             StaticFriction = 0.8f,
             PairsMax = 0,
         };
@@ -74,8 +74,8 @@ internal sealed class IslandScene
             {
                 Position = body.Position,
                 Rotation = Quaternion.Normalize(body.Rotation),
-                LinearVelocity = body.LinearVelocity * Options.Damping,
-                AngularVelocity = body.AngularVelocity * Options.SpinDamping,
+                LinearVelocity = body.LinearVelocity * Tuning.Damping,
+                AngularVelocity = body.AngularVelocity * Tuning.SpinDamping,
             };
         }
     }

@@ -3,7 +3,7 @@ import { formatCount, labelledValues } from '../../dashboard/model';
 import { showValues, table, text } from '../../dashboard/table';
 import markup from './panel.html?raw';
 
-/** The answer of src/modules/Egregore.Npcs.Server/Talk/MindsApi.cs. */
+/** The `MindsReport` of Egregore.Npcs. */
 interface Minds {
   count: number;
   npcs: MindInfo[];

@@ -5,7 +5,7 @@ import { PhotoEnd, PhotoRequest, PhotoState, PhotoTile } from './photos_generate
 
 export { Scenery } from './scenery';
 
-/** A unit of the game has so many of the wire. */
+/** The length of one of the game's units on the wire. */
 const UNITS = 4096;
 
 /** The first byte of a message from the server names the FlatBuffer that follows. */

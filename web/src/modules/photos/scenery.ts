@@ -3,7 +3,7 @@ import type * as api from './public/modules/photos';
 import type { Panorama, PanoramaView, PhotoChannel, SceneryChunk } from './public/modules/photos';
 import { SceneryKind, SceneryPart, SceneryRequest } from './photos_generated';
 
-/** A unit of the game has so many of the wire. */
+/** The length of one of the game's units on the wire. */
 const UNITS = 4096;
 const LAYER_BLOCKS = 16 * 16;
 /** The server answers sooner, unless the connection was lost. */

@@ -1,8 +1,8 @@
 // The types of `/modules/photos.js`, which the server of a game with the photos module serves.
 
-/** What is to be in a picture. */
+/** The camera and the size of a photo. */
 export interface PhotoView {
-  /** The eye, in the game's units. */
+  /** The camera, in the game's units. */
   x: number;
   y: number;
   z: number;
@@ -10,7 +10,7 @@ export interface PhotoView {
   yaw: number;
   /** Radians, upwards. */
   pitch: number;
-  /** Tangent of half the angle that the picture is high. */
+  /** The tangent of half the vertical field of view. */
   halfHeight: number;
   /** Pixels. */
   width: number;
@@ -25,7 +25,7 @@ export interface PhotoListener {
   onProgress(progress: PhotoProgress): void;
 }
 
-/** A part of a picture. */
+/** A tile of a photo. */
 export interface PhotoPart {
   readonly left: number;
   readonly top: number;
@@ -35,7 +35,7 @@ export interface PhotoPart {
   readonly pixels: Uint8Array;
 }
 
-/** How far a picture is. */
+/** A photo's progress. */
 export interface PhotoProgress {
   /** `None` while it is under way. */
   readonly end: 'None' | 'Whole' | 'Cancelled' | 'Refused' | 'Unfinished';

@@ -10,7 +10,7 @@ namespace Egregore.Authority.Movement;
 /// does not keep a room awake.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody, IInputSource
+internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, IInputSource
 {
     public ReadOnlySpan<byte> State => session.LastState;
 
@@ -20,7 +20,7 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody,
 
     public bool IsWalking { get; set; }
 
-    public INpcDriver? Driver { get; set; }
+    public IBotDriver? Driver { get; set; }
 
     public bool TryRead(long tick, ReadOnlySpan<byte> state, Span<byte> input)
     {
@@ -28,13 +28,21 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody,
         return Driver is not null;
     }
 
-    public void Look(int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen) =>
-        world.Crowd!.Look(session, units, countMax, seen);
+    public void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen) =>
+        world.Crowd!.FindNearby(session, units, countMax, seen);
 
     public CallOutcome Call(ReducerCall call) =>
         world.Room.ClosedBecause is { } reason
             ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
             : world.Transactor.Calls.RunAsPlayer(call, session.Peer, world.NowMs);
 
-    public void Remove() => world.Crowd!.RemoveNpc(session);
+    public void Rejoin() =>
+        world.Transactor.Rebuild(
+            "OnJoin",
+            new ReducerCall(WorldBuilder.ConnectName, default),
+            session.Peer,
+            world.NowMs
+        );
+
+    public void Remove() => world.Crowd!.RemoveBot(session);
 }

@@ -1,10 +1,10 @@
 using System.Numerics;
 using Egregore.Physics.Journal;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>What the server knows of a body beyond its row.</summary>
-internal sealed class BodyRecord(ulong id, TrackedBody tracked)
+internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
 {
     private const int Shift = 4;
     private const float SpinMax = 200;
@@ -71,10 +71,10 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked)
         static int Round(int units) => (units + (1 << (Shift - 1))) >> Shift;
     }
 
-    public bool IsLocalAs(object row) => tracked.Table.Database.IsLocal?.Invoke(tracked.Table, row) ?? true;
+    public bool IsLocalAs(object row) => tracked.Kind.IsLocal(db, row);
 
-    /// <summary>The body as the cascade takes it: within the speed limit, and in 2D within the plane.</summary>
-    public BodyState State(CascadeOptions options)
+    /// <summary>The body as the cascade needs it: within the speed limit, and in 2D within the plane.</summary>
+    public BodyState State(CascadeTuning tuning)
     {
         var body = tracked.Body;
         var (x, y, z, w) = body.Rotation;
@@ -87,9 +87,9 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked)
             Awake = !body.IsAsleep,
             X = body.At.RawX << Shift,
             Y = body.At.RawY << Shift,
-            Z = options.IsFlat ? 0 : body.At.RawZ << Shift,
+            Z = tuning.IsFlat ? 0 : body.At.RawZ << Shift,
             Rotation = Quaternion.Normalize(
-                !options.IsFlat ? new(x, y, z, w)
+                !tuning.IsFlat ? new(x, y, z, w)
                 : (z * z) + (w * w) > 0.01f ? new(0, 0, z, w)
                 : Quaternion.Identity
             ),
@@ -97,7 +97,7 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked)
             {
                 BodyShape.Sphere => new(half.X),
                 BodyShape.Capsule => half with { Z = half.X },
-                _ => options.IsFlat ? half with { Z = Math.Min(half.X, half.Y) } : half,
+                _ => tuning.IsFlat ? half with { Z = Math.Min(half.X, half.Y) } : half,
             },
             Friction = body.Friction,
             Bounce = body.Bounce,
@@ -106,18 +106,18 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked)
             IsHidden = tracked.Table.Definition.IsPrivate,
         };
         state = state with { Density = body.Mass / state.Volume };
-        return body.IsAsleep ? state : Moving(state, Vector(body.Velocity), Vector(body.Spin), options);
+        return body.IsAsleep ? state : Moving(state, Vector(body.Velocity), Vector(body.Spin), tuning);
     }
 
     /// <summary>An awake body with a velocity and a spin, within their limits.</summary>
-    public static BodyState Moving(in BodyState state, Vector3 velocity, Vector3 spin, CascadeOptions options) =>
+    public static BodyState Moving(in BodyState state, Vector3 velocity, Vector3 spin, CascadeTuning tuning) =>
         state with
         {
             Awake = true,
-            Velocity = AtMost(options.IsFlat ? velocity with { Z = 0 } : velocity, options.SpeedMax),
-            Spin = AtMost(options.IsFlat ? new(0, 0, spin.Z) : spin, SpinMax),
+            Velocity = AtMost(tuning.IsFlat ? velocity with { Z = 0 } : velocity, tuning.SpeedMax),
+            Spin = AtMost(tuning.IsFlat ? new(0, 0, spin.Z) : spin, SpinMax),
         };
 
-    private static Vector3 AtMost(Vector3 value, float length) =>
+    public static Vector3 AtMost(Vector3 value, float length) =>
         value.Length() > length ? value * (length / value.Length()) : value;
 }

@@ -1,10 +1,10 @@
 using System.Numerics;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>The players who are near bodies: they stop them, and push them.</summary>
-internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls walls, CascadeOptions options)
+internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls walls, CascadeTuning tuning)
 {
     private const int NearUnits = 4;
 
@@ -19,22 +19,23 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
     // Bodies meet a slightly smaller player, so that one who pushes or stands on a body does not press on it.
     private const float Skin = 0.06f;
 
-    private readonly IPhysicalMotion? _motion = transactor.Definition.Motion as IPhysicalMotion;
+    private readonly ICollidingMotion? _motion = transactor.Definition.Motion as ICollidingMotion;
     private readonly List<Player> _near = [];
 
     public bool IsAny => _near.Count > 0;
 
-    /// <summary>Finds the players anew, including those that a body reaches by flying so many units.</summary>
+    /// <summary>Finds the players again, including those within the distance that a body can fly.</summary>
     public void Update(int flightUnits)
     {
         _near.Clear();
         if (_motion is null || index.SolidCount == 0)
             return;
         var units = Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax));
-        foreach (var avatar in transactor.Simulation.Avatars.All)
+        var avatars = transactor.Simulation.Avatars;
+        foreach (var player in avatars.Present)
         {
-            if (avatar.IsPresent && _motion.BoxOf(avatar.State) is var box && index.IsNear(box, units))
-                _near.Add(new Player(avatar.Id, box, _motion.WishOf(avatar.State)));
+            if (_motion.BoxOf(avatars.Find(player)) is var box && index.IsNear(box, units))
+                _near.Add(new Player(player, box, _motion.WishOf(avatars.Find(player))));
         }
 
         _near.Sort(static (a, b) => a.Peer.CompareTo(b.Peer));
@@ -96,12 +97,12 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
     /// <summary>Adds the bodies that may lie on a player's head.</summary>
     public void FindCarried(HashSet<TrackedBody> carried)
     {
-        var up = options.IsFlat ? -PushReach : PushReach;
+        var up = tuning.IsFlat ? -PushReach : PushReach;
         foreach (var player in _near)
         {
             foreach (var body in index.SolidsNear(player.Box, 1))
             {
-                if (new Collider(body.Body).Sweep(player.Box, 1, up) != up)
+                if (body.Sweep(long.MaxValue, player.Box, 1, up) != up)
                     carried.Add(body);
             }
         }
@@ -138,7 +139,7 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
             Y = box.MinY + ((box.MaxY - box.MinY) / 2),
             Z = box.MinZ + ((box.MaxZ - box.MinZ) / 2),
             Rotation = Quaternion.Identity,
-            Half = options.IsFlat ? half with { Z = half.X } : half,
+            Half = tuning.IsFlat ? half with { Z = half.X } : half,
             Density = 1,
         };
     }

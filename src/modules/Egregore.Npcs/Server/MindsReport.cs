@@ -1,26 +1,33 @@
 using System.Collections.Immutable;
-using Egregore.Server;
-using Egregore.Server.Access;
+using Egregore.Modules;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 
-namespace Egregore.Npcs.Server;
+namespace Egregore.Npcs;
 
-/// <summary><c>/api/npcs/minds</c>: what the NPCs of a world want, plan and remember, for operators.</summary>
-internal static class MindsApi
+/// <summary>One NPC, as <see cref="NpcStatus"/> describes it, with its newest eight memories as text.</summary>
+public sealed record MindInfo(
+    string Id,
+    string Name,
+    string Kind,
+    string Goal,
+    ImmutableArray<string> Plan,
+    string Host,
+    string Problem,
+    int MemoryCount,
+    IReadOnlyList<string> Memories
+);
+
+/// <summary>The goals, plans and memories of a world's NPCs, for operators.</summary>
+/// <param name="Count">How many NPCs match.</param>
+/// <param name="Npcs">The first 100 of them by name.</param>
+public sealed record MindsReport(int Count, IReadOnlyList<MindInfo> Npcs)
 {
     private const int NpcsMax = 100;
     private const int MemoriesMax = 8;
 
-    public static void Map(IEndpointRouteBuilder routes) =>
-        routes
-            .MapGet("/api/npcs/minds", (EgregoreWorlds worlds, TimeProvider time, string? room, string? find) =>
-                worlds.ReadAsync(db => Read(db, find ?? "", time.GetUtcNow().ToUnixTimeMilliseconds()), room)
-            )
-            .RequireApiKey(ApiRoles.Auditor);
-
-    /// <summary>The first 100 by name of the NPCs whose name or kind contains a text.</summary>
-    internal static Minds Read(Database db, string find, long nowMs)
+    /// <summary>Reports the NPCs whose name or kind contains a text.</summary>
+    public static MindsReport Read(Database db, string find, long nowMs)
     {
         // A server can have the module although its game does not list it.
         if (db.Find("npc_memories") is null)
@@ -37,7 +44,7 @@ internal static class MindsApi
             var all = memories.Where("npc", npc.Id).Where(one => one.IsAlive(nowMs) && !one.IsNeed()).ToArray();
             string[] newest =
             [
-                .. all.OrderByDescending(one => one.AtMs).Take(MemoriesMax).Select(one => Tell(db, one)),
+                .. all.OrderByDescending(one => one.AtMs).Take(MemoriesMax).Select(one => Describe(db, one)),
             ];
             return new(
                 $"{npc.Id}",
@@ -53,9 +60,9 @@ internal static class MindsApi
         }
     }
 
-    private static string Tell(Database db, NpcMemory memory)
+    private static string Describe(Database db, NpcMemory memory)
     {
-        var about = memory.About.IsNone ? "" : NameOf(db, memory.About);
+        var about = memory.About.IsNone ? "" : BotRules.NameOf(db, memory.About);
         if (Deeds.IsDeed(memory))
         {
             var heard = Deeds.IsFirstHand(memory) ? "" : ", a rumour";
@@ -64,20 +71,4 @@ internal static class MindsApi
         string[] parts = [memory.Topic, about, $"{memory.Value:0.##}", memory.Text, memory.IsClaim ? "unverified" : ""];
         return string.Join(" · ", parts.Where(part => part.Length > 0));
     }
-
-    /// <param name="Count">How many NPCs match.</param>
-    /// <param name="Npcs">The first of them.</param>
-    internal sealed record Minds(int Count, MindInfo[] Npcs);
-
-    internal sealed record MindInfo(
-        string Id,
-        string Name,
-        string Kind,
-        string Goal,
-        ImmutableArray<string> Plan,
-        string Host,
-        string Problem,
-        int MemoryCount,
-        string[] Memories
-    );
 }

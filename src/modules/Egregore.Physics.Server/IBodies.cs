@@ -1,11 +1,11 @@
 using System.Numerics;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>A world's bodies and walls, as a <see cref="Cascade"/> reads and writes them.</summary>
 internal interface IBodies
 {
-    /// <summary>Adds every body that is awake, by rising id.</summary>
+    /// <summary>Adds every body that is awake, ordered by id.</summary>
     void ReadAwake(List<BodyState> bodies);
 
     /// <summary>Adds every sleeping body and every player that may reach into these blocks.</summary>
@@ -18,10 +18,9 @@ internal interface IBodies
     bool IsSolid(int x, int y, int z);
 
     /// <summary>
-    /// Writes where physics brought them. A body that is gone, or whose <see cref="BodyState.Touched"/> is another by
-    /// now, is left as it is.
+    /// Writes a frame's results, except for bodies that are gone or have another <see cref="BodyState.Touched"/>.
     /// </summary>
-    /// <param name="frame">Physics' frame, rising by one.</param>
+    /// <param name="frame">The frame's number.</param>
     /// <param name="bodies">Their new states.</param>
     /// <param name="impacts">What they have hit in this frame.</param>
     /// <param name="nowMs">The server's time.</param>
@@ -32,6 +31,6 @@ internal interface IBodies
 /// <param name="Body">Its id.</param>
 /// <param name="Touched">Its <see cref="BodyState.Touched"/> when the frame began.</param>
 /// <param name="Other">The id of the other body or of a player; 0 for a wall.</param>
-/// <param name="Speed">Of the approach, in blocks a second.</param>
+/// <param name="Speed">Of the approach, in units a second.</param>
 /// <param name="Normal">Points from the other to the body.</param>
 internal readonly record struct Impact(ulong Body, uint Touched, ulong Other, float Speed, Vector3 Normal);

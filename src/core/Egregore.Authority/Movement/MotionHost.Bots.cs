@@ -3,14 +3,14 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Movement;
 
-// NPCs are avatars whose inputs come from the server. Viewers draw them from its snapshots.
+// Bots are avatars whose inputs come from the server. Viewers draw them from its snapshots.
 internal sealed partial class MotionHost
 {
-    private readonly int _npcsMax;
-    private int _npcs;
+    private readonly int _botsMax;
+    private int _bots;
 
-    /// <inheritdoc cref="Modules.INpcWorld.Add"/>
-    public NpcBody AddNpc(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
+    /// <inheritdoc cref="Modules.IWorldHost.AddBot"/>
+    public ServerBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
         using (_world.Transactor.Db.Meter.Begin())
         {
@@ -21,8 +21,8 @@ internal sealed partial class MotionHost
                 _rules.Teleport(_state, position);
         }
 
-        if (_npcs == _npcsMax || !_crowd.TryJoin(out var handle))
-            throw new InvalidOperationException($"The world has no room for another NPC: NpcsMax is {_npcsMax}.");
+        if (_bots == _botsMax || !_crowd.TryJoin(out var handle))
+            throw new InvalidOperationException($"The world has no room for another bot: BotsMax is {_botsMax}.");
         var nowMs = _world.NowMs;
         var session = new Session(0, id, name, nowMs)
         {
@@ -30,35 +30,35 @@ internal sealed partial class MotionHost
             IsOpen = true,
             Handle = handle,
         };
-        session.Npc = new NpcBody(_world, session);
-        _npcs++;
+        session.Bot = new ServerBot(_world, session);
+        _bots++;
         _byHandle[handle] = session;
-        _world.Sessions.AddNpc(session);
+        _world.Sessions.AddBot(session);
         SetState(session, _state);
-        Ticks.Add(session, session.Npc);
+        Ticks.Add(session, session.Bot);
         Place(session);
         UrgeViewersOf(session);
-        return session.Npc;
+        return session.Bot;
     }
 
-    public void RemoveNpc(Session session)
+    public void RemoveBot(Session session)
     {
         UrgeViewersOf(session);
         Remove(session);
         session.IsOpen = false;
-        _world.Sessions.RemoveNpc(session);
-        _npcs--;
+        _world.Sessions.RemoveBot(session);
+        _bots--;
     }
 
-    /// <inheritdoc cref="Modules.INpcBody.Look"/>
-    public void Look(Session npc, int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen)
+    /// <inheritdoc cref="Modules.IBot.FindNearby"/>
+    public void FindNearby(Session bot, int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        // The nearest players, and then the nearest NPCs. Sorting a whole crowd costs far more.
+        // The nearest players, and then the nearest bots. Sorting a whole crowd costs far more.
         Span<long> nearest = stackalloc long[2 * countMax];
         nearest.Fill(long.MaxValue);
-        foreach (var found in _crowd.Within(npc.Handle, units))
+        foreach (var found in _crowd.Within(bot.Handle, units))
         {
-            var kept = nearest.Slice(_byHandle[(ushort)found]!.Npc is null ? 0 : countMax, countMax);
+            var kept = nearest.Slice(_byHandle[(ushort)found]!.Bot is null ? 0 : countMax, countMax);
             if (found > kept[^1])
                 continue;
             var at = countMax - 1;
@@ -71,7 +71,7 @@ internal sealed partial class MotionHost
         foreach (var found in nearest.TrimEnd(long.MaxValue))
         {
             var other = _byHandle[(ushort)found]!;
-            seen.Add((other.Peer, _rules.Position(other.LastState), other.Npc is not null));
+            seen.Add((other.Peer, _rules.Position(other.LastState), other.Bot is not null));
         }
     }
 
@@ -83,10 +83,10 @@ internal sealed partial class MotionHost
         return state.EndsWith(released);
     }
 
-    /// <summary>An NPC has no relevant set from which to find its viewers.</summary>
-    private void UrgeViewersOf(Session npc)
+    /// <summary>A bot has no relevant set from which to find its viewers.</summary>
+    private void UrgeViewersOf(Session bot)
     {
-        foreach (var found in _crowd.Within(npc.Handle, _options.Crowd.SightBlocks))
+        foreach (var found in _crowd.Within(bot.Handle, _options.Crowd.SightBlocks))
             _byHandle[(ushort)found]!.IsUrgedToLook = true;
         StayBusy();
     }

@@ -1,7 +1,7 @@
 using Egregore.Physics.Journal;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>
 /// Writes bodies' rows through a reducer, so that the journal replays them without computing physics.
@@ -30,7 +30,7 @@ internal sealed class MoveWriter(Transactor transactor)
                 var key = table.Key.KeyOf(body.Tracked.Row);
                 var move = BodyRecord.MoveOf(state, kind, key.Length);
                 if (
-                    transactor.Db.IsLocal is not null
+                    transactor.Zone is not null
                     && !body.IsLocalAs(
                         table.Key.With(body.Tracked.Row, BodyTable.Moved(body.Tracked.Body, move, nowMs))
                     )

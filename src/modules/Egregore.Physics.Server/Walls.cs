@@ -1,26 +1,25 @@
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>The blocks that stop bodies: the game's, and all that belong to another zone.</summary>
-internal sealed class Walls(PhysicsModule module, Transactor transactor, CascadeOptions options)
+internal sealed class Walls(PhysicsModule module, Transactor transactor, CascadeTuning tuning)
 {
-    private readonly IPhysicalMotion? _motion = transactor.Definition.Motion as IPhysicalMotion;
+    private readonly ICollidingMotion? _motion = transactor.Definition.Motion as ICollidingMotion;
     private (Cell Cell, long Version, bool IsForeign)? _last;
 
     /// <summary>Whether no body can fall out of the world.</summary>
-    public bool HaveFloor =>
-        options.IsFlat && module.IsSolid is null && (module.Map is not null || _motion is not null);
+    public bool HaveFloor => tuning.IsFlat && module.IsSolid is null && (module.Map is not null || _motion is not null);
 
     public bool IsSolid(int x, int y, int z)
     {
-        if (transactor.Db.IsLocal is not null && IsForeign(new Cell(x >> 4, (options.IsFlat ? y : z) >> 4)))
+        if (transactor.Zone is not null && IsForeign(new Cell(x >> 4, (tuning.IsFlat ? y : z) >> 4)))
             return true;
         var step = new StepContext(transactor.Db, default, transactor.HostTimeMs);
         if (module.IsSolid is { } rule)
             return rule(step, x, y, z);
         if (module.Map is { } map)
-            return (uint)x >= map.Width || (uint)y >= map.Height || map.StopsBodies(step, x, y, options.Gravity > 0);
+            return (uint)x >= map.Width || (uint)y >= map.Height || map.StopsObstacles(step, x, y, tuning.Gravity > 0);
         return _motion?.IsSolid(step, x, y, z) == true;
     }
 

@@ -1,11 +1,10 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>Bodies that are computed together in a frame.</summary>
-/// <param name="Bodies">Those that may move, by rising id; behind them sleepers that only hold the others, by rising
-/// id. One of these may be in several islands.</param>
-/// <param name="Moving">How many may move.</param>
+/// <param name="Bodies">The dynamic bodies by id, and then the static ones by id, which islands may share.</param>
+/// <param name="Moving">The number of dynamic bodies.</param>
 internal sealed record Island(List<BodyState> Bodies, int Moving)
 {
     /// <summary>The kernel's limit of steps in a task.</summary>
@@ -21,15 +20,15 @@ internal sealed record Island(List<BodyState> Bodies, int Moving)
     /// any other moving one approach by at most the smaller of those extents. Their speeds are added whatever their
     /// directions, because either may bounce within the frame.
     /// </remarks>
-    public int CountSteps(CascadeOptions options)
+    public int CountSteps(CascadeTuning tuning)
     {
         var bodies = CollectionsMarshal.AsSpan(Bodies)[..Moving];
-        var seconds = options.FrameMs / 1000f;
+        var seconds = tuning.FrameMs / 1000f;
         var needed = 0f;
         for (var i = 0; i < bodies.Length; i++)
         {
             var (speed, half) = (bodies[i].Velocity.Length(), LeastHalf(bodies[i]));
-            if (speed * seconds <= half * options.StepsPerFrame)
+            if (speed * seconds <= half * tuning.StepsPerFrame)
                 continue;
             for (var j = 0; j < bodies.Length; j++)
             {
@@ -39,7 +38,7 @@ internal sealed record Island(List<BodyState> Bodies, int Moving)
         }
 
         var allowed = Math.Min(StepsMax, BodyStepsMax / Moving);
-        return Math.Max(options.StepsPerFrame, (int)Math.Min(MathF.Ceiling(needed), allowed));
+        return Math.Max(tuning.StepsPerFrame, (int)Math.Min(MathF.Ceiling(needed), allowed));
     }
 
     private static float LeastHalf(in BodyState body) => Math.Min(body.Half.X, Math.Min(body.Half.Y, body.Half.Z));

@@ -2,10 +2,10 @@ using System.Numerics;
 using Egregore.Physics.Journal;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Server;
 
 /// <summary>
-/// Connects one world's tables to its <see cref="Physics.Cascade"/>. It notices what reducers do to bodies and walls,
+/// Connects one world's tables to its <see cref="Server.Cascade"/>. It notices what reducers do to bodies and walls,
 /// writes the frames, lets players push, and runs the contact methods.
 /// </summary>
 /// <remarks>
@@ -31,7 +31,8 @@ internal sealed class BodyWorld : IBodies
 
     private readonly Transactor _transactor;
     private readonly BodyIndex _index;
-    private readonly CascadeOptions _options;
+    private readonly CascadeTuning _tuning;
+    private readonly int _fallMax;
     private readonly Walls _walls;
     private readonly NearPlayers _players;
     private readonly MoveWriter _writer;
@@ -53,21 +54,21 @@ internal sealed class BodyWorld : IBodies
     private bool _arePlayersStale;
     private bool _needsTick;
 
-    public BodyWorld(PhysicsModule module, CascadeOptions options, Transactor transactor, IIslandWork work)
+    public BodyWorld(PhysicsModule module, CascadeTuning tuning, Transactor transactor, IIslandWork work)
     {
         var index = (BodyIndex)transactor.Db.Obstacles!;
-        (_transactor, _index, _options) = (transactor, index, options);
-        _walls = new Walls(module, transactor, options);
-        _players = new NearPlayers(transactor, index, _walls, options);
+        (_transactor, _index, _tuning, _fallMax) = (transactor, index, tuning, module.Options.FallMax);
+        _walls = new Walls(module, transactor, tuning);
+        _players = new NearPlayers(transactor, index, _walls, tuning);
         _writer = new MoveWriter(transactor);
-        Cascade = new Cascade(this, work, options);
-        (index.BodyChanged, index.CountMax) = (OnChanged, options.BodiesMax);
-        if (options.Gravity > 0)
+        Cascade = new Cascade(this, work, tuning);
+        (index.BodyChanged, index.CountMax) = (OnChanged, module.Options.BodiesMax);
+        if (tuning.Gravity > 0)
             index.WallsChanged = cell => _changedWalls.Add(cell);
         foreach (var table in transactor.Db.Tables)
         {
-            foreach (var row in table.Definition.Bodies is null ? [] : table.Objects)
-                OnChanged(index.Find(table, row)!);
+            foreach (var row in table.Definition.Extension is BodyTable ? table.Objects : [])
+                OnChanged(index.BodyOf(table, row));
         }
 
         // Notes the blocks around sleepers before a reducer can change them.
@@ -96,7 +97,7 @@ internal sealed class BodyWorld : IBodies
         Continue(nowMs);
     }
 
-    /// <summary>After answers. It commits only a frame that the last tick had to leave.</summary>
+    /// <summary>After results have arrived. It commits only a frame that the last tick had to leave.</summary>
     public void Poll(long nowMs)
     {
         CommitDue(nowMs);
@@ -121,7 +122,7 @@ internal sealed class BodyWorld : IBodies
                     continue;
                 body.Touched++;
                 if (body.Tracked.Body.IsAsleep)
-                    _writer.Add(body, body.State(_options), MoveKind.Woken);
+                    _writer.Add(body, body.State(_tuning), MoveKind.Woken);
             }
 
             _toWake.Clear();
@@ -134,7 +135,7 @@ internal sealed class BodyWorld : IBodies
         foreach (var id in _awake)
         {
             if (_byId[id] is { IsLocal: true, Tracked.IsDeleted: false } body)
-                bodies.Add(body.State(_options));
+                bodies.Add(body.State(_tuning));
         }
     }
 
@@ -145,7 +146,7 @@ internal sealed class BodyWorld : IBodies
         foreach (var tracked in _found)
         {
             if (tracked.Body.IsAsleep && _records[tracked] is { IsLocal: true } body)
-                bodies.Add(body.State(_options));
+                bodies.Add(body.State(_tuning));
         }
 
         _players.AddAsBodies(bounds, _tickMs, Cascade.StartingAtMs, bodies);
@@ -154,7 +155,7 @@ internal sealed class BodyWorld : IBodies
     bool IBodies.TryRead(ulong id, out BodyState body)
     {
         var record = Find(id);
-        body = record?.State(_options) ?? default;
+        body = record?.State(_tuning) ?? default;
         return record is not null;
     }
 
@@ -201,7 +202,7 @@ internal sealed class BodyWorld : IBodies
     {
         if (!_records.TryGetValue(tracked, out var body))
         {
-            _records[tracked] = body = new BodyRecord(++_lastId, tracked);
+            _records[tracked] = body = new BodyRecord(++_lastId, tracked, _transactor.Db);
             _byId[body.Id] = body;
         }
 
@@ -247,8 +248,8 @@ internal sealed class BodyWorld : IBodies
                 speed = Math.Max(speed, tracked.Body.Velocity.DistanceTo(0, 0));
         }
 
-        var aheadMs = (_options.FramesInFlightMax + 1) * _options.FrameMs;
-        _players.Update((int)(Math.Min(speed, _options.SpeedMax) * aheadMs / 1_000));
+        var aheadMs = (Cascade.FramesInFlightMax + 1) * _tuning.FrameMs;
+        _players.Update((int)(Math.Min(speed, _tuning.SpeedMax) * aheadMs / 1_000));
         _arePlayersStale = false;
     }
 
@@ -271,9 +272,9 @@ internal sealed class BodyWorld : IBodies
         _arePlayersStale |= body.Tracked.StopsPlayers && (now != known || now.MovedAtMs == 0);
         if (now != known)
             OnChangedByGame(body, known, now);
-        if (_options.Gravity > 0 && now.Velocity.DistanceTo(0, 0) < SlowSpeed)
+        if (_tuning.Gravity > 0 && now.Velocity.DistanceTo(0, 0) < SlowSpeed)
         {
-            var blocks = BodyRecord.BlocksOf(now, _options.IsFlat);
+            var blocks = BodyRecord.BlocksOf(now, _tuning.IsFlat);
             if (body.Ground?.Blocks != blocks)
                 body.Ground = (blocks, _walls.Hash(blocks));
         }
@@ -304,8 +305,8 @@ internal sealed class BodyWorld : IBodies
         AddKick(
             body,
             now.Revision != known.Revision
-                ? state => BodyRecord.Moving(state, velocity, spin, _options)
-                : state => BodyRecord.Moving(state, state.Velocity + added, state.Spin, _options)
+                ? state => BodyRecord.Moving(state, velocity, spin, _tuning)
+                : state => BodyRecord.Moving(state, state.Velocity + added, state.Spin, _tuning)
         );
     }
 
@@ -327,13 +328,13 @@ internal sealed class BodyWorld : IBodies
     /// <summary>Wakes what may have lain on a body that is no longer there.</summary>
     private void WakeAround(in RigidBody gone, BodyRecord except)
     {
-        if (_options.Gravity == 0)
+        if (_tuning.Gravity == 0)
             return;
         var (min, max) = gone.Bounds;
         foreach (var tracked in Touching(gone))
         {
             var (least, most) = tracked.Body.Bounds;
-            var isBelow = _options.IsFlat ? least.Y > max.Y - Margin : most.Y < min.Y + Margin;
+            var isBelow = _tuning.IsFlat ? least.Y > max.Y - Margin : most.Y < min.Y + Margin;
             if (!isBelow && _records[tracked] is { Ground: not null } body && body != except)
                 _toWake.Add(body.Id);
         }
@@ -356,8 +357,8 @@ internal sealed class BodyWorld : IBodies
     private bool IsSupported(in RigidBody body)
     {
         var (min, max) = body.Bounds;
-        var under = _options.IsFlat ? max.Y + Margin : min.Y - Margin;
-        var (minZ, maxZ) = _options.IsFlat ? (0, 0) : (min.RawZ >> 8, max.RawZ >> 8);
+        var under = _tuning.IsFlat ? max.Y + Margin : min.Y - Margin;
+        var (minZ, maxZ) = _tuning.IsFlat ? (0, 0) : (min.RawZ >> 8, max.RawZ >> 8);
         for (var x = min.RawX >> 8; x <= max.RawX >> 8; x++)
         {
             for (var z = minZ; z <= maxZ; z++)
@@ -368,7 +369,7 @@ internal sealed class BodyWorld : IBodies
         }
 
         return Touching(body)
-            .Exists(other => _options.IsFlat ? other.Body.Bounds.Max.Y >= under : other.Body.Bounds.Min.Y <= under);
+            .Exists(other => _tuning.IsFlat ? other.Body.Bounds.Max.Y >= under : other.Body.Bounds.Min.Y <= under);
     }
 
     /// <summary>The bodies whose bounds meet those of this one. Valid until the next search.</summary>
@@ -376,7 +377,7 @@ internal sealed class BodyWorld : IBodies
     {
         var (min, max) = body.Bounds;
         _found.Clear();
-        _index.Collect(BodyRecord.BlocksOf(body, _options.IsFlat), _found);
+        _index.Collect(BodyRecord.BlocksOf(body, _tuning.IsFlat), _found);
         _found.RemoveAll(tracked =>
         {
             var (least, most) = tracked.Body.Bounds;
@@ -405,7 +406,7 @@ internal sealed class BodyWorld : IBodies
     // These blocks are narrower than a cell, so their corners reach all of their cells.
     private bool IsInChangedCell(in BlockBounds blocks)
     {
-        var (least, most) = _options.IsFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
+        var (least, most) = _tuning.IsFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
         for (var i = 0; i < 4; i++)
         {
             if (
@@ -435,7 +436,7 @@ internal sealed class BodyWorld : IBodies
                 continue;
             if (Cascade.IsMoving(body.Id, body.Touched))
                 AddKick(body, AtLeast);
-            else if (body.State(_options) is var state && Vector3.Dot(state.Velocity, direction) < speed * 0.9f)
+            else if (body.State(_tuning) is var state && Vector3.Dot(state.Velocity, direction) < speed * 0.9f)
                 _writer.Add(body, AtLeast(state), MoveKind.Woken);
 
             BodyState AtLeast(BodyState state) =>
@@ -443,7 +444,7 @@ internal sealed class BodyWorld : IBodies
                     state,
                     state.Velocity + (direction * Math.Max(0, speed - Vector3.Dot(state.Velocity, direction))),
                     state.Spin,
-                    _options
+                    _tuning
                 );
         }
 
@@ -454,7 +455,7 @@ internal sealed class BodyWorld : IBodies
                 _touchedPlayers.Remove(pair);
         }
 
-        if (_options.Gravity > 0)
+        if (_tuning.Gravity > 0)
             DropCarried();
     }
 
@@ -499,6 +500,6 @@ internal sealed class BodyWorld : IBodies
     /// Whether a body has fallen out of the world, or is about to leave the range of its coordinates.
     /// </summary>
     private bool IsLost(in BodyState body) =>
-        (_options.Gravity > 0 && !_walls.HaveFloor && (_options.IsFlat ? body.Y : -body.Y) >> 12 >= _options.FallMax)
+        (_tuning.Gravity > 0 && !_walls.HaveFloor && (_tuning.IsFlat ? body.Y : -body.Y) >> 12 >= _fallMax)
         || Math.Max(Math.Abs(body.X), Math.Max(Math.Abs(body.Y), Math.Abs(body.Z))) >> 12 >= RigidBody.CoordinateMax;
 }

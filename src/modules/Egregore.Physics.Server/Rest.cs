@@ -1,0 +1,83 @@
+using System.Numerics;
+
+namespace Egregore.Physics.Server;
+
+/// <summary>Decides when a body falls asleep, and notices when it leaves a pose on which others may lie.</summary>
+/// <remarks>
+/// Each task builds a new solver without warm contacts, so bodies in a pile jitter. The thresholds therefore grow with
+/// the time that a body has been awake.
+/// </remarks>
+/// <param name="Frames">The consecutive frames in which it has barely moved.</param>
+/// <param name="Age">The frames since the game last changed it.</param>
+/// <param name="Support">A pose in which it has barely moved, for as long as it stays near that.</param>
+/// <param name="Vacated">That pose, in the frame in which it has left it.</param>
+internal readonly record struct Rest(int Frames, int Age, BodyState? Support, BodyState? Vacated)
+{
+    private const int FramesToSleep = 6;
+
+    // The thresholds double after this many frames, and triple after twice as many.
+    private const float SettleFrames = 20;
+
+    // The speed that a resting body may have at the end of a frame, in units a second.
+    private const float RestSpeed = 1;
+
+    // How far a body must move to wake the bodies that lay on it, in 1/4096 unit.
+    private const int SupportDistance = 204;
+
+    // The range of how far the solver may push a sleeping body without waking it: 1/40 to 1/13 unit. A body without
+    // support falls 1/10 unit in a frame.
+    private const int JitterMin = 102;
+    private const int JitterMax = 315;
+
+    // Without gravity, a sleeping body that is hit at the end of a frame has not moved yet, but is faster than this.
+    private const float SlowSpeed = 0.1f;
+
+    // What presses bodies onto the floor of a view from above, in units a second squared.
+    private const float FloorGravity = 10;
+
+    private float Tolerance => 1 + (Age / SettleFrames);
+
+    /// <summary>Its value after a frame.</summary>
+    public Rest After(in BodyState before, in BodyState after, CascadeTuning tuning)
+    {
+        var speed = RestSpeed * Tolerance;
+        var rests = IsNear(before, after, Distance(tuning)) && after.Velocity.LengthSquared() < speed * speed;
+        var support = Support ?? (!before.Awake || Age == 0 || IsNear(before, after, SupportDistance) ? before : null);
+        return support is { } pose && !IsNear(pose, after, SupportDistance)
+            ? new Rest(0, Age + 1, null, pose)
+            : new Rest(rests ? Frames + 1 : 0, Age + 1, support, null);
+    }
+
+    /// <summary>Applies sleep, damping and the speed limit to the solver's result for a dynamic body.</summary>
+    public BodyState Apply(in BodyState before, in BodyState solved, bool mustWake, CascadeTuning tuning)
+    {
+        var hasOnlyJittered =
+            IsNear(solved, before, Math.Clamp(Distance(tuning), JitterMin, JitterMax))
+            && (tuning.Gravity > 0 || solved.Velocity.Length() < SlowSpeed);
+        if (!before.Awake && !mustWake && hasOnlyJittered)
+            return before;
+        if (After(before, solved, tuning).Frames >= FramesToSleep)
+            return solved.Asleep();
+        var velocity = BodyRecord.AtMost(solved.Velocity, tuning.SpeedMax) * tuning.Damping;
+        return solved with
+        {
+            Awake = true,
+            Velocity = WithFloorFriction(velocity, before.Friction, tuning),
+            Spin = WithFloorFriction(solved.Spin * tuning.SpinDamping, before.Friction / before.Reach, tuning),
+        };
+    }
+
+    private static bool IsNear(in BodyState a, in BodyState b, int distance) =>
+        Math.Abs(a.X - b.X) <= distance && Math.Abs(a.Y - b.Y) <= distance && Math.Abs(a.Z - b.Z) <= distance;
+
+    // Seen from above, bodies slide on a floor that the kernel does not have.
+    private static Vector3 WithFloorFriction(Vector3 velocity, float friction, CascadeTuning tuning)
+    {
+        if (!tuning.IsFlat || tuning.Gravity > 0)
+            return velocity;
+        var (speed, loss) = (velocity.Length(), friction * FloorGravity * tuning.FrameMs / 1000);
+        return speed > loss ? velocity * ((speed - loss) / speed) : Vector3.Zero;
+    }
+
+    private int Distance(CascadeTuning tuning) => (int)(tuning.RestDistance * BodyState.BlockUnits * Tolerance);
+}

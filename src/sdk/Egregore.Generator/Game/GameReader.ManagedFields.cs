@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+
+namespace Egregore.Generator.Game;
+
+/// <content>Fields that a module manages (<c>[ManagedField]</c>), and the handlers of their tables.</content>
+internal sealed partial class GameReader
+{
+    /// <summary>The class of a method's attribute that is marked <c>[RowHandler]</c>, or null.</summary>
+    public static INamedTypeSymbol? HandlerAttributeOf(ISymbol method) =>
+        method
+            .GetAttributes()
+            .Select(attribute => attribute.AttributeClass)
+            .FirstOrDefault(type => type is not null && Find(type, "Modules.RowHandler") is not null);
+
+    private static AttributeData? Managed(ITypeSymbol type) => Find(type, "Modules.ManagedField");
+
+    private static ITypeSymbol TypeIn(AttributeData attribute, int index) =>
+        (ITypeSymbol)attribute.ConstructorArguments[index].Value!;
+
+    /// <summary>The managed type in a field's type, which may be a list or nullable; null if there is none.</summary>
+    private static ITypeSymbol? ManagedIn(ITypeSymbol type) =>
+        Managed(type) is not null ? type
+        : type is IArrayTypeSymbol array ? ManagedIn(array.ElementType)
+        : type is INamedTypeSymbol { TypeArguments.Length: 1 } generic ? ManagedIn(generic.TypeArguments[0])
+        : null;
+
+    /// <summary>The name of a table's managed field and the class of its manager; null if it has none.</summary>
+    private (string Field, string Manager)? ManagedFieldOf(
+        INamedTypeSymbol record,
+        ImmutableArray<IParameterSymbol> fields,
+        string scope
+    )
+    {
+        if (fields.LastOrDefault(field => ManagedIn(field.Type) is not null) is not { } last)
+        {
+            return null;
+        }
+        var (managed, name) = (Managed(last.Type), ManagedIn(last.Type)!.Name);
+        var problem =
+            managed is null || fields.Count(field => ManagedIn(field.Type) is not null) > 1
+                ? $"give {record.Name} one {name} field, which is not nullable or a list"
+            : scope.Length > 0 ? $"a {name} belongs to one room: remove the Scope of {record.Name}"
+            : null;
+        if (problem is null)
+        {
+            return (last.Name, GameTypes.CSharp(TypeIn(managed!, 0)));
+        }
+        Fail(GameErrorKind.ManagedField, last, problem);
+        return null;
+    }
+
+    /// <summary>Assigns the handlers to their tables, which must have been read.</summary>
+    private void ReadRowHandlers()
+    {
+        foreach (var method in _game.GetMembers().OfType<IMethodSymbol>())
+        {
+            if (HandlerAttributeOf(method) is { } attribute && TryAssignHandler(method, attribute) is { } problem)
+            {
+                Fail(GameErrorKind.ManagedField, method, problem);
+            }
+        }
+    }
+
+    /// <returns>What is wrong with the method, or null.</returns>
+    private string? TryAssignHandler(IMethodSymbol method, INamedTypeSymbol attribute)
+    {
+        var handler = Find(attribute, "Modules.RowHandler")!;
+        var (field, argument) = (TypeIn(handler, 0), TypeIn(handler, 1));
+        if (
+            method is not { ReturnsVoid: true, IsAsync: false, Arity: 0, Parameters.Length: 3 }
+            || method.Parameters[0].Type.ToDisplayString() != "Egregore.ReducerContext"
+            || !SymbolEqualityComparer.Default.Equals(method.Parameters[2].Type, argument)
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+        )
+        {
+            return $"declare it as 'void {method.Name}(ReducerContext ctx, Row row, {argument.Name} "
+                + $"{argument.Name.ToLowerInvariant()})', with a table's record in place of Row";
+        }
+        var row = method.Parameters[1].Type;
+        var at = _tables.FindIndex(table => table.CSharp == GameTypes.CSharp(row));
+        if (at < 0 || _tables[at].Managed?.Manager != GameTypes.CSharp(TypeIn(Managed(field)!, 0)))
+        {
+            return $"{row.Name} is not a table of {_game.Name} with a {field.Name} field";
+        }
+        if (_tables[at].Handler is { Length: > 0 } other)
+        {
+            return $"{other} already handles {row.Name}: combine both methods into one";
+        }
+        _tables[at] = _tables[at] with { Handler = method.Name };
+        return null;
+    }
+}

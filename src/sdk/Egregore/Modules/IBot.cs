@@ -1,0 +1,95 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Modules;
+
+/// <summary>
+/// A player without a connection, whose inputs and calls come from a <see cref="WorldModule"/>. The server steps it and
+/// shows it to others like any player, but it takes no seat. Create one with <see cref="IWorldHost.AddBot"/>.
+/// </summary>
+public interface IBot
+{
+    /// <summary>Its current motion state.</summary>
+    ReadOnlySpan<byte> State { get; }
+
+    /// <summary>Whether a reducer has kicked or banned it. Its module should then remove it.</summary>
+    bool IsKicked { get; }
+
+    /// <summary>Set when a reducer changes its motion state. Its module may clear it.</summary>
+    bool WasChanged { get; set; }
+
+    /// <summary>Chooses its input in each tick, and must not throw. Null: it takes no steps.</summary>
+    IBotDriver? Driver { get; set; }
+
+    /// <summary>Adds the nearest players and the nearest bots that it may see, nearest first.</summary>
+    /// <param name="units">The range. The server's range of interest also applies.</param>
+    /// <param name="countMax">The most players, and the most bots; 1 to 256.</param>
+    /// <param name="seen">Receives them.</param>
+    void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen);
+
+    /// <summary>Runs a reducer with the checks that apply to a player's call.</summary>
+    CallOutcome Call(ReducerCall call);
+
+    /// <summary>Runs <c>OnJoin</c> again after a restart, to rebuild its non-durable rows.</summary>
+    void Rejoin();
+
+    /// <summary>Takes it out of the world.</summary>
+    void Remove();
+}
+
+/// <summary>Chooses a bot's inputs.</summary>
+public interface IBotDriver
+{
+    /// <summary>Writes the input for the motion's next tick.</summary>
+    void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs);
+}
+
+/// <summary>Creates the players of <c>egregore bots</c>, which finds it in the game's assembly.</summary>
+public interface IClientBotFactory
+{
+    /// <summary>Creates the bot of one client.</summary>
+    /// <param name="rows">The client's cache.</param>
+    /// <param name="self">Its player.</param>
+    /// <param name="name">Its name.</param>
+    /// <param name="home">The position around which it should play.</param>
+    /// <param name="seed">Determines its random numbers.</param>
+    IClientBot Create(Database rows, PeerId self, string name, Position home, ulong seed);
+}
+
+/// <summary>Plays a real client in a load test.</summary>
+public interface IClientBot : IBotDriver
+{
+    /// <summary>Called in each tick. Returns the reducer calls to send.</summary>
+    /// <param name="state">The player's motion state.</param>
+    /// <param name="others">The players that the client shows, computed when they are enumerated.</param>
+    /// <param name="nowMs">The client's clock.</param>
+    IEnumerable<ReducerCall> Think(
+        ReadOnlySpan<byte> state,
+        IEnumerable<(PeerId Id, Position At, bool IsBot)> others,
+        long nowMs
+    );
+}
+
+/// <summary>What the reducers of a module with bots do in place of a session.</summary>
+public static class BotRules
+{
+    /// <summary>Stores a bot's name, unless that would evict another. Bots' names are evicted first.</summary>
+    public static void NameBot(ReducerContext ctx, PeerId bot, string name)
+    {
+        if (ctx.Db.Table<KeptName, string>() is { Count: < StoredNames.NamesMax } names)
+            names.Put(new KeptName { Player = bot.ToString(), Name = name });
+    }
+
+    /// <summary>Deletes a bot's name.</summary>
+    public static void ForgetName(ReducerContext ctx, PeerId bot) =>
+        ctx.Db.Table<KeptName, string>().Delete(bot.ToString());
+
+    /// <summary>The name of a player or a bot, or else the start of its id.</summary>
+    public static string NameOf(Database db, PeerId player) => StoredNames.NameOf(db, player);
+
+    /// <summary>Runs <c>OnJoin</c> of the modules and of the game for the sender, in this transaction.</summary>
+    public static void Join(ReducerContext ctx) => ctx.Run(new ReducerCall(WorldBuilder.ConnectName, default));
+
+    /// <summary>Runs <c>OnLeave</c> of the game and of the modules for the sender, in this transaction.</summary>
+    public static void Leave(ReducerContext ctx) => ctx.Run(new ReducerCall(WorldBuilder.DisconnectName, default));
+}
