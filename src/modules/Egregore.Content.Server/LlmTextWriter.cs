@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Egregore.Wire;
 using Microsoft.Extensions.AI;
 
@@ -38,7 +37,8 @@ internal sealed class LlmTextWriter(IChatClient model)
             );
             lines = answer.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or JsonException)
+        // The client throws many types of exception for a malformed answer.
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             cancel.ThrowIfCancellationRequested();
             return null;
