@@ -155,7 +155,7 @@ internal static class Nondeterminism
     /// <summary>The <c>[DeterministicContext]</c> of a method's or a lambda's parameter, or null.</summary>
     public static (string Subject, string Advice)? ContextOf(ISymbol member) =>
         (member as IMethodSymbol)
-            ?.Parameters.Select(parameter => GameReader.Find(parameter.Type, "Modules.DeterministicContext"))
+            ?.Parameters.Select(parameter => Symbols.Find(parameter.Type, "Modules.DeterministicContext"))
             .FirstOrDefault(attribute => attribute is not null)
             is { ConstructorArguments: { Length: 2 } texts }
             ? ((string)texts[0].Value!, (string)texts[1].Value!)
@@ -176,8 +176,7 @@ internal static class Nondeterminism
     }
 
     private static bool IsStateless(INamedTypeSymbol type) =>
-        type.BaseType is { } parent
-        && (GameReader.Find(parent, "Modules.Stateless") is not null || IsStateless(parent));
+        type.BaseType is { } parent && (Symbols.Find(parent, "Modules.Stateless") is not null || IsStateless(parent));
 
     /// <summary>Other hash codes can depend on the process. A game's own method is analyzed like others.</summary>
     private static bool IsStableHash(ISymbol method, bool isOwn) =>
@@ -198,8 +197,8 @@ internal static class Nondeterminism
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type) || IsStateless(type))
-        && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
+        && (member.IsStatic || Symbols.IsGameOrModule(type) || IsMotion(type) || IsStateless(type))
+        && (member is IFieldSymbol || (member is IPropertySymbol property && Symbols.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: false, IsConst: false } or IPropertySymbol { SetMethod.IsInitOnly: false };

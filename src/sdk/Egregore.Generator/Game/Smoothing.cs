@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using static Egregore.Generator.Game.Symbols;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>Writes the code that interpolates the <c>[Smooth]</c> fields of a table.</summary>
+internal static class Smoothing
+{
+    /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
+    public static string Of(DeclarationContext context, ImmutableArray<IParameterSymbol> fields)
+    {
+        List<(string Name, string Blend)> smooth = [];
+        List<string> paths = [];
+        foreach (
+            var field in fields.Where(field =>
+                Find(field, "Smooth") is not null || ManagedFields.Managed(field.Type) is not null
+            )
+        )
+        {
+            if (ManagedFields.Managed(field.Type) is { } managed)
+            {
+                var (name, manager) = (field.Name, GameTypes.CSharp(ManagedFields.TypeIn(managed, 0)));
+                smooth.Add((name, $"{manager}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                paths.AddRange(managed.ConstructorArguments[1].Values.Select(part => $"{name}.{part.Value}"));
+                continue;
+            }
+            if (Find(field, "Key") is null && Blend(field.Type, field.Name) is { } blend)
+            {
+                smooth.Add((field.Name, blend));
+                paths.Add(field.Name);
+                continue;
+            }
+            context.Fail(
+                GameErrorKind.Smooth,
+                field,
+                $"{field.Name} cannot be interpolated: use float, double, an integer of up to 32 bits, or a struct of "
+                    + "these such as Position, not nullable and not the key"
+            );
+        }
+        if (smooth.Count == 0)
+        {
+            return "";
+        }
+        var names = string.Join(
+            ", ",
+            paths.Select(path => $"\"{string.Join(".", path.Split('.').Select(GameNames.Snake))}\"")
+        );
+        var differs = string.Join(" || ", paths.Select(path => $"!a.{path}.Equals(b.{path})"));
+        var values = string.Join(", ", smooth.Select(field => $"{field.Name} = {field.Blend}"));
+        return $"new[] {{ {names} }}, static (a, b) => {differs}, static (a, b, t, row) => row with {{ {values} }}";
+    }
+
+    /// <summary>Code for a member's value at the fraction t between the rows a and b; null if it has none.</summary>
+    private static string? Blend(ITypeSymbol type, string member)
+    {
+        var between = Between(member);
+        switch (type.SpecialType)
+        {
+            case SpecialType.System_Single or SpecialType.System_Double:
+                return $"({GameTypes.CSharp(type)})({between})";
+            case >= SpecialType.System_SByte and <= SpecialType.System_UInt32:
+                return $"({GameTypes.CSharp(type)})global::System.Math.Round({between})";
+            case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
+                var axes = "XYZ".Select(axis => Between($"{member}.{axis}"));
+                return $"{GameTypes.Position}.At({string.Join(", ", axes)})";
+            case SpecialType.None when type is INamedTypeSymbol { TypeKind: TypeKind.Struct, Arity: 0 } named:
+                var parts = GameTypes
+                    .FieldsOf(named)
+                    .Select(part => Blend(part.Type, $"{member}.{part.Name}"))
+                    .ToArray();
+                return parts.Length == 0 || parts.Contains(null)
+                    ? null
+                    : $"new {GameTypes.CSharp(type)}({string.Join(", ", parts)})";
+            default:
+                return null;
+        }
+
+        static string Between(string member) => $"a.{member} + (((double)b.{member} - a.{member}) * t)";
+    }
+}
