@@ -26,10 +26,10 @@ internal sealed class Photo
     private readonly TilePace _pace = new();
     private (long AtMs, int Done, int Helpers) _reported = (0, -1, 0);
 
-    public Photo(uint serial, PhotoScene scene, IWorldHost world, IWorkHost work)
+    public Photo(uint seed, PhotoScene scene, IWorldHost world, IWorkHost work)
     {
-        (Serial, Shared, Block, _world, _work) = (serial, scene.Shared, KernelHash.Of(scene.Shared), world, work);
-        _views = scene.Tiles(serial);
+        (Shared, _world, _work) = ((KernelHash.Of(scene.Shared), scene.Shared), world, work);
+        _views = scene.Tiles(seed);
         _tiles = new (TileState, TaskId, long)[_views.Length];
         _toSubmit = new Queue<int>(Enumerable.Range(0, _views.Length));
     }
@@ -44,9 +44,6 @@ internal sealed class Photo
         Final,
     }
 
-    /// <summary>The server's number of it.</summary>
-    public uint Serial { get; }
-
     /// <summary>The client's number of it.</summary>
     public required uint Number { get; init; }
 
@@ -55,9 +52,7 @@ internal sealed class Photo
     public required long StartedMs { get; init; }
 
     /// <summary>The scene, which its tasks share.</summary>
-    public byte[] Shared { get; }
-
-    public KernelHash Block { get; }
+    public (KernelHash Hash, ReadOnlyMemory<byte> Bytes) Shared { get; }
 
     public int DeadlineMs => _pace.DeadlineMs;
 
@@ -104,9 +99,12 @@ internal sealed class Photo
         }
     }
 
-    /// <summary>Takes the outcome of a tile's task. The output is empty if it only confirms an earlier one.</summary>
-    public void Settle(int index, TaskOutcome outcome, byte[] output, long nowMs)
+    /// <summary>Takes the outcome of a tile's task.</summary>
+    public void Settle(int index, Settlement settlement, long nowMs)
     {
+        if (HasEnded)
+            return;
+        var outcome = settlement.Outcome;
         ref var tile = ref _tiles[index];
         if (outcome == TaskOutcome.Failed)
         {
@@ -122,7 +120,7 @@ internal sealed class Photo
             _pace.Answered(tile.SubmittedMs, nowMs);
         tile.State = outcome == TaskOutcome.Provisional ? TileState.Provisional : TileState.Final;
         var (left, top, width, height) = _views[index].Tile;
-        if (output.Length == 0 || !RayTile.TryRead(output, width, height, out var pixels))
+        if (outcome == TaskOutcome.Confirmed || !RayTile.TryRead(settlement.Output.Span, width, height, out var pixels))
             return;
         _toSend.Enqueue(
             new PhotoTile

@@ -124,7 +124,7 @@ public sealed class SceneryTests
     [Fact]
     public void A_player_pays_for_the_servers_work_even_if_its_tasks_are_refused_or_it_reconnects()
     {
-        var device = new Device(new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 });
+        var device = new Device(new WorkOptions { PlayerCosmeticFuelPerSecond = 0 });
         var startMs = device.World.NowMs;
         for (var burst = 1; burst <= 30; burst++)
         {
@@ -150,7 +150,7 @@ public sealed class SceneryTests
         device.Helper.Leave();
         Assert.Equal("there is no helper", device.Ask(Chunk).Last.Problem);
 
-        var poor = new Device(work: new WorkOptions { PlayerCosmeticFuelMax = 0, PlayerCosmeticFuelPerSecond = 0 });
+        var poor = new Device(work: new WorkOptions { PlayerCosmeticFuelPerSecond = 0 });
         Assert.Contains("budget", poor.Ask(Panorama).Last.Problem, StringComparison.Ordinal);
     }
 

@@ -8,10 +8,11 @@ namespace Egregore.Server.Identity;
 /// The server's key pair, which signs receipts and reputation snapshots. It is stored beside the journal, so that
 /// signatures stay valid after a restart. The nodes of a cluster share one through their database.
 /// </summary>
-internal static class TruthKey
+public static class TruthKey
 {
     private const string FileName = "truth.key";
 
+    /// <summary>Loads the key, or creates it. The caller disposes of it.</summary>
     /// <exception cref="EgregoreEnvironmentException">The file is there and holds no key.</exception>
     public static EcdsaP256 Load(ServerOptions options) =>
         options.ClusterKey is { } shared ? EcdsaP256.FromPrivateKey(shared) : Load(options.DataFolder);
