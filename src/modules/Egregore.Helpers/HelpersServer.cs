@@ -30,7 +30,6 @@ public sealed class HelpersServer : ServerModule
         services.TryAddSingleton(new Server.Seams.HelpersMarker());
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
-        services.TryAddSingleton<Modules.IPathHelpers, PathHelpers>();
         services.TryAddSingleton<WorkReporter>();
         services.TryAddSingleton<BlastDemo>();
         services.AddHostedService(s => s.GetRequiredService<WorkHost>());

@@ -36,7 +36,19 @@ public sealed class GameGenerator : IIncrementalGenerator
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
         Check("Owner", VisibilityReader.MisplacedOwner);
-        Check(BodyReader.OnContact, symbol => Misplaced(symbol, "OnContact"));
+        context.RegisterSourceOutput(
+            context
+                .SyntaxProvider.CreateSyntaxProvider(
+                    (node, _) => node is MethodDeclarationSyntax { AttributeLists.Count: > 0 },
+                    (found, cancel) =>
+                        found.SemanticModel.GetDeclaredSymbol(found.Node, cancel) is { } method
+                        && ManagedFields.HandlerAttributeOf(method) is { } attribute
+                            ? Misplaced(method, attribute.Name.Replace("Attribute", ""))
+                            : null
+                )
+                .Where(error => error is not null),
+            (output, error) => Report(output, error!)
+        );
 
         void Check(string attribute, Func<ISymbol, GameError?> find) =>
             context.RegisterSourceOutput(

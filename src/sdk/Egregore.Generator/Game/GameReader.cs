@@ -109,7 +109,7 @@ internal static class GameReader
 
         // These refer to tables and events, so they come after them.
         VisibilityReader.AssignMethods(context, tables.Tables);
-        BodyReader.AssignContactMethods(context, tables.Tables);
+        ManagedFields.AssignHandlers(context, tables.Tables);
         var migrations = MigrationReader.Read(context);
         var room = new RoomReader(context);
         var roomStatements = room.Read();

@@ -84,7 +84,7 @@ internal sealed class TableReader(DeclarationContext context)
                 EarlierNames = MigrationReader.EarlierNamesOf(record),
                 HasAutoKey = key is not null && IsAuto(key),
                 Smoothing = Smoothing.Of(context, fields),
-                Body = BodyReader.BodyOf(context, record, fields, scope),
+                Managed = ManagedFields.Of(context, record, fields, scope),
             }
         );
     }
