@@ -106,10 +106,10 @@ public abstract class SignInTests(ClubServer club)
         await passkey.UseAsync(phone);
         var login = (await club.Accounts.FindAsync(stolen.Id)).Logins[0].Id;
         // Eleven minutes pass. The nodes of a cluster are not on the test's clock.
-        const string Age = "UPDATE account_device SET added = added - 660000 WHERE player = @p0";
-        await club
-            .Server.Services.GetRequiredService<AccountDatabase>()
-            .WriteAsync(sql => sql.RunAsync(Age, stolen.Id));
+        var store = club.Server.Services.GetRequiredService<AccountStore>();
+        await store.Database.WriteAsync(sql =>
+            sql.Run($"UPDATE account_device SET added = added - 660000 WHERE player = {stolen.Id}")
+        );
 
         // The device still has its token. Repeating it renews nothing, also after a visit to another account.
         await stolen.LogInAsync(token);
@@ -117,9 +117,9 @@ public abstract class SignInTests(ClubServer club)
         await stolen.LogInAsync(club.Token("ida's thief"));
         await stolen.LogInAsync(token);
         await stolen.LogInAsync();
-        var store = club.Server.Services.GetRequiredService<AccountStore>();
+        var signIns = club.Server.Services.GetRequiredService<SignIns>();
         var refusal = await Assert.ThrowsAsync<AccountRefusal>(() =>
-            store.SignInAsync(stolen.Id, "", new Proof("down", "thief", "", []))
+            signIns.SignInAsync(stolen.Id, "", new Proof("down", "thief", "", []))
         );
         Assert.Equal("sign-in-required", refusal.Code);
         Func<Task>[] attacks =
@@ -141,17 +141,21 @@ public abstract class SignInTests(ClubServer club)
     [Fact]
     public async Task A_device_returns_to_its_guest_when_it_signs_out_or_is_one_too_many()
     {
-        var devices = Enumerable.Range(0, 4).Select(_ => club.NewDevice()).ToArray();
+        var devices = Enumerable.Range(0, 2).Select(_ => club.NewDevice()).ToArray();
         foreach (var device in devices)
         {
             club.Time.Advance(TimeSpan.FromMilliseconds(5));
             Assert.Equal($"{devices[0].Id}", await device.LogInAsync(club.Token("dee")));
         }
 
+        var signIns = club.Server.Services.GetRequiredService<SignIns>();
+        for (var i = 1ul; i < SignIns.DevicesMax; i++)
+            await signIns.SignInAsync(new PeerId(1, i), "", new Proof(Proof.Token, "dee", "", []));
+
         Assert.StartsWith("signed-out", await RefusalAsync(() => devices[0].LogInAsync()));
         await devices[1].AskAsync("sign-out");
         Assert.Equal($"{devices[1].Id}", await devices[1].LogInAsync());
-        Assert.Equal(2, (await club.Accounts.FindAsync(devices[0].Id)).Devices.Count);
+        Assert.Equal(SignIns.DevicesMax - 1, (await club.Accounts.FindAsync(devices[0].Id)).Devices.Count);
     }
 
     [Fact]
@@ -209,13 +213,11 @@ public abstract class SignInTests(ClubServer club)
         await owner.AskAsync("remove-login", new() { ["id"] = Proof.IdOf(Proof.Token, "leaked") });
         await owner.AskAsync("delete");
         var store = club.Server.Services.GetRequiredService<AccountStore>();
-        await store.NoteErasedAsync(owner.Id);
+        await store.Database.WriteAsync(sql => sql.Run($"UPDATE account SET erased = 1 WHERE player = {owner.Id}"));
         Assert.Contains("now deleted", await RefusalAsync(() => thief.LogInAsync(club.Token("leaked"))));
 
-        await club
-            .Server.Services.GetRequiredService<AccountDatabase>()
-            .WriteAsync(sql => sql.RunAsync("UPDATE account SET deleted = 1 WHERE player = @p0", owner.Id));
-        await store.PurgeAsync();
+        await store.Database.WriteAsync(sql => sql.Run($"UPDATE account SET deleted = 1 WHERE player = {owner.Id}"));
+        await store.Database.WriteAsync(AccountUpkeep.Purge);
         Assert.Null(await store.FindByDeviceAsync(owner.Id));
     }
 

@@ -211,6 +211,7 @@ public sealed class ReferenceTests
             "Egregore.Authority",
             "Egregore.Testing",
             "Egregore.Server",
+            "Egregore.Storage.Sqlite",
             "Egregore.Payments",
             "Egregore.Payments.Server",
             "Egregore.Wire",

@@ -114,9 +114,9 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     private Node NewNode()
     {
         var conduct = new Conduct(new ServerOptions());
-        var log = NullLogger<ConductSharer>.Instance;
-        return new Node(conduct, new ConductSharer(conduct, _data, TimeProvider.System, log));
+        var log = NullLogger<ReputationSharer>.Instance;
+        return new Node(conduct, new ReputationSharer(conduct, _data, log));
     }
 
-    private sealed record Node(Conduct Conduct, ConductSharer Sharer);
+    private sealed record Node(Conduct Conduct, ReputationSharer Sharer);
 }

@@ -13,7 +13,7 @@ public sealed class Alone;
 [Trait("Suite", "Full")]
 public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
-    // The promises of docs/guides/cluster.md, "When a node ends".
+    // The promises of docs/guides/cluster.md, "Failover".
     private const int KilledSecondsMax = 5;
     private const int HungSecondsMax = 15;
     internal const int StoppedSecondsMax = 3;

@@ -5,7 +5,6 @@ using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Hosting;
 using Egregore.Wire;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
@@ -31,7 +30,6 @@ public sealed class LoginTests : IAsyncLifetime, IDisposable
 
     public void Dispose()
     {
-        _logins.ForEach(logins => logins.Dispose());
         _data.Dispose();
         _postgres.Dispose();
     }
@@ -101,7 +99,7 @@ public sealed class LoginTests : IAsyncLifetime, IDisposable
     private async Task<Tickets> NewNodeAsync()
     {
         var keys = new LoginKeys(_clock, new SystemRandom());
-        _logins.Add(new ClusterLogins(keys, _data, _clock, NullLogger<ClusterLogins>.Instance));
+        _logins.Add(new ClusterLogins(keys, _data, _clock));
         await _logins[^1].RefreshAsync();
         return new Tickets(new AuthorityOptions(), _clock, new SystemRandom(), keys, _logins[^1]);
     }

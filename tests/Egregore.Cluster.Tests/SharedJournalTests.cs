@@ -20,12 +20,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
 
     public SharedJournalTests(Postgres postgres)
     {
-        _options = new ClusterOptions
-        {
-            Database = postgres.Database,
-            NodeUrl = "http://node",
-            SharedOpenSeconds = 20,
-        };
+        _options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
         _data = ClusterDatabase.OpenAsync(_options, seed: null, CancellationToken.None).GetAwaiter().GetResult().Data;
         using var clear = _data.CreateCommand(
             "TRUNCATE journal_group, snapshot, snapshot_part; UPDATE shared_head SET number = 0"
@@ -48,7 +43,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
                 )
         );
         Assert.InRange(counts.Sum(), 1_100, 1_200);
-        Assert.True(new PgSharedJournal(_data, _options).Snapshots()[0] > 1);
+        Assert.True(new PgSharedJournal(_data).Snapshots()[0] > 1);
         Assert.Equal(
             counts.Sum(),
             OpenRoom(Node(new First()), new First(), "new").Transactor.Db.Rows<First.Counter>()[0].Value
@@ -100,7 +95,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
         var (thread, options) = (new LoopThread("shared"), new AuthorityOptions { SnapshotEveryBytes = 65_536 });
         var node = new SharedData(
             game,
-            new PgSharedJournal(_data, _options),
+            new PgSharedJournal(_data),
             options,
             TimeProvider.System,
             thread,

@@ -229,15 +229,17 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await UntilAsync(server, "SELECT COUNT(*) FROM payment_freeze");
         // By itself, the panel refreshes only every 30 seconds, which is also the timeout of a click.
         await admin.Page.ReloadAsync();
-        await PressAsync(admin, "Revoke");
-        await Expect(admin.Page.GetByText("Withheld prices")).ToBeVisibleAsync();
+        // The locked sale names its buyer, and then its seller.
+        await admin.Page.Locator("h3:text('Orders in doubt') + ul button.link").Last.ClickAsync();
+        await admin.Page.Locator("#payments-player").GetByRole(AriaRole.Button, new() { Name = "Refund" }).ClickAsync();
+        await Expect(admin.Page.GetByText("Withheld refunds")).ToBeVisibleAsync();
         Assert.Equal("lantern", Query(server, "SELECT item FROM payment_order WHERE is_withheld = 1"));
     }
 
     [Fact]
     public async Task A_large_purchase_and_a_new_payee_ask_for_the_passkey_again()
     {
-        using var server = await ServerProcess.StartAsync(With([.. ByBank, "Payments:UnconfirmedPerDayMax=0"]));
+        using var server = await ServerProcess.StartAsync(With([.. ByBank, "Payments:DepositMax=500"]));
         await using var creator = await SignUpAsync(SiteOf(server));
         await ListMazeAsync(creator, SiteOf(server));
         await using var buyer = await SignUpAsync(SiteOf(server));
@@ -441,7 +443,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await PressAsync(admin, "Refund");
         await Expect(panel).ToContainTextAsync("Players’ debts$3.41");
         // The seller now owes most of the loss, and is the first debtor.
-        await panel.Locator("button.link").First.ClickAsync();
+        await panel.Locator("h3:text-is('Debts') + ul button.link").First.ClickAsync();
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt340");
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");

@@ -34,7 +34,6 @@ internal sealed class StripeSite(TimeProvider time) : IAsyncDisposable
             $"Payments:Stripe:SecretKey=sk_test_{nameof(StripeSite)}",
             $"Payments:Stripe:WebhookSecret={MoneyRig.WebhookSecret}",
             $"Payments:Stripe:ReturnUrl={game}/account",
-            "Payments:Stripe:TimeoutSeconds=60",
         ];
 
         static IResult Page(string label) =>

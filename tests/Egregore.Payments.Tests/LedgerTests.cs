@@ -2,6 +2,7 @@ using System.Data.Common;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
+using Egregore.Storage.Sqlite;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 using static Egregore.Payments.Tests.Support.PaymentTest;
 
@@ -13,12 +14,12 @@ public sealed class LedgerTests : IAsyncLifetime
     private static readonly Transfer Gift = new("gift", Grants, Wallet, 100, Reason.Grant);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-ledger-");
-    private PaymentDatabase _database = null!;
+    private SqlDatabase _database = null!;
 
     public async Task InitializeAsync()
     {
         _database = Open();
-        await _database.PrepareAsync();
+        await Schema.PrepareAsync(_database);
         await PostAsync(Gift);
     }
 
@@ -141,8 +142,8 @@ public sealed class LedgerTests : IAsyncLifetime
 
     private static Transfer Spend(string id, long amount) => new(id, Wallet, Grants, amount, Reason.Commission);
 
-    private PaymentDatabase Open() =>
-        PaymentDatabase.InFile(Path.Combine(_folder.FullName, "payments.db"), TimeProvider.System);
+    private SqlDatabase Open() =>
+        SqlDatabase.InFile(Path.Combine(_folder.FullName, "payments.db"), TimeProvider.System);
 
     private Task PostAsync(params Transfer[] linked) => _database.WriteAsync(sql => Array.ForEach(linked, sql.Post));
 

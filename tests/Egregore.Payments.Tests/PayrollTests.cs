@@ -131,7 +131,7 @@ public class PayrollTests : PaymentTest
         await DepositAsync(Ada);
         await WorkAsync(Bob, Ada, 400);
         await Node.Database.WriteAsync(sql => Economics.CountPlayers(sql, 2 * Times.HourMs));
-        Assert.Equal(new(2, 1_000, 0, 400, 0, 0, 2_100), (await OverviewAsync()).Economics);
+        Assert.Equal(new(2, 1_000, 0, 400, 0, 2_100), (await OverviewAsync()).Economics);
         Assert.Empty((await OverviewAsync()).Alerts);
         await RestartAsync(Rig.Options with { HelperCoreHourPay = 15 });
         await WorkAsync(Bob, Ada, 400);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Egregore.Bench.Nodes;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Tests.Support;
+using Egregore.Storage.Sqlite;
 using Npgsql;
 
 namespace Egregore.Payments.Tests;
@@ -9,43 +9,43 @@ namespace Egregore.Payments.Tests;
 [Trait("Suite", "Full")]
 public sealed class PostgresTradeTests(LedgerServer server) : TradeTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
 public sealed class PostgresProviderTests(LedgerServer server) : ProviderTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
 public sealed class PostgresReversalTests(LedgerServer server) : ReversalTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
 public sealed class PostgresWithholdingTests(LedgerServer server) : WithholdingTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
-public sealed class PostgresClaimTests(LedgerServer server) : ClaimTests, IClassFixture<LedgerServer>
+public sealed class PostgresTakedownTests(LedgerServer server) : TakedownTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
 public sealed class PostgresPayrollTests(LedgerServer server) : PayrollTests, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 }
 
 [Trait("Suite", "Full")]
 public sealed class PostgresRecoveryTests(LedgerServer server) : PaymentTest, IClassFixture<LedgerServer>
 {
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase { get; } = server.Clear();
 
     [Fact]
     public async Task A_ledger_from_a_dump_starts_paused_and_books_what_it_has_lost()
@@ -92,10 +92,10 @@ public sealed class LedgerServer : IDisposable
         Assert.Equal(0, process.ExitCode);
     }
 
-    internal Func<TimeProvider, PaymentDatabase> Clear()
+    internal Func<TimeProvider, SqlDatabase> Clear()
     {
         using var command = _source.CreateCommand("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
         command.ExecuteNonQuery();
-        return time => PaymentDatabase.InPostgres(_source, time);
+        return time => SqlDatabase.InPostgres(_source, "payments", time);
     }
 }

@@ -95,11 +95,8 @@ public class ProviderTests : PaymentTest
     [Fact]
     public void A_price_out_of_range_is_invalid()
     {
-        var options = new PaymentOptions
-        {
-            Products = new Dictionary<string, ProductOptions> { ["gems"] = new() { Price = -1 } },
-        };
-        Assert.StartsWith("Products:gems:Price must be", Assert.Single(options.Validate(new(options))).ErrorMessage);
+        var options = new PaymentOptions { Prices = new Dictionary<string, int> { ["gems"] = -1 } };
+        Assert.StartsWith("Prices:gems must be", Assert.Single(options.Validate(new(options))).ErrorMessage);
     }
 
     [Fact]

@@ -52,6 +52,7 @@ public sealed class RandomTradeTests : PaymentTest
             24 => BuyAsync(player, "gems", 300),
             25 or 26 => DisputeAsync(),
             27 when _random.Next(4) == 0 => Node.Database.WriteAsync(Pauses.Pause),
+            28 => RepayAsync(Pick(_orders), isForced: Pick([true, false])),
             _ => Node.ResumeAsync(),
         };
 

@@ -1,8 +1,8 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Tests.Support;
 using Egregore.Scenarios.Money;
+using Egregore.Storage.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace Egregore.Payments.Tests;
@@ -13,8 +13,8 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-recovery-");
     private string _file = "live.db";
 
-    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase =>
-        time => PaymentDatabase.InFile($"{_folder}/{_file}", time);
+    internal override Func<TimeProvider, SqlDatabase> OpenDatabase =>
+        time => SqlDatabase.InFile($"{_folder}/{_file}", time);
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -124,7 +124,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(30)]
-    public async Task A_sale_that_the_backup_has_in_doubt_covers_its_lost_payout_and_the_rest_is_locked(int afterDays)
+    public async Task A_sale_that_the_backup_has_in_doubt_covers_its_lost_payout_once_it_is_released(int afterDays)
     {
         var (payment, order) = await SellAsync();
         await PassAsync(afterDays);
@@ -137,7 +137,12 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync();
         await RestoreAsync();
         await Node.Reconciliation.CompareAsync(isForced: true);
-        await AssertHasAsync(Bob, earned: 50, locked: 50);
+        if (afterDays == 0)
+        {
+            Assert.Contains("release the sales", Assert.Single((await OverviewAsync()).Mismatches).What);
+            await Node.Shop.ReleaseAsync(order.Id);
+        }
+        await AssertHasAsync(Bob, earned: 50, locked: afterDays == 0 ? 0 : 50);
         Rig.Assets.Removed.Add(order.Item);
         await Node.ResumeAsync();
         await AssertHasAsync(Ada, bought: 200);
@@ -163,12 +168,13 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [Fact]
     public async Task A_small_chargeback_does_not_undo_a_sale_before_its_lost_payout_is_booked()
     {
-        var (payment, _) = await SellAsync();
+        var (payment, order) = await SellAsync();
         BackUp();
         await PassAsync(days: 30);
         await RestoreAsync();
         await ChargeBackAsync(payment, 100);
         await BookAsync(850, "TX-1");
+        await Node.Shop.ReleaseAsync(order.Id);
         await AssertHasAsync(Ada, debt: 100);
         Assert.Equal(0, (await WalletAsync(Bob)).Balances.Debt);
     }
@@ -208,13 +214,13 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
 
         await RestoreAsync();
         await Node.ReconcileAsync();
-        Assert.Equal(isFreezeLost ? 0 : 6_800, (await WalletAsync(Ada)).Balances.Locked);
         await FreezeAsync(suspect);
         await Node.ResumeAsync();
         await Node.Shop.RefundAsync(decoy.Id, Bob);
+        await UnfreezeAsync(Bob);
         await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
         await PassAsync(days: 1);
-        await AssertHasAsync(Ada, earned: 6_800, locked: 6_800);
+        await AssertHasAsync(Ada, held: 6_800);
         await UnfreezeAsync(suspect);
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: 1_700);
@@ -237,7 +243,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     }
 
     [Fact]
-    public async Task A_repeated_return_gives_back_the_deposit_that_has_paid_for_the_lost_payout()
+    public async Task A_repeated_return_does_not_free_the_deposit_that_has_paid_for_the_lost_payout()
     {
         await SellAsync();
         await PassAsync(days: 30);
@@ -247,7 +253,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.Shop.RefundAsync(order.Id, Bob);
         await PayOutAndRestoreAsync();
         await Node.Shop.RefundAsync(order.Id, Bob);
-        await AssertHasAsync(Bob, bought: 1_000);
+        await AssertHasAsync(Bob, bought: 150, earned: 850, locked: 850);
     }
 
     [Theory]
@@ -269,23 +275,6 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync();
         Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
         await AssertHasAsync(Bob, debt: 300);
-    }
-
-    [Fact]
-    public async Task A_charged_back_sale_that_covers_a_lost_payout_stays_locked_after_an_unfreeze()
-    {
-        var (payment, _) = await SellAsync();
-        BackUp();
-        await PassAsync(days: 30);
-        await RestoreAsync();
-        await ChargeBackAsync(payment, 1_000);
-        await BookAsync(50, "TX-1");
-        await Node.ResumeAsync();
-        await UnfreezeAsync(Ada);
-        await DepositAsync(Ada);
-        await PassAsync(days: 31);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Bob, earned: 800, locked: 800);
     }
 
     [Fact]
@@ -423,7 +412,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_chargeback_takes_no_earnings_before_the_operator_can_repeat_a_freeze(bool isRepeated)
+    public async Task A_chargeback_takes_no_earnings_before_a_takedown_that_waits_for_the_pause(bool isUnfrozen)
     {
         var (_, order) = await SellAsync();
         var payment = await DepositAsync(Bob, 850);
@@ -432,11 +421,11 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         BackUp();
         await RestoreAsync();
         await ChargeBackAsync(payment, 850);
-        if (isRepeated)
-            await FreezeAsync(Bob);
-        await Node.ResumeAsync();
         await TakeDownAsync(order);
-        await AssertHasAsync(Ada, bought: isRepeated ? 1_000 : 150);
+        if (isUnfrozen)
+            await UnfreezeAsync(Bob);
+        await Node.ResumeAsync();
+        await AssertHasAsync(Ada, bought: 1_000);
     }
 
     [Fact]
@@ -453,7 +442,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     }
 
     [Fact]
-    public async Task A_sale_that_the_backup_has_in_doubt_comes_before_one_that_matured_minutes_after_the_payout()
+    public async Task A_sale_that_matured_minutes_after_a_lost_payout_does_not_cover_it()
     {
         var (payment, accomplice) = await SellAsync();
         await PassAsync(days: 0.002);
@@ -471,6 +460,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
 
         await RestoreAsync();
         await Node.Reconciliation.CompareAsync(isForced: true);
+        await Node.Shop.ReleaseAsync(accomplice.Id);
         await FreezeAsync(Bob);
         await TakeDownAsync(accomplice);
         await Node.ResumeAsync();
@@ -479,7 +469,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     }
 
     [Fact]
-    public async Task A_repeated_decline_gives_back_the_deposit_that_has_paid_for_the_lost_payout()
+    public async Task A_repeated_decline_does_not_free_the_deposit_that_has_paid_for_the_lost_payout()
     {
         await SellAsync();
         await PassAsync(days: 30);
@@ -492,7 +482,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PayOutAndRestoreAsync();
         await Node.Payouts.DeclineAsync(declined.Id, "Wrong account.");
         await PassAsync();
-        await AssertHasAsync(Bob, bought: 1_000);
+        await AssertHasAsync(Bob, bought: 150, earned: 850, locked: 850);
     }
 
     [Fact]
@@ -531,7 +521,6 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.ResumeAsync();
         await AssertHasAsync(Eve, bought: 5_000);
         await AssertHasAsync(Ada, bought: delayHours == 0 ? 150 : 1_000);
-        Assert.Equal(delayHours == 0, (await OverviewAsync()).Mismatches.Exists(one => one.What.Contains("a guess")));
     }
 
     [Theory]
@@ -560,17 +549,6 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Single(Stripe.Transfers);
         Assert.Empty((await OverviewAsync()).Alerts);
         await AssertHasAsync(Bob);
-    }
-
-    [Fact]
-    public async Task The_operators_freeze_outlasts_a_pause_because_a_takedown_may_be_waiting()
-    {
-        await FreezeAsync(Bob);
-        await Node.Database.WriteAsync(Pauses.Pause);
-        await RefusedAsync("claims", () => UnfreezeAsync(Bob));
-        await Node.ResumeAsync();
-        await UnfreezeAsync(Bob);
-        Assert.Empty((await OverviewAsync()).Frozen);
     }
 
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>

@@ -42,7 +42,6 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Ada, debt: 850);
         await AssertHasAsync(Bob, debt: 850);
         Assert.Equal(850, (await OverviewAsync()).Debts);
-        Assert.Empty((await OverviewAsync()).Claimants);
     }
 
     [Theory]
@@ -270,19 +269,17 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Bob);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_dispute_without_a_webhook_reaches_the_next_seller_before_and_after_its_release(bool isReleased)
+    [Fact]
+    public async Task A_dispute_without_a_webhook_holds_the_next_sale()
     {
         var (payment, _) = await SellAsync();
         await PassAsync(days: 30);
         await BuyAsync(Bob, await ListAsync(Eve, 800), 800);
-        await PassAsync(days: isReleased ? 30 : 29);
+        await PassAsync(days: 29);
         Stripe.OpenDispute(payment, 1_000);
         Stripe.Webhooks.Clear();
         await PassAsync(days: 1);
-        await (isReleased ? AssertHasAsync(Eve, earned: 680, locked: 680) : AssertHasAsync(Eve, held: 680));
+        await AssertHasAsync(Eve, held: 680);
         Stripe.CloseDispute(payment, isWon: true);
         await PassAsync();
         await AssertHasAsync(Eve, earned: 680);
@@ -356,57 +353,23 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Bob, earned: 850, locked: 500);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_decoy_sale_does_not_end_the_trail(bool isRefundedBetween)
-    {
-        var (payment, order) = await SellThroughBobToEveAsync();
-        var carol = new PeerId(1, 4);
-        var decoy = await DepositAsync(carol);
-        await BuyAsync(carol, order.Item);
-        await PassAsync(days: 30);
-        await ChargeBackAsync(payment, 1_000);
-        await AssertHasAsync(Eve, earned: 680);
-        if (isRefundedBetween)
-            await Node.Shop.RefundAsync(order.Id, buyer: null);
-        await ChargeBackAsync(decoy, 1_000);
-        await AssertHasAsync(Eve, earned: 680, locked: 680);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_takedown_does_not_end_the_trail(bool isRepaidByCard)
-    {
-        var (payment, order) = await SellThroughBobToEveAsync();
-        Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
-        await Node.Shop.ReleaseAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id);
-        await ChargeBackAsync(isRepaidByCard ? await DepositAsync(Bob) : payment, 1_000);
-        await AssertHasAsync(Eve, earned: 680, locked: 680);
-    }
-
     [Fact]
-    public async Task Small_doubts_lock_only_their_sum_further_down_the_trail()
+    public async Task Several_doubts_lock_their_sum_and_at_most_the_share()
     {
-        var cheap = await ListAsync(Bob, 20);
-        foreach (var buyer in (PeerId[])[new(1, 4), new(1, 5)])
-        {
-            await DepositAsync(buyer);
-            await BuyAsync(buyer, cheap, 20);
-        }
-        await SellThroughBobToEveAsync(price: 880);
-        foreach (var (payment, locked) in Stripe.Payments.Zip([17, 34, 748]))
+        await DepositAsync(Ada, 500);
+        await DepositAsync(Ada, 500);
+        await BuyAsync(Ada, await ListAsync(Eve));
+        await PassAsync(days: 30);
+        foreach (var (payment, locked) in Stripe.Payments.Zip([500, 850]))
         {
             Stripe.OpenInquiry(payment);
             await PassAsync();
-            await AssertHasAsync(Eve, earned: 748, locked: locked);
+            await AssertHasAsync(Eve, earned: 850, locked: locked);
         }
     }
 
     [Fact]
-    public async Task Won_disputes_restore_earnings_once_and_within_reach_of_locks()
+    public async Task Won_disputes_leave_earnings_as_they_were_and_within_reach_of_locks()
     {
         List<FakePayment> own = [await DepositAsync(Bob), await DepositAsync(Bob)];
         await BuyAsync(Bob, await ListAsync(Eve, 2_000), 2_000);
@@ -414,7 +377,7 @@ public class ReversalTests : PaymentTest
         await PassAsync(days: 30);
         own.ForEach(one => Stripe.OpenDispute(one, 1_000));
         await PassAsync();
-        await AssertHasAsync(Bob, debt: 1_150);
+        await AssertHasAsync(Bob, earned: 850, debt: 2_000);
         own.ForEach(one => Stripe.CloseDispute(one, isWon: true));
         await PassAsync();
         var unspent = await DepositAsync(Bob);
@@ -426,7 +389,7 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_corrected_manual_deposit_restores_the_earnings_that_its_reversal_has_taken()
+    public async Task A_corrected_manual_deposit_leaves_earnings_as_they_were_after_a_holding_period()
     {
         await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
         var own = await Node.Deposits.BeginAsync(Bob, "a", 1_000);
@@ -436,7 +399,7 @@ public class ReversalTests : PaymentTest
         await BuyAsync(Ada, await ListAsync(Bob));
         await PassAsync(days: 30);
         await Node.Deposits.RecordAsync(own.Id, 0, "Recalled.", isForced: true);
-        await AssertHasAsync(Bob, debt: 150);
+        await AssertHasAsync(Bob, earned: 850, debt: 1_000);
         await Node.Deposits.RecordAsync(own.Id, 1_000, "first", isForced: true);
         await AssertHasAsync(Bob, earned: 850, locked: 850);
         await PassAsync(days: 30);

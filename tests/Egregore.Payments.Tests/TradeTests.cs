@@ -34,17 +34,12 @@ public class TradeTests : PaymentTest
     }
 
     [Theory]
-    [InlineData(85, 20, 680, 170)]
-    [InlineData(100, 100, 0, 1_000)]
-    [InlineData(0, 0, 0, 0)]
-    public async Task A_remix_pays_the_original_also_through_an_accomplices_remix(
-        int creator,
-        int remix,
-        int own,
-        int royalty
-    )
+    [InlineData(85, 680, 170)]
+    [InlineData(100, 800, 200)]
+    [InlineData(0, 0, 0)]
+    public async Task A_remix_pays_the_original_also_through_an_accomplices_remix(int creator, int own, int royalty)
     {
-        await RestartAsync(Rig.Options with { CreatorPercent = creator, RemixPercent = remix, HoldDays = 0 });
+        await RestartAsync(Rig.Options with { CreatorPercent = creator, HoldDays = 0 });
         await DepositAsync(Ada);
         await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Ada, Rig.Assets.Add(Bob))));
         await PassAsync();

@@ -153,7 +153,7 @@ public sealed class WalletApiTests : IDisposable
     [Theory]
     [InlineData("Provider=Manual", "Instructions must be a text that tells players where to send money, but is empty")]
     [InlineData("WorldHelperPercent=100", "at most the 80 that HelperPercent leaves, but is 100")]
-    [InlineData("UnconfirmedPerDayMax=3000000000", "at least 0 and at most 2147483647")]
+    [InlineData("Prices:time=-1", "Prices:time must be 0 to 1000000")]
     public void An_invalid_option_says_what_it_must_be(string setting, string expected)
     {
         var configuration = new ConfigurationBuilder().AddCommandLine([$"Egregore:Payments:{setting}"]).Build();
@@ -323,10 +323,14 @@ public sealed class WalletApiTests : IDisposable
     {
         WorldBackup.Copy($"{_folder}/old", $"{_folder}/latest");
         File.Copy($"{_folder}/latest/payments.db", $"{_folder}/new/payments.db", overwrite: true);
-        return EgregoreServer.StartAsync(new Labyrinth(), Options("new", "Payments:UpkeepMs=600000"), configure);
+        return EgregoreServer.StartAsync(new Labyrinth(), Options("new"), services =>
+        {
+            services.AddSingleton<TimeProvider>(new NoUpkeep());
+            configure?.Invoke(services);
+        });
     }
 
-    private ServerOptions Options(string node, string setting = "Payments:Products:hints:Price=70")
+    private ServerOptions Options(string node, string setting = "Payments:Prices:hints=70")
     {
         string[] settings =
         [
@@ -344,5 +348,11 @@ public sealed class WalletApiTests : IDisposable
             Log = false,
             ApiKeys = [new("operator", Key)],
         };
+    }
+
+    private sealed class NoUpkeep : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(period.TotalMilliseconds == Upkeep.PeriodMs ? _ => { } : callback, state, dueTime, period);
     }
 }

@@ -22,7 +22,7 @@ public class WithholdingTests : PaymentTest
         await PassAsync(days: 1);
         Assert.Empty(Rig.Rows<Entitlement>());
         await AssertHasAsync(Ada, debt: 10);
-        await RepayAsync();
+        await RepayProductAsync();
         await AssertHasAsync(Ada, bought: 290);
         await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
     }
@@ -85,7 +85,7 @@ public class WithholdingTests : PaymentTest
         Stripe.CloseDispute(small, isWon: true);
         await PassAsync();
         await AssertHasAsync(Ada);
-        await RepayAsync();
+        await RepayProductAsync();
         await AssertHasAsync(Ada, bought: 300);
     }
 
@@ -107,7 +107,8 @@ public class WithholdingTests : PaymentTest
         await PassAsync();
         await AssertHasAsync(Ada, bought: 30);
         await AssertHasAsync(Bob, debt: 180);
-        await RepayAsync();
+        await UnfreezeAsync(Bob);
+        await RepayProductAsync();
         await AssertHasAsync(Bob, granted: 120);
     }
 
@@ -125,40 +126,28 @@ public class WithholdingTests : PaymentTest
         Assert.Equal(1, Assert.Single(Rig.Rows<Entitlement>()).Count);
     }
 
-    [Fact]
-    public async Task A_product_is_listed_when_the_earnings_that_covered_its_chargeback_are_in_doubt()
-    {
-        var own = await DepositAsync(Bob);
-        var product = await BuyAsync(Bob, "gems", 300);
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        await ChargeBackAsync(own, 1_000);
-        await ChargeBackAsync(payment, 1_000);
-        Assert.Contains((await OverviewAsync()).Blocked, one => one.Order.Id == product.Id);
-    }
-
     [Theory]
     [InlineData(0)]
     [InlineData(30)]
     public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought(int afterDays)
     {
-        var (payment, _) = await SellAsync();
+        var (payment, sale) = await SellAsync();
         await PassAsync(days: 30);
-        await BuyAsync(Bob, "gems", 300);
+        var product = await BuyAsync(Bob, "gems", 300);
         await PassAsync(afterDays);
         await ChargeBackAsync(payment, 1_000);
-        foreach (var blocked in (await OverviewAsync()).Blocked)
-            await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);
+        await Node.Shop.RefundAsync(product.Id, buyer: null);
+        await Node.Shop.RefundAsync(sale.Id, buyer: null);
         Assert.Empty(Rig.Rows<Entitlement>());
         await AssertHasAsync(Bob, debt: 300);
-        await RepayAsync();
+        await RepayProductAsync();
         await AssertHasAsync(Bob);
     }
 
     /// <summary>The operator repays the only withheld price, and repeats the request.</summary>
-    private async Task RepayAsync()
+    private async Task RepayProductAsync()
     {
-        var id = Assert.Single((await OverviewAsync()).Withheld).Order.Id;
+        var id = Assert.Single((await OverviewAsync()).Withheld, one => one.Order.Kind == OrderKind.Product).Order.Id;
         for (var i = 0; i < 2; i++)
             await Node.Database.WriteAsync(sql => Withholding.Repay(sql, id));
     }

@@ -33,7 +33,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         Assert.Equal(3, store.ReadGroups(1).Count());
         var exception = Assert.Throws<JournalStoreException>(() => journal.Store());
         Assert.Contains("in use by another process", exception.Message, StringComparison.Ordinal);
-        using var reader = journal.Store(new SqliteJournalOptions { ReadOnly = true });
+        using var reader = journal.Store(new SqliteJournalOptions { Access = JournalAccess.Read });
         Assert.True(JournalReplay.Run(journal.Definition, reader).IsEqual);
     }
 
@@ -60,7 +60,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
         System.IO.File.WriteAllBytes(ballast, new byte[1_000_000]);
         using var journal = new Journal(Directory.CreateDirectory(Path.Combine(disk.Folder, "j")).FullName);
         byte[] hash;
-        using (var store = journal.Store(new SqliteJournalOptions { CheckpointPages = 50 }))
+        using (var store = journal.Store())
         {
             var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
             Assert.True(FillUp(transactor, store) > 0);

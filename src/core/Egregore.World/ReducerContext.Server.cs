@@ -51,6 +51,12 @@ public sealed partial class ReducerContext
         Db.UsedSecret = usedSecret;
     }
 
+    /// <summary>
+    /// Lets this room write a shared table even if it was loaded from a save. A save can be loaded many times, so use
+    /// it only for a table that the room charges, never for one that it pays into.
+    /// </summary>
+    public void AllowInLoadedRoom<TRow>() => Db.Shared?.AllowInCopy(typeof(TRow));
+
     /// <summary>Runs another reducer within this transaction, and returns its encoded result.</summary>
     internal byte[]? Run(ReducerCall call)
     {

@@ -69,9 +69,12 @@ public static class EgregoreServices
             s.GetRequiredService<ILogger<OriginPolicy>>(),
             s.GetService<INodes>()
         ));
-        services.TryAddSingleton<LoginKeys>();
+        services.TryAddSingleton(s => new LoginKeys(
+            s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<RandomSource>()
+        ));
         services.TryAddSingleton<Tickets>();
-        services.TryAddSingleton<PlayerLogins>();
+        services.TryAddSingleton(s => new PlayerLogins(s));
         services.TryAddSingleton(s => new LanCertificate(options.DataFolder, s.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(s => new CertificateFile(
             options.CertificateFile,
@@ -81,6 +84,7 @@ public static class EgregoreServices
         services.TryAddSingleton<ApiKeyring>();
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton<Conduct>();
+        services.TryAddSingleton<IReputationLog>(s => s.GetRequiredService<Conduct>());
         services.TryAddSingleton(s => new TrustSigner(TruthKey.Load(options), s.GetRequiredService<Conduct>()));
         services.TryAddSingleton<SchemaDigest>();
         services.TryAddSingleton<UdpServer>();
@@ -115,7 +119,11 @@ public static class EgregoreServices
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
-        services.TryAddSingleton<HostedWorlds>();
+        services.TryAddSingleton(s => new HostedWorlds(s));
+        // Null on a server that runs alone.
+        services.TryAddSingleton(s =>
+            s.GetService<INodes>() is { } nodes ? new SharedRooms(nodes, s.GetRequiredService<GameRooms>()) : null!
+        );
         services.TryAddSingleton<WorldCalls>();
         services.TryAddSingleton<CallApi>();
         services.TryAddSingleton<RoomOrders>();

@@ -29,6 +29,11 @@ public sealed partial class EgregoreWorlds
             return true;
         });
 
+    /// <summary>Runs a function on all rows of the shared tables, between two of their transactions.</summary>
+    /// <param name="read">Must be short and write nothing. It may return rows, but not tables or lazy queries.</param>
+    /// <exception cref="JournalStoreException">The shared tables cannot be loaded.</exception>
+    public T ReadShared<T>(Func<Database, T> read) => _shared.Read(read);
+
     private static async Task<T> OffThreadAsync<T>(Func<T> run)
     {
         try

@@ -1,4 +1,6 @@
+using Egregore.Server.Nodes;
 using Egregore.Server.Options;
+using Egregore.Storage.Sqlite;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Server;
@@ -21,5 +23,20 @@ public static class ModuleServices
     {
         services.TryAddSingleton(s => s.GetRequiredService<ServerOptions>().ReadSection<T>(section));
         return services.AddSingleton(new ModuleSection(section, typeof(T)));
+    }
+
+    /// <summary>
+    /// Opens a database for a module's own SQL tables: the file <c>NAME.db</c> in the data folder, or a cluster's
+    /// PostgreSQL database, which all modules share. Open it once, and dispose of it with the server.
+    /// </summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="name">In lower case, such as <c>shop</c>.</param>
+    public static SqlDatabase OpenDatabase(this IServiceProvider services, string name)
+    {
+        var time = services.GetRequiredService<TimeProvider>();
+        var folder = services.GetRequiredService<ServerOptions>().DataFolder;
+        return services.GetService<INodes>() is { } cluster
+            ? SqlDatabase.InPostgres(cluster.Database, name, time)
+            : SqlDatabase.InFile(Path.Combine(folder, $"{name}.db"), time);
     }
 }

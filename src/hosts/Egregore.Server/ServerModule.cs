@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Egregore.Server.Access;
+using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.World.Journal;
 using Microsoft.Extensions.FileProviders;
@@ -99,9 +100,30 @@ public abstract class ServerModule
     /// <param name="database">Null: the configured one.</param>
     /// <returns>Null if the module stores no journals.</returns>
     /// <exception cref="EgregoreEnvironmentException">The database cannot be read.</exception>
-    internal virtual List<(string Title, SchemaPlan Plan)>? PreviewMigration(
+    public virtual IReadOnlyList<(string Title, SchemaPlan Plan)>? PreviewMigration(
         Game game,
         CommandSettings settings,
         string? database
     ) => null;
+
+    /// <summary>The result of <see cref="PreviewMigration"/> for some journals, which it only reads.</summary>
+    /// <param name="game">The new version.</param>
+    /// <param name="seed">The worlds' seed.</param>
+    /// <param name="journals">A world is empty for the main one, and null for the shared tables.</param>
+    protected static IReadOnlyList<(string Title, SchemaPlan Plan)> PreviewJournals(
+        Game game,
+        ulong seed,
+        IEnumerable<(string? World, IJournalStore Store)> journals
+    )
+    {
+        var (own, shared) = OfflineMigration.DefinitionsOf(game, seed);
+        return
+        [
+            .. from one in journals
+            select (
+                OfflineMigration.TitleOf(one.World),
+                SchemaPlan.Preview(one.World is null ? shared : own, one.Store)
+            ),
+        ];
+    }
 }

@@ -182,6 +182,9 @@ public sealed record ServerOptions : AuthorityOptions
     /// <summary>The private key that all nodes sign with; null: this server is alone, and has its own.</summary>
     internal byte[]? ClusterKey { get; init; }
 
+    /// <summary>A copy for a cluster's node, which signs with this private key in place of its own.</summary>
+    public ServerOptions WithClusterKey(byte[] privateKey) => this with { ClusterKey = privateKey };
+
     /// <summary>
     /// The API keys of operators and services, each <c>NAME=SECRET</c> or <c>NAME:ROLE+ROLE=SECRET</c>. The roles are
     /// <c>host</c> (the default), <c>auditor</c>, <c>publisher</c> and <c>worker</c>. A secret has 24 to 256

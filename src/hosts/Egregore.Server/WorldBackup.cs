@@ -118,7 +118,9 @@ public static class WorldBackup
     {
         var (shared, untilMs) = (SharedHost.JournalIn(part), until?.ToUnixTimeMilliseconds());
         SharedCut cut;
-        using (var store = new SqliteJournalStore(shared, new SqliteJournalOptions { ReadOnly = true, Offline = true }))
+        using (
+            var store = new SqliteJournalStore(shared, new SqliteJournalOptions { Access = JournalAccess.ReadOffline })
+        )
         {
             if (JournalCheck.EarliestTimeMs(store) > untilMs)
             {

@@ -5,8 +5,8 @@ using SQLitePCL;
 namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// One SQLite file, opened. Statements with parameters are prepared once. Errors become
-/// <see cref="JournalStoreException"/> in one place. One thread at a time.
+/// A connection to a journal's SQLite file. It reuses prepared statements, and turns SQLite's errors into
+/// <see cref="JournalStoreException"/>. Not thread-safe.
 /// </summary>
 internal sealed class Database : IDisposable
 {
@@ -45,7 +45,7 @@ internal sealed class Database : IDisposable
             {
                 File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
-            // SQLite's own reserve for small allocations, 120 KB for each connection: the system's are fast enough.
+            // Lookaside memory costs 120 KB for each connection, and the system's allocator is fast enough.
             raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_LOOKASIDE, IntPtr.Zero, 0, 0);
         }
         catch (SqliteException exception)
@@ -57,7 +57,7 @@ internal sealed class Database : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Runs a statement to its end, once.</summary>
+    /// <summary>Runs a statement without keeping it prepared.</summary>
     public void Execute(string sql)
     {
         using var command = Command(sql, []);
@@ -65,7 +65,7 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>
-    /// Runs a statement to its end; its parameters are <c>?1</c>, <c>?2</c> and so on. It stays prepared.
+    /// Runs a statement and keeps it prepared. Its parameters are <c>?1</c>, <c>?2</c> and so on.
     /// </summary>
     public void Execute(string sql, params ReadOnlySpan<object> values)
     {
@@ -81,21 +81,14 @@ internal sealed class Database : IDisposable
         Run(command);
     }
 
-    /// <summary>The first row's first column; 0 where there is none.</summary>
+    /// <summary>The first column of the first row, or 0 if there is none.</summary>
     public long Scalar(string sql)
     {
         using var command = Command(sql, []);
-        try
-        {
-            return command.ExecuteScalar() is long value ? value : 0;
-        }
-        catch (SqliteException exception)
-        {
-            throw Translate(exception);
-        }
+        return Translated(command.ExecuteScalar) is long value ? value : 0;
     }
 
-    /// <summary>The rows of a query, one after the other: read each before going on to the next.</summary>
+    /// <summary>Streams the rows of a query. Read each row before moving to the next.</summary>
     public IEnumerable<SqliteDataReader> Query(string sql, params object[] values)
     {
         using var command = Command(sql, values);
@@ -106,7 +99,7 @@ internal sealed class Database : IDisposable
         }
     }
 
-    /// <summary>Several statements as one transaction.</summary>
+    /// <summary>Runs statements in one transaction.</summary>
     public void Transaction(Action body)
     {
         using var transaction = Translated(_connection.BeginTransaction);
@@ -142,14 +135,7 @@ internal sealed class Database : IDisposable
     private void Run(SqliteCommand command)
     {
         command.Transaction = _transaction;
-        try
-        {
-            command.ExecuteNonQuery();
-        }
-        catch (SqliteException exception)
-        {
-            throw Translate(exception);
-        }
+        Translated(command.ExecuteNonQuery);
     }
 
     private SqliteCommand Command(string sql, ReadOnlySpan<object> values)

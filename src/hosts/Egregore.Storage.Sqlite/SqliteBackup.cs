@@ -3,15 +3,15 @@ using Egregore.World.Journal;
 
 namespace Egregore.Storage.Sqlite;
 
-/// <summary>Copies databases while a server writes them, and takes journals back to an earlier time.</summary>
+/// <summary>Copies databases while a server writes them, and rewinds journals to an earlier time.</summary>
 public static class SqliteBackup
 {
     private const int AttemptsMax = 10_000;
 
-    private static readonly SqliteJournalOptions Offline = new() { ReadOnly = true, Offline = true };
+    private static readonly SqliteJournalOptions Offline = new() { Access = JournalAccess.ReadOffline };
 
     /// <summary>Copies a database as it is now. The new file must not exist yet.</summary>
-    /// <exception cref="JournalStoreException">The old one cannot be read, or the new one not be written.</exception>
+    /// <exception cref="JournalStoreException">The source cannot be read, or the copy not written.</exception>
     public static void Copy(string from, string to)
     {
         using var database = new Database(from, readOnly: true);
@@ -29,8 +29,8 @@ public static class SqliteBackup
     }
 
     /// <summary>Copies a journal and verifies the copy. A file that SQLite cannot read is copied as it is.</summary>
-    /// <returns>What is wrong with the journal; null: nothing.</returns>
-    /// <exception cref="JournalStoreException">As of <see cref="Copy"/>, for another reason than damage.</exception>
+    /// <returns>What is wrong with the journal, or null.</returns>
+    /// <exception cref="JournalStoreException">The copy has failed for another reason than damage.</exception>
     public static string? CopyJournal(string from, string to)
     {
         var had = LastGroupOf(from);
@@ -56,7 +56,7 @@ public static class SqliteBackup
         return FirstGroupAfter(database, until.ToUnixTimeMilliseconds()) is not { } from || Rewind(database, from);
     }
 
-    /// <summary>Removes a journal's groups from a number on; otherwise as the other one.</summary>
+    /// <summary>Removes a journal's groups from a number on, as the other overload does from a time on.</summary>
     public static bool Rewind(string path, long fromGroup)
     {
         using var database = new Database(path, readOnly: false);
@@ -143,7 +143,7 @@ public static class SqliteBackup
         }
     }
 
-    // A journal that is just being made has no tables yet.
+    // A journal that is being created has no tables yet.
     private static bool HasTables(Database database) =>
         database.Scalar("SELECT 1 FROM sqlite_schema WHERE name = 'groups'") != 0;
 
@@ -152,7 +152,7 @@ public static class SqliteBackup
 
     private static bool Rewind(Database database, long from)
     {
-        // A snapshot has everything before the group whose number it bears.
+        // A snapshot has everything before the group of the same number.
         if (!database.Query("SELECT 1 FROM snapshots WHERE number <= ?1", from).Any())
             return false;
         database.Transaction(() =>

@@ -4,24 +4,24 @@ namespace Egregore.Storage.Sqlite;
 public sealed record SqliteJournalOptions
 {
     /// <summary>
-    /// Largest database file, in bytes (the write-ahead log, at most a few MiB, comes on top); above it appends fail as
-    /// on a full disk. 0: no bound. Default 0.
+    /// The largest size of the database file in bytes, without its write-ahead log of a few MiB. Above it, appends fail
+    /// as on a full disk. Default 0: no limit.
     /// </summary>
     public long JournalSizeBytesMax { get; init; }
 
-    /// <summary>
-    /// Opens without the lock and writes nothing: for a replay beside a running server. Default false.
-    /// </summary>
-    public bool ReadOnly { get; init; }
+    /// <summary>Whether the journal is written or only read. Default <see cref="JournalAccess.Write"/>.</summary>
+    public JournalAccess Access { get; init; }
+}
 
-    /// <summary>
-    /// With <see cref="ReadOnly"/>: the caller guarantees that no server has the journal open. SQLite then creates no
-    /// files beside it. Default false.
-    /// </summary>
-    public bool Offline { get; init; }
+/// <summary>How a journal is opened.</summary>
+public enum JournalAccess
+{
+    /// <summary>With the lock that keeps other writers out.</summary>
+    Write,
 
-    /// <summary>
-    /// Pages of 4 KiB in the write-ahead log after which they are moved into the database. Default 2,000.
-    /// </summary>
-    public int CheckpointPages { get; init; } = 2000;
+    /// <summary>Without the lock, so a server may be running.</summary>
+    Read,
+
+    /// <summary>The caller guarantees that no server has it open. SQLite then creates no files beside it.</summary>
+    ReadOffline,
 }

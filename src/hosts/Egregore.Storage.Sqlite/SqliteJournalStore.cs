@@ -5,13 +5,12 @@ using Microsoft.Data.Sqlite;
 namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// A journal in one SQLite file: one row a group, one commit a group, WAL with synchronous=FULL, statements prepared
-/// once. A lock file beside it keeps a second server out. That file also holds the number of the last group, because
-/// SQLite takes an emptied file for a new one, and a damaged write-ahead log for a shorter one.
+/// A journal in one SQLite file, in WAL mode with synchronous=FULL. Each group is one row and one commit. A lock file
+/// beside it keeps a second server out. That file also holds the number of the last group, because SQLite mistakes an
+/// emptied file for a new one, and a damaged write-ahead log for a shorter one.
 /// </summary>
 /// <remarks>
-/// One thread at a time. A commit took 187 us on the machine the benchmarks ran on (WAL; 700 us with SQLite's default
-/// journal mode).
+/// Not thread-safe. In the benchmarks, a commit took 187 µs, and 700 µs in SQLite's default journal mode.
 /// </remarks>
 public sealed class SqliteJournalStore : IJournalStore
 {
@@ -29,7 +28,10 @@ public sealed class SqliteJournalStore : IJournalStore
     private const int LockAttempts = 10;
     private const int LockPauseMs = 20;
 
-    // Groups are written once and read at the start, so that nothing is worth keeping in memory.
+    /// <summary>The size at which the write-ahead log is moved into the database.</summary>
+    private const int CheckpointPages = 2_000;
+
+    // Groups are written once and read only at the start, so a cache gains nothing.
     private const int CacheKiB = 32;
 
     private readonly string _path;
@@ -40,21 +42,20 @@ public sealed class SqliteJournalStore : IJournalStore
     private bool _uncertain;
     private string? _salvaged;
 
-    /// <summary>Opens a journal, or makes an empty one.</summary>
-    /// <exception cref="JournalStoreException">Another process holds it, or the place cannot be written; the message is
-    /// one line for a person.</exception>
+    /// <summary>Opens a journal, or creates an empty one.</summary>
+    /// <exception cref="JournalStoreException">Another process holds it, or its folder cannot be written.</exception>
     public SqliteJournalStore(string path, SqliteJournalOptions? options = null)
     {
         _path = Path.GetFullPath(path);
         _options = options ?? new SqliteJournalOptions();
-        if (_options.ReadOnly)
+        if (IsReadOnly)
         {
             return;
         }
         try
         {
             PrivateFolder.Create(Path.GetDirectoryName(_path)!);
-            _lock = TakeLock(_path);
+            _lock = AcquireLock(_path);
             _lastGroup = ReadLastGroup(_lock);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -80,13 +81,13 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             if (_uncertain)
             {
-                // An append whose outcome was not known may have left its group behind; truth has undone it.
+                // A failed append may have stored its group, which the server has since undone.
                 connection.Execute(DeleteFrom, group);
             }
             connection.Execute(Insert, group, bytes.ToArray());
             done = true;
             _uncertain = false;
-            NoteLastGroup(group);
+            WriteLastGroup(group);
         }
         catch (JournalStoreException exception) when (exception.Full && _options.JournalSizeBytesMax > 0)
         {
@@ -152,7 +153,7 @@ public sealed class SqliteJournalStore : IJournalStore
     /// <inheritdoc/>
     public IReadOnlyList<ulong> Snapshots()
     {
-        if (_options.ReadOnly && !File.Exists(_path))
+        if (IsReadOnly && !File.Exists(_path))
         {
             throw new JournalStoreException($"there is no journal {_path}");
         }
@@ -173,7 +174,7 @@ public sealed class SqliteJournalStore : IJournalStore
             number++;
         }
         var aside = $"{_path}.damaged-{number}";
-        // The log first: a database without its log is still one, a log without its database is nothing.
+        // The log moves first, because after a crash a log without its database would be useless.
         Move(_path + "-wal", aside + "-wal");
         Move(_path, aside);
         File.Delete(_path + "-shm");
@@ -190,7 +191,7 @@ public sealed class SqliteJournalStore : IJournalStore
     }
 
     /// <summary>
-    /// A damaged row may say that its bytes are of another type: they are empty then, and no checksum fits.
+    /// A damaged row may hold another type. It is read as empty, so its checksum fails.
     /// </summary>
     private static byte[] Blob(SqliteDataReader row, int column) => row.GetValue(column) as byte[] ?? [];
 
@@ -208,7 +209,9 @@ public sealed class SqliteJournalStore : IJournalStore
         return file.Exists ? file.Length : 0;
     }
 
-    /// <summary>The last group that the database has; 0: none.</summary>
+    private bool IsReadOnly => _options.Access != JournalAccess.Write;
+
+    /// <summary>The number of the last group in the database, or 0.</summary>
     internal ulong LastStoredGroup => (ulong)Connection().Scalar(SelectLast);
 
     /// <summary>The last group that a lock file names; 0: none.</summary>
@@ -221,7 +224,7 @@ public sealed class SqliteJournalStore : IJournalStore
     }
 
     /// <summary>Waits for a moment, since a backup may be reading the file.</summary>
-    private static FileStream TakeLock(string path)
+    private static FileStream AcquireLock(string path)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -237,7 +240,7 @@ public sealed class SqliteJournalStore : IJournalStore
     }
 
     /// <summary>Not flushed: after a power cut the number may be too low, which only weakens the check.</summary>
-    private void NoteLastGroup(ulong group)
+    private void WriteLastGroup(ulong group)
     {
         _lastGroup = group;
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
@@ -276,7 +279,7 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             _connection = OpenPrepared(_path);
         }
-        catch (JournalStoreException exception) when (exception.Damaged && !_options.ReadOnly)
+        catch (JournalStoreException exception) when (exception.Damaged && !IsReadOnly)
         {
             _connection = SqliteSalvage.TryOpen(_path, _path + ".salvage", CreateFresh);
             if (_connection is null)
@@ -291,11 +294,11 @@ public sealed class SqliteJournalStore : IJournalStore
     private Database OpenPrepared(string path)
     {
         // SQLite would ignore the write-ahead log of an immutable file.
-        var immutable = _options is { ReadOnly: true, Offline: true } && !File.Exists(path + "-wal");
-        var connection = new Database(path, _options.ReadOnly, immutable);
+        var immutable = _options.Access == JournalAccess.ReadOffline && !File.Exists(path + "-wal");
+        var connection = new Database(path, IsReadOnly, immutable);
         try
         {
-            if (!_options.ReadOnly)
+            if (!IsReadOnly)
             {
                 Prepare(connection);
             }
@@ -321,7 +324,7 @@ public sealed class SqliteJournalStore : IJournalStore
         // The cache takes its new size when it is empty.
         connection.Execute($"PRAGMA cache_size = -{CacheKiB}");
         connection.Execute("PRAGMA shrink_memory");
-        connection.Execute($"PRAGMA wal_autocheckpoint = {_options.CheckpointPages}");
+        connection.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
         if (_options.JournalSizeBytesMax > 0)
         {
             connection.Execute($"PRAGMA max_page_count = {Math.Max(8, _options.JournalSizeBytesMax / PageBytes)}");

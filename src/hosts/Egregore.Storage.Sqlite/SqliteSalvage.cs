@@ -4,9 +4,9 @@ using Egregore.World.Journal;
 namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// Reads what is left of a damaged database: on a copy, with SQLite's own checks of the file's length and schema
-/// relaxed, and, when that is not enough, with a first page (header and schema) as a new journal has it. Every group
-/// and snapshot part still has its own checksum, so nothing wrong is taken for good.
+/// Reads what is left of a damaged database. It opens a copy with SQLite's checks of the length and the schema turned
+/// off, and if that fails, with the first page (header and schema) of a new journal. Each group and snapshot part has
+/// its own checksum, so damaged data is still detected.
 /// </summary>
 internal static class SqliteSalvage
 {
@@ -62,7 +62,7 @@ internal static class SqliteSalvage
     }
 
     /// <summary>
-    /// The tables' roots stand at the same pages in every journal, since all are made by the same statements.
+    /// The tables' root pages are the same in every journal, because the same statements create them.
     /// </summary>
     private static void ReplaceFirstPage(string copy, Action<string> createFresh)
     {
@@ -73,7 +73,7 @@ internal static class SqliteSalvage
             fresh.ReadExactly(page);
         }
         using var file = File.Open(copy, FileMode.Open, FileAccess.ReadWrite);
-        // File format, section 1.3: the size of the database in pages stands at byte 28.
+        // File format, section 1.3: the size of the database in pages is at byte 28.
         BinaryPrimitives.WriteUInt32BigEndian(page.AsSpan(28), (uint)(file.Length / PageBytes));
         file.Write(page);
     }

@@ -3,17 +3,15 @@ using Egregore.World.Journal;
 namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// One value in an SQLite file, replaced whole in one transaction: after a kill or a power cut it is the old one or the
-/// new one.
+/// Stores one value in an SQLite file. A write replaces it atomically, also across a crash or a power cut.
 /// </summary>
-/// <remarks>One thread at a time. Who may open it is the caller's to see to; a journal's lock does.</remarks>
+/// <remarks>Not thread-safe, and not locked: the caller keeps other processes out, as with a journal's lock.</remarks>
 public sealed class SqliteValueStore : IDisposable
 {
     private readonly Database _connection;
 
-    /// <summary>Opens the file, or makes an empty one.</summary>
-    /// <exception cref="JournalStoreException">It cannot be opened or is no such file; the message is one line for a
-    /// person.</exception>
+    /// <summary>Opens the file, or creates an empty one.</summary>
+    /// <exception cref="JournalStoreException">It cannot be opened, or is not a database.</exception>
     public SqliteValueStore(string path)
     {
         _connection = new Database(path, readOnly: false);
@@ -33,7 +31,7 @@ public sealed class SqliteValueStore : IDisposable
         }
     }
 
-    /// <summary>The value; null: none was written yet.</summary>
+    /// <summary>The value, or null if none has been written.</summary>
     /// <exception cref="JournalStoreException">The file is damaged.</exception>
     public byte[]? Read() =>
         _connection

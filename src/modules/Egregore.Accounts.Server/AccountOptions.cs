@@ -31,32 +31,6 @@ public sealed record AccountOptions : IValidatableObject
     /// </summary>
     public string PasskeyDomain { get; init; } = "";
 
-    /// <summary>Devices of one account. One more signs out the device that was used longest ago.</summary>
-    [Range(1, 1_000)]
-    public int DevicesMax { get; init; } = 32;
-
-    /// <summary>Passkeys and providers of one account.</summary>
-    [Range(1, 100)]
-    public int LoginsMax { get; init; } = 16;
-
-    /// <summary>
-    /// How many days a provider's login stays tied to its player after the account was deleted or the login removed,
-    /// so that sanctions still apply. The server keeps only a hash. An operator's ban extends the time.
-    /// </summary>
-    [Range(0, 36_500)]
-    public int DeletedDays { get; init; } = 365;
-
-    /// <summary>
-    /// For how many minutes after its sign-in a device may add or remove a login, revoke a device, or delete the
-    /// account. Later it has to sign in again, so that a stolen device cannot take the account over.
-    /// </summary>
-    [Range(1, 52_560_000)]
-    public int FreshSignInMinutes { get; init; } = 10;
-
-    /// <summary>How long a provider may take to answer one request, in seconds.</summary>
-    [Range(1, 60)]
-    public int ProviderTimeoutSeconds { get; init; } = 5;
-
     /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
@@ -101,9 +75,6 @@ public sealed record ProviderOptions
     /// <summary>The game's secret at the provider. Empty for a public client.</summary>
     public string ClientSecret { get; init; } = "";
 
-    /// <summary>What its button says after "Sign in with". Empty: its name with a capital letter.</summary>
-    public string Title { get; init; } = "";
-
     /// <summary>The scopes to ask for, separated by spaces.</summary>
     public string Scopes { get; init; } = "openid profile";
 
@@ -120,9 +91,6 @@ public sealed record TokenOptions : IValidatableObject
     /// <summary>In place of a secret: the address of an issuer that publishes its keys by OpenID discovery.</summary>
     public string Authority { get; init; } = "";
 
-    /// <summary>What the claim <c>iss</c> must be. Empty: that of the authority, or any with a secret.</summary>
-    public string Issuer { get; init; } = "";
-
     /// <summary>
     /// What the claim <c>aud</c> must contain. Required, so that tokens for other services are refused.
     /// </summary>
@@ -130,16 +98,6 @@ public sealed record TokenOptions : IValidatableObject
 
     /// <summary>The claim that lists roles, read from each token. Empty: tokens grant none.</summary>
     public string RolesClaim { get; init; } = "roles";
-
-    /// <summary>Tokens that expire later than this many hours from now are refused.</summary>
-    [Range(1, 8_760)]
-    public int LifetimeHoursMax { get; init; } = 24;
-
-    /// <summary>
-    /// Whether one token may sign in several devices, including revoked ones. If not, it works only on the device that
-    /// used it first.
-    /// </summary>
-    public bool IsReusable { get; init; }
 
     internal bool IsSet => Secret.Length + Authority.Length > 0;
 

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Server;
 
@@ -5,7 +6,6 @@ namespace Egregore.Accounts.Server;
 
 /// <summary>Opens the store, follows other nodes' changes, finishes deletions, and purges what has expired.</summary>
 internal sealed partial class AccountUpkeep(
-    AccountDatabase database,
     AccountStore store,
     EgregoreWorlds worlds,
     TimeProvider time,
@@ -17,19 +17,55 @@ internal sealed partial class AccountUpkeep(
     /// </summary>
     private const int EraseAfterMs = 5_000;
 
+    private const int ErasedAtOnce = 1_000;
     private const int PurgeEveryMs = 600_000;
+
+    /// <summary>
+    /// Deletes what has expired. A deleted account's id stays taken, or its first key would get what the id owns.
+    /// </summary>
+    public static void Purge(Sql sql)
+    {
+        sql.Run($"DELETE FROM account_ban WHERE ends < {sql.NowMs}");
+        sql.Run($"DELETE FROM account_proof WHERE ends < {sql.NowMs}");
+        sql.Run(
+            $"""
+            DELETE FROM account_former_login WHERE ends < {sql.NowMs} AND player NOT IN (SELECT player FROM account_ban)
+            """
+        );
+        sql.Run(
+            $"""
+            DELETE FROM account_device WHERE player NOT IN (SELECT player FROM account_ban) AND player IN (
+              SELECT player FROM account
+              WHERE erased = 1 AND deleted > 0 AND deleted < {sql.NowMs - SignIns.RetentionMs})
+            """
+        );
+        sql.Run(
+            $"""
+            DELETE FROM account_change
+            WHERE written < {sql.NowMs - AccountStore.HourMs} AND number < (SELECT max(number) FROM account_change)
+            """
+        );
+    }
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        await database.PrepareAsync();
+        try
+        {
+            await store.PrepareAsync();
+        }
+        catch (Exception e)
+            when (e is DbException or IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            throw new EgregoreEnvironmentException($"the accounts cannot be opened: {e.Message}", e);
+        }
         await base.StartAsync(cancellationToken);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(
-            database.IsShared ? RepeatAsync(1_000, store.FollowAsync, stoppingToken) : Task.CompletedTask,
+            store.Database.IsPostgres ? RepeatAsync(1_000, store.FollowAsync, stoppingToken) : Task.CompletedTask,
             RepeatAsync(EraseAfterMs, EraseAsync, stoppingToken),
-            RepeatAsync(PurgeEveryMs, store.PurgeAsync, stoppingToken)
+            RepeatAsync(PurgeEveryMs, () => store.Database.WriteAsync(Purge), stoppingToken)
         );
 
     private async Task RepeatAsync(int periodMs, Func<Task> run, CancellationToken stop)
@@ -51,10 +87,20 @@ internal sealed partial class AccountUpkeep(
 
     private async Task EraseAsync()
     {
-        foreach (var player in await store.FindUnerasedAsync(store.NowMs - EraseAfterMs))
+        var deleted = await store.Database.ReadAsync(sql =>
+            sql.Rows<PeerId>(
+                $"""
+                SELECT player FROM account WHERE erased = 0 AND deleted > 0 AND deleted <= {sql.NowMs - EraseAfterMs}
+                LIMIT {ErasedAtOnce}
+                """
+            )
+        );
+        foreach (var player in deleted)
         {
             await worlds.DeleteAccountRowsAsync(player);
-            await store.NoteErasedAsync(player);
+            await store.Database.WriteAsync(sql =>
+                sql.Run($"UPDATE account SET erased = 1 WHERE player = {player} AND deleted > 0")
+            );
         }
     }
 

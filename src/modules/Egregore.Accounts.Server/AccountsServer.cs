@@ -20,10 +20,13 @@ public sealed class AccountsServer : ServerModule
     public override void ConfigureServices(IServiceCollection services) =>
         services
             .AddModuleOptions<AccountOptions>("Accounts")
-            .AddSingleton<AccountDatabase>()
-            .AddSingleton<AccountStore>()
+            .AddSingleton(s => new AccountStore(
+                s.OpenDatabase("accounts"),
+                s.GetRequiredService<ILogger<AccountStore>>()
+            ))
+            .AddSingleton<SignIns>()
             .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
-            .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>()))
+            .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>(), s.GetRequiredService<Game>()))
             .AddSingleton(s => new Seal(s.GetRequiredService<LoginKeys>()))
             .AddSingleton<ProviderHttp>()
             .AddSingleton<HostTokens>()

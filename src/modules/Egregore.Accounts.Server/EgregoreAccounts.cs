@@ -1,4 +1,5 @@
 using Egregore.Accounts.Server.Storage;
+using Egregore.Modules;
 
 namespace Egregore.Accounts.Server;
 
@@ -15,11 +16,24 @@ public sealed class EgregoreAccounts
     private const int BanDaysMax = 36_500;
 
     private readonly AccountStore _store;
+    private readonly IAccountRules? _rules;
 
-    internal EgregoreAccounts(AccountStore store) => _store = store;
+    internal EgregoreAccounts(AccountStore store, Game game) =>
+        (_store, _rules) = (store, game.Modules.OfType<IAccountRules>().FirstOrDefault());
 
     /// <summary>Reads an account. An id without one is a guest.</summary>
-    public Task<AccountInfo> FindAsync(PeerId player) => _store.FindAsync(player);
+    public Task<AccountInfo> FindAsync(PeerId player) =>
+        _store.Database.ReadAsync(sql => AccountStore.Find(sql, player));
+
+    /// <summary>
+    /// Whether a device still plays as a player, and is a guest or has signed in within the last ten minutes. Require
+    /// that for anything that the thief of a device must not do.
+    /// </summary>
+    public Task<bool> IsFreshAsync(PeerId device, PeerId player) =>
+        _store.Database.ReadAsync(sql => SignIns.IsFresh(sql, device) && AccountStore.PlayerOf(sql, device) == player);
+
+    /// <summary>Why the game's required provider or age keeps an account out; null if they do not.</summary>
+    public string? RefusalOf(AccountInfo account) => _rules?.Refusal(account.ToPlayerAccount(), _store.NowMs);
 
     /// <summary>Gives an account a role.</summary>
     /// <param name="player">It must have signed in.</param>
@@ -43,20 +57,49 @@ public sealed class EgregoreAccounts
     /// <exception cref="ArgumentException">The duration is out of range.</exception>
     public Task BanAsync(PeerId player, TimeSpan duration, string reason) =>
         duration.TotalDays is > 0 and <= BanDaysMax
-            ? _store.SetBanAsync(
+            ? SetBanAsync(
                 player,
                 new BanInfo(_store.NowMs + (long)duration.TotalMilliseconds, Proof.Clean(reason, ReasonLengthMax))
             )
             : throw new ArgumentException($"A ban lasts more than 0 and at most {BanDaysMax} days.");
 
     /// <summary>Ends a ban of <see cref="BanAsync"/>, if there is one.</summary>
-    public Task UnbanAsync(PeerId player) => _store.SetBanAsync(player, null);
+    public Task UnbanAsync(PeerId player) => SetBanAsync(player, null);
 
-    private async Task SetRoleAsync(PeerId player, string role, bool isGranted)
-    {
-        if (!Proof.IsRole(role))
-            throw new ArgumentException("A role has 1 to 64 letters, digits and the signs _ . : -");
-        if (!await _store.SetRoleAsync(player, role, isGranted))
-            throw new ArgumentException($"{player} has no account. A player must sign in before it can have roles.");
-    }
+    private async Task SetBanAsync(PeerId player, BanInfo? ban) =>
+        await _store.ChangeAsync(sql =>
+        {
+            sql.Run($"DELETE FROM account_ban WHERE player = {player}");
+            if (ban is not null)
+                sql.Run($"INSERT INTO account_ban VALUES ({player}, {ban.EndsMs}, {ban.Reason})");
+            return [player];
+        });
+
+    private async Task SetRoleAsync(PeerId player, string role, bool isGranted) =>
+        await _store.ChangeAsync(sql =>
+        {
+            if (!Proof.IsRole(role))
+                throw new ArgumentException("A role has 1 to 64 letters, digits and the signs _ . : -");
+            if (!AccountStore.IsLive(sql, player))
+                throw new ArgumentException(
+                    $"{player} has no account. A player must sign in before it can have roles."
+                );
+            sql.Run($"DELETE FROM account_role WHERE player = {player} AND role = {role}");
+            if (isGranted)
+            {
+                if (sql.Find<long>($"SELECT count(*) FROM account_role WHERE player = {player}") >= Proof.RolesMax)
+                    throw new ArgumentException($"The account has {Proof.RolesMax} roles already.");
+                sql.Run($"INSERT INTO account_role VALUES ({player}, {role})");
+                return [player];
+            }
+
+            // A provider's roles are read only at a sign-in, which a player who is being demoted would avoid.
+            sql.Run(
+                $"""
+                UPDATE account_login SET roles = trim(replace(' ' || roles || ' ', {" " + role + " "}, ' '))
+                WHERE player = {player}
+                """
+            );
+            return [player];
+        });
 }

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Egregore.Accounts.Server;
 
-/// <summary>A verified claim to be somebody: a passkey's signature, a provider's answer or a token.</summary>
+/// <summary>A verified claim of identity: a passkey's signature, a provider's answer or a token.</summary>
 /// <param name="Provider">As in <see cref="LoginInfo"/>.</param>
 /// <param name="Subject">As in <see cref="LoginInfo"/>.</param>
 /// <param name="Label">As in <see cref="LoginInfo"/>.</param>
@@ -51,7 +51,7 @@ internal sealed record Proof(string Provider, string Subject, string Label, IRea
         );
     }
 
-    /// <summary>Cuts a text, and drops what a database or a terminal would choke on.</summary>
+    /// <summary>Truncates a text, and removes its control characters.</summary>
     public static string Clean(string text, int lengthMax) =>
         string.Concat(text.EnumerateRunes().Where(rune => !Rune.IsControl(rune)).Take(lengthMax));
 }

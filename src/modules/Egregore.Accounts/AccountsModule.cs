@@ -1,5 +1,4 @@
 using Egregore.Modules;
-using Egregore.World;
 
 namespace Egregore.Accounts;
 
@@ -20,7 +19,8 @@ public sealed class AccountsModule : Module, IAccountRules
     /// <summary>How long ago every player must have signed in first. Default zero: guests can play.</summary>
     public TimeSpan AgeMin { get; init; }
 
-    string? IAccountRules.Refusal(PlayerAccount account, long nowMs)
+    /// <inheritdoc/>
+    public string? Refusal(PlayerAccount account, long nowMs)
     {
         if (RequiredProvider is { } provider && !account.HasProvider(provider))
             return $"Sign in with {(provider is "passkey" or "token" ? "a " : "")}{provider} to play this game.";
@@ -29,9 +29,6 @@ public sealed class AccountsModule : Module, IAccountRules
             : account.IsGuest ? $"Sign in to play this game. A new account can play after {Text(wait)}."
             : $"Your account is too new for this game. You can play in {Text(wait)}.";
     }
-
-    /// <inheritdoc/>
-    protected override void Register(WorldBuilder world) => StoredAccounts.Register(world);
 
     private static string Text(TimeSpan time) =>
         time.TotalHours > 48 ? $"{(int)Math.Ceiling(time.TotalDays)} days"

@@ -1,7 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Egregore.Server;
-using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Cluster;
 
@@ -11,7 +10,7 @@ public sealed record ClusterOptions : IValidatableObject
     /// <summary>
     /// The connection string of the PostgreSQL database that all nodes share, such as
     /// <c>Host=db.example;Database=egregore;Username=egregore</c>. The first node creates the tables. If it is empty,
-    /// the server runs alone.
+    /// the server runs alone. Its defaults are <c>Timeout=5;Command Timeout=5;Maximum Pool Size=40</c>.
     /// </summary>
     public string Database { get; init; } = "";
 
@@ -27,55 +26,11 @@ public sealed record ClusterOptions : IValidatableObject
     public string Endpoint { get; init; } = "";
 
     /// <summary>
-    /// The timeout of a liveness probe, in milliseconds. A node that misses three is suspected, and it is declared dead
-    /// when two nodes suspect it.
+    /// The timeout of a liveness probe, in milliseconds; up to twice that while the network is slow. A node that misses
+    /// three is suspected, and it is declared dead when two nodes suspect it.
     /// </summary>
     [Range(100, 60_000)]
     public int ProbeMs { get; init; } = 1_500;
-
-    /// <summary>
-    /// The timeout of a probe while the network is slow, in milliseconds. At least <see cref="ProbeMs"/>.
-    /// </summary>
-    [Range(100, 60_000)]
-    public int ProbeMsMax { get; init; } = 3_000;
-
-    /// <summary>
-    /// The interval at which a node reads the membership table, in milliseconds. Nodes also gossip changes at once.
-    /// </summary>
-    [Range(100, 600_000)]
-    public int MembershipReadMs { get; init; } = 5_000;
-
-    /// <summary>The time after which a call to another node is retried, in milliseconds.</summary>
-    [Range(100, 60_000)]
-    public int CallMs { get; init; } = 1_000;
-
-    /// <summary>How long a player waits for a node to start a world, in milliseconds.</summary>
-    [Range(100, 60_000)]
-    public int FindMs { get; init; } = 8_000;
-
-    /// <summary>
-    /// How long a failover waits for the previous owner's write, in milliseconds. It then ends that database session.
-    /// </summary>
-    [Range(10, 60_000)]
-    public int TakeoverWaitMs { get; init; } = 500;
-
-    /// <summary>The timeout for connecting to the database and for each statement, in seconds.</summary>
-    [Range(1, 300)]
-    public int DatabaseTimeoutSeconds { get; init; } = 5;
-
-    /// <summary>
-    /// How long a write is retried while the database is down, in seconds. Its reducer calls are then refused.
-    /// </summary>
-    [Range(0, 3_600)]
-    public int DatabasePatienceSeconds { get; init; } = 20;
-
-    /// <summary>How long a node that starts waits while other nodes load the shared tables, in seconds.</summary>
-    [Range(1, 3_600)]
-    public int SharedOpenSeconds { get; init; } = 120;
-
-    /// <summary>The size of this node's database connection pool.</summary>
-    [Range(4, 1_000)]
-    public int DatabaseConnectionsMax { get; init; } = 40;
 
     /// <summary>Returns the type's name, so that the database's password does not reach a log.</summary>
     public override string ToString() => nameof(ClusterOptions);
@@ -88,16 +43,17 @@ public sealed record ClusterOptions : IValidatableObject
             && (!Uri.TryCreate(NodeUrl, UriKind.Absolute, out var url) || url.PathAndQuery != "/" || url.Port == 0)
         )
         {
-            yield return Invalid(NodeUrl, "http(s)://HOST:PORT, with a port that stays the same");
+            yield return new(
+                $"NodeUrl is '{NodeUrl}'; it must be http(s)://HOST:PORT, with a fixed port",
+                [nameof(NodeUrl)]
+            );
         }
 
-        if (ProbeMsMax < ProbeMs)
-            yield return Invalid(ProbeMsMax, $"at least {ProbeMs} (ProbeMs)");
         if (Endpoint.Length == 0)
             yield break;
         if (!IPEndPoint.TryParse(Endpoint, out var endpoint) || endpoint.Port == 0)
         {
-            yield return Invalid(Endpoint, "IP:PORT");
+            yield return new($"Endpoint is '{Endpoint}'; it must be IP:PORT", [nameof(Endpoint)]);
         }
         else if (endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any))
         {
@@ -108,8 +64,8 @@ public sealed record ClusterOptions : IValidatableObject
         }
     }
 
-    /// <summary>The same options, with what follows from the server's own address.</summary>
-    /// <exception cref="EgregoreEnvironmentException">One is out of its bounds.</exception>
+    /// <summary>A copy with the defaults that follow from the server's own address.</summary>
+    /// <exception cref="EgregoreEnvironmentException">An option is invalid.</exception>
     internal ClusterOptions For(ServerOptions server)
     {
         const int PortsApart = 10_000;
@@ -120,8 +76,9 @@ public sealed record ClusterOptions : IValidatableObject
             NodeUrl = (NodeUrl.Length > 0 ? NodeUrl : server.Url).TrimEnd('/'),
             Endpoint = Endpoint.Length > 0 ? Endpoint : $"{host}:{url.Port + PortsApart}",
         };
-        return Check(options, "Cluster:") is { } problem
-            ? throw new EgregoreEnvironmentException(problem.Message)
-            : options;
+        List<ValidationResult> problems = [];
+        return Validator.TryValidateObject(options, new(options), problems, validateAllProperties: true)
+            ? options
+            : throw new EgregoreEnvironmentException($"Cluster:{problems[0].ErrorMessage}");
     }
 }

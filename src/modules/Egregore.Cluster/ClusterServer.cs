@@ -53,16 +53,16 @@ public sealed class ClusterServer : ServerModule
             : EgregoreCluster.StartAsync(game, options, cluster, seed, cancellationToken);
     }
 
-    internal override List<(string Title, SchemaPlan Plan)>? PreviewMigration(
+    /// <inheritdoc/>
+    public override IReadOnlyList<(string Title, SchemaPlan Plan)>? PreviewMigration(
         Game game,
         CommandSettings settings,
         string? database
     )
     {
-        var cluster = settings.ReadSection<ClusterOptions>(Section);
-        cluster = cluster with { Database = database ?? cluster.Database };
-        return cluster.Database.Length == 0
+        database ??= settings.ReadSection<ClusterOptions>(Section).Database;
+        return database.Length == 0
             ? null
-            : ClusterDatabase.Read(cluster, (data, seed) => SchemaCheck.PreviewAll(game, seed, data, cluster));
+            : ClusterDatabase.Read(database, (data, seed) => PreviewJournals(game, seed, SchemaCheck.Journals(data)));
     }
 }

@@ -21,21 +21,23 @@ using Orleans.Serialization;
 namespace Egregore.Cluster;
 
 /// <summary>
-/// A server as one of several nodes. They share a database, and each world runs on one of them; when a node ends, the
-/// others go on with its worlds.
+/// Runs a server as one node of a cluster. The nodes share a database, and each world runs on one of them. When a node
+/// fails, the others take its worlds over.
 /// </summary>
 public static class EgregoreCluster
 {
     private const string Id = "egregore";
 
-    /// <summary>As <see cref="EgregoreServer.StartAsync"/>, as a node.</summary>
+    /// <summary>How often a node reads the membership table. Nodes also gossip changes at once.</summary>
+    private const int MembershipReadMs = 5_000;
+
+    /// <summary>Starts a node, as <see cref="EgregoreServer.StartAsync"/> starts a single server.</summary>
     /// <param name="game">The game; the same one on all nodes.</param>
     /// <param name="options">The server's settings; the seed is <paramref name="seed"/>.</param>
     /// <param name="cluster">The node's settings.</param>
-    /// <param name="seed">The worlds' seed; null: the one that the other nodes have.</param>
-    /// <param name="cancellationToken">Gives up starting.</param>
-    /// <exception cref="EgregoreEnvironmentException">The environment does not let it run; the message is one line for
-    /// the person.</exception>
+    /// <param name="seed">The worlds' seed; null for the one in the database.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="EgregoreEnvironmentException">An option, a port or the database is unusable.</exception>
     public static async Task<EgregoreServer> StartAsync(
         Game game,
         ServerOptions options,
@@ -45,15 +47,11 @@ public static class EgregoreCluster
     )
     {
         cluster = cluster.For(options);
-        Check(IPEndPoint.Parse(cluster.Endpoint));
-        var (data, kept, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
+        RequireFree(IPEndPoint.Parse(cluster.Endpoint));
+        var (data, storedSeed, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
         return await EgregoreServer.StartAsync(
             game,
-            options with
-            {
-                Seed = kept,
-                ClusterKey = key,
-            },
+            (options with { Seed = storedSeed }).WithClusterKey(key),
             services => AddNode(services, cluster, data),
             cancellationToken
         );
@@ -63,7 +61,7 @@ public static class EgregoreCluster
     /// Checks that the port is free. Orleans would share it with another listener, and then mistake that node for an
     /// earlier incarnation of this one.
     /// </summary>
-    private static void Check(IPEndPoint endpoint)
+    private static void RequireFree(IPEndPoint endpoint)
     {
         try
         {
@@ -88,12 +86,11 @@ public static class EgregoreCluster
         services.AddSingleton<IClusterJournal, PgSharedJournal>();
         services.AddSingleton<ClusterLogins>();
         services.AddSingleton<IUsedNonces>(s => s.GetRequiredService<ClusterLogins>());
-        services.AddHostedService(s => s.GetRequiredService<ClusterLogins>());
-        services.AddSingleton<EndedNodes>();
-        services.AddSingleton<SharedRooms>();
+        services.AddSingleton<CrashDetector>();
+        services.AddSingleton<ReputationSharer>();
         services.AddSingleton<NewRooms>();
         services.AddSingleton<SchemaCheck>();
-        // What Orleans says of lost nodes is for its own developers, a page of stack for each call.
+        // Orleans would log a stack trace for each call to a failed node.
         services.AddLogging(log => log.AddFilter("Orleans", LogLevel.Critical).AddFilter("Polly", LogLevel.None));
         services.AddSerializer(serializer =>
             serializer.AddAssembly(typeof(IWorldGrain).Assembly).AddAssembly(typeof(DashboardOptions).Assembly)
@@ -101,11 +98,8 @@ public static class EgregoreCluster
         services.AddOrleans(silo => Configure(silo, options, data));
         services.AddSingleton<IFatalErrorHandler, DeadNode>();
         services.AddHostedService<WarmUp>();
-        services.AddHostedService<LobbyReporter>();
-        services.AddHostedService<ConductSharer>();
-        services.AddHostedService<RoomCleaner>();
-        services.AddHostedService<RoomListReporter>();
-        services.AddHostedService<RoomAlarms>();
+        services.AddSingleton<RoomUpkeep>();
+        services.AddHostedService<NodeUpkeep>();
     }
 
     private static void Configure(ISiloBuilder silo, ClusterOptions options, NpgsqlDataSource data)
@@ -118,9 +112,9 @@ public static class EgregoreCluster
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
             membership.ProbeTimeout = TimeSpan.FromMilliseconds(options.ProbeMs);
-            membership.MaxProbeTimeout = TimeSpan.FromMilliseconds(options.ProbeMsMax);
-            membership.TableRefreshTimeout = TimeSpan.FromMilliseconds(options.MembershipReadMs);
-            // Where all nodes were killed at once, new ones wait until the old ones have missed three of these.
+            membership.MaxProbeTimeout = TimeSpan.FromMilliseconds(2 * options.ProbeMs);
+            membership.TableRefreshTimeout = TimeSpan.FromMilliseconds(MembershipReadMs);
+            // After all nodes were killed at once, new ones wait until the old ones have missed three of these.
             membership.IAmAliveTablePublishTimeout = membership.TableRefreshTimeout;
         });
         silo.UseAdoNetClustering(clustering =>
@@ -130,9 +124,9 @@ public static class EgregoreCluster
         });
         // The log stays in the node's console.
         silo.AddDashboard(dashboard => dashboard.HideTrace = true);
-        var directory = new PlaceDirectory(data);
+        var directory = new WorldDirectory(data);
         silo.Services.AddSingleton(directory);
-        silo.AddGrainDirectory(PlaceDirectory.Name, (_, _) => directory);
+        silo.AddGrainDirectory(WorldDirectory.Name, (_, _) => directory);
         silo.AddPlacementDirector<WorldPlacementStrategy>(_ => new WorldPlacement(directory));
     }
 }

@@ -80,7 +80,8 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
         return new ContentWorld(world, Catalog);
     }
 
-    internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
+    /// <inheritdoc/>
+    public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
     {
         if (modules.OfType<ContentKind>().ToArray() is [_, ..] kinds)
             Catalog = Catalog with { Kinds = kinds };

@@ -136,7 +136,8 @@ public sealed partial class NpcsModule : Module, INpcRules
     /// <inheritdoc/>
     public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
 
-    internal override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
+    /// <inheritdoc/>
+    public override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
 
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>

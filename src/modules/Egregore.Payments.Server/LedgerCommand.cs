@@ -48,10 +48,10 @@ internal sealed class LedgerCommand : Command
     private static async Task<T> ReadFileAsync<T>(ParseResult result, Func<Sql, T> read)
     {
         var folder = result.GetValue<string?>("--data") ?? new CommandSettings().DataFolder;
-        var file = Path.Combine(folder, PaymentDatabase.FileName);
+        var file = Path.Combine(folder, $"{Schema.Name}.db");
         if (!File.Exists(file))
             throw new FileNotFoundException($"{file} does not exist. Name a folder with --data, or a node with --url");
-        using var database = PaymentDatabase.InFile(file, TimeProvider.System);
+        using var database = SqlDatabase.InFile(file, TimeProvider.System);
         return await database.ReadAsync(read);
     }
 

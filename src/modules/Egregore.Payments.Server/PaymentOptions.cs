@@ -22,9 +22,8 @@ public sealed record PaymentOptions : IValidatableObject
     /// <summary>With the manual provider: tells players where to send money, such as to your IBAN.</summary>
     public string Instructions { get; init; } = "";
 
-    /// <summary>Overrides the game's products, by their ids.</summary>
-    public IReadOnlyDictionary<string, ProductOptions> Products { get; init; } =
-        new Dictionary<string, ProductOptions>();
+    /// <summary>Overrides the prices of the game's products: credits, by the product's id.</summary>
+    public IReadOnlyDictionary<string, int> Prices { get; init; } = new Dictionary<string, int>();
 
     /// <summary>Free credits that each player can claim once a day. Unset: 1,000 with play money, else 0.</summary>
     [Range(0, Product.PriceMax)]
@@ -34,24 +33,12 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, Product.PriceMax)]
     public int DepositMin { get; init; } = 500;
 
-    /// <summary>The largest deposit, in credits.</summary>
+    /// <summary>
+    /// The largest deposit, and the highest price of a listing, in credits. With real money, a player can spend a fifth
+    /// of it on assets in 24 hours without a recent sign-in.
+    /// </summary>
     [Range(1, Product.PriceMax)]
     public int DepositMax { get; init; } = 10_000;
-
-    /// <summary>How many deposits, payouts and payout setups, each, one player can begin in a day.</summary>
-    [Range(1, 1_000)]
-    public int RequestsPerDayMax { get; init; } = 10;
-
-    /// <summary>How many purchases one player can make in 24 hours.</summary>
-    [Range(1, 100_000)]
-    public int PurchasesPerDayMax { get; init; } = 200;
-
-    /// <summary>
-    /// With real money: the credits that a player can spend on creations in 24 hours without a recent sign-in. That
-    /// bounds the money that a stolen device can pass to an accomplice. The game's own products do not count.
-    /// </summary>
-    [Range(0, int.MaxValue)]
-    public int UnconfirmedPerDayMax { get; init; } = 2_000;
 
     /// <summary>The smallest payout, in credits.</summary>
     [Range(1, Product.PriceMax)]
@@ -72,25 +59,13 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 8_760)]
     public int RefundHours { get; init; } = 48;
 
-    /// <summary>The highest price of a listing, in credits.</summary>
-    [Range(0, Product.PriceMax)]
-    public int ListingPriceMax { get; init; } = 10_000;
-
     /// <summary>The creator's share of a sale. The rest is yours, and has to cover the provider's fees.</summary>
     [Range(0, 100)]
     public int CreatorPercent { get; init; } = 85;
 
-    /// <summary>The part of the creator's share that a remix pays to the author of its original.</summary>
-    [Range(0, 100)]
-    public int RemixPercent { get; init; } = 20;
-
     /// <summary>Free credits for a contest's winner, beside the badge. With real money, you approve each.</summary>
     [Range(0, Product.PriceMax)]
     public int ContestPrize { get; init; }
-
-    /// <summary>The entries that a contest needs for a badge and a prize.</summary>
-    [Range(1, 32)]
-    public int ContestEntriesMin { get; init; } = 3;
 
     /// <summary>
     /// The share of a product's price that is set aside to pay helpers for its buyer's tasks, if the game has helpers.
@@ -119,25 +94,16 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 10_000.0)]
     public double CloudCoreHourPrice { get; init; } = 2.1;
 
-    /// <summary>What all your servers cost for an hour, in credits, for the dashboard.</summary>
-    [Range(0, 1e9)]
-    public double HostingHourPrice { get; init; }
-
     /// <summary>
     /// Pauses payments at the start, until you resume them on the dashboard. Set it for the first start after a restore
     /// from a disk snapshot or PostgreSQL's archive, which the server cannot detect.
     /// </summary>
     public bool StartPaused { get; init; }
 
-    /// <summary>The interval of retries, releases and refunds, in milliseconds.</summary>
-    [Range(50, 600_000)]
-    public int UpkeepMs { get; init; } = 2_000;
-
-    /// <summary>The limit of writes that wait for the ledger. More are answered with status 503.</summary>
-    [Range(1, 100_000)]
-    public int WritesWaitingMax { get; init; } = 4_096;
-
     internal int GrantPerDay => DailyGrant ?? (Provider == PaymentProvider.PlayMoney ? 1_000 : 0);
+
+    /// <summary>Bounds the money that a stolen device can pass to an accomplice.</summary>
+    internal int UnconfirmedPerDayMax => DepositMax / 5;
 
     internal int ReturnPeriodHours => Math.Min(RefundHours, 24 * HoldDays);
 
@@ -150,8 +116,8 @@ public sealed record PaymentOptions : IValidatableObject
         (bool IsBroken, string Option, string Rule)[] rules =
         [
             (!Currencies.IsKnown(Currency), nameof(Currency), $"an ISO 4217 code in lower case, but is '{Currency}'"),
-            .. Products.Select(one =>
-                (one.Value.Price is < 0 or > Product.PriceMax, $"Products:{one.Key}:Price", $"0 to {Product.PriceMax}")
+            .. Prices.Select(one =>
+                (one.Value is < 0 or > Product.PriceMax, $"Prices:{one.Key}", $"0 to {Product.PriceMax}")
             ),
             (DepositMax < DepositMin, nameof(DepositMax), $"at least DepositMin ({DepositMin}), but is {DepositMax}"),
             (
@@ -210,14 +176,6 @@ public enum PaymentProvider
     Manual,
 }
 
-/// <summary>The operator's terms for a product.</summary>
-public sealed record ProductOptions
-{
-    /// <summary>The price in credits. Unset: the game's.</summary>
-    [Range(0, Product.PriceMax)]
-    public int? Price { get; init; }
-}
-
 /// <summary>How to reach Stripe.</summary>
 public sealed class StripeOptions
 {
@@ -232,10 +190,6 @@ public sealed class StripeOptions
 
     /// <summary>The address of the API. Change it only for a test double.</summary>
     public string ApiUrl { get; init; } = "https://api.stripe.com";
-
-    /// <summary>How long Stripe may take to answer one request, in seconds.</summary>
-    [Range(1, 60)]
-    public int TimeoutSeconds { get; init; } = 8;
 
     internal bool IsTestMode => SecretKey.Contains("_test_", StringComparison.Ordinal);
 }

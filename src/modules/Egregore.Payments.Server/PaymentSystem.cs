@@ -8,7 +8,7 @@ namespace Egregore.Payments.Server;
 
 /// <summary>What payments need from their host. The assets are null in a game without the content module.</summary>
 internal sealed record PaymentEnvironment(
-    PaymentDatabase Database,
+    SqlDatabase Database,
     HttpClient Http,
     IGameLink Game,
     IAssetCatalog? Assets,
@@ -27,7 +27,6 @@ internal sealed class PaymentSystem : IDisposable
     public PaymentSystem(PaymentOptions options, IReadOnlyList<Product> products, PaymentEnvironment host)
     {
         (Options, _host) = (options, host);
-        Database.WaitingMax = options.WritesWaitingMax;
         IPaymentProvider manual = new ManualProvider();
         var provider = options.Provider == PaymentProvider.Stripe ? new StripeProvider(options, host.Http) : manual;
         Deposits = new(Database, options, provider, Failures);
@@ -41,7 +40,7 @@ internal sealed class PaymentSystem : IDisposable
 
     public PaymentOptions Options { get; }
 
-    public PaymentDatabase Database => _host.Database;
+    public SqlDatabase Database => _host.Database;
 
     public IAssetCatalog? Assets => _host.Assets;
 
@@ -64,9 +63,9 @@ internal sealed class PaymentSystem : IDisposable
     /// <exception cref="InvalidDataException">The options do not fit the game or the stored books.</exception>
     public async Task OpenAsync()
     {
-        if (Options.Products.Keys.Except(Shop.Products.Select(one => one.Id)).FirstOrDefault() is { } unknown)
-            throw new InvalidDataException($"Payments:Products:{unknown} is not a product of the game");
-        await Database.PrepareAsync();
+        if (Options.Prices.Keys.Except(Shop.Products.Select(one => one.Id)).FirstOrDefault() is { } unknown)
+            throw new InvalidDataException($"Payments:Prices:{unknown} is not a product of the game");
+        await Schema.PrepareAsync(Database);
         await Database.WriteAsync(Adopt);
     }
 
@@ -106,15 +105,12 @@ internal sealed class PaymentSystem : IDisposable
     public async Task ResumeAsync()
     {
         await ReconcileAsync();
-        // Locks come before the takedowns, whose refunds must not take blocked sales. Only the second update unlocks.
-        await Database.WriteAsync(Recovery.UpdateLocks);
         await Market.FollowTakedownsAsync(isResuming: true);
         await Database.WriteAsync(sql =>
         {
             if (Deposits.AreUnchecked(sql))
                 throw PaymentRefusal.Conflict("checking", "Deposits are still being checked. Try again in a minute.");
             sql.Resume(Options.RefundHours * Times.HourMs);
-            Recovery.UpdateLocks(sql);
         });
     }
 

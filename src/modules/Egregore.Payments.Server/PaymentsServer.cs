@@ -3,11 +3,8 @@ using Egregore.Payments.Server.Api;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Server;
-using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
-using Egregore.Server.Nodes;
 using Egregore.Server.Seams;
-using Egregore.Storage.Sqlite;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Egregore.Payments.Server;
@@ -16,6 +13,7 @@ namespace Egregore.Payments.Server;
 public sealed class PaymentsServer : ServerModule
 {
     private const int WebhookBytesMax = 256 * 1_024;
+    private const int ProviderTimeoutSeconds = 20;
 
     /// <inheritdoc/>
     public override IEnumerable<Command> Commands => [new LedgerCommand()];
@@ -61,15 +59,12 @@ public sealed class PaymentsServer : ServerModule
         var (options, server, time) = (Get<PaymentOptions>(), Get<ServerOptions>(), Get<TimeProvider>());
         if (services.GetService<HelpersMarker>() is null)
             options = options with { HelperPercent = 0, WorldHelperPercent = 0 };
-        var cluster = services.GetService<INodes>()?.Database;
-        var file = Path.Combine(server.DataFolder, PaymentDatabase.FileName);
-        PrivateFolder.Create(server.DataFolder);
         using var key = TruthKey.Load(server);
         var host = new PaymentEnvironment(
-            cluster is null ? PaymentDatabase.InFile(file, time) : PaymentDatabase.InPostgres(cluster, time),
+            services.OpenDatabase(Schema.Name),
             new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
             {
-                Timeout = TimeSpan.FromSeconds(options.Stripe.TimeoutSeconds),
+                Timeout = TimeSpan.FromSeconds(ProviderTimeoutSeconds),
             },
             new GameLink(services),
             services.GetService<IAssetCatalog>(),
@@ -89,6 +84,6 @@ public sealed class PaymentsServer : ServerModule
 
         public IReadOnlyList<TRow> Rows<TRow>()
             where TRow : class, Wire.IFlatTable<TRow> =>
-            services.GetRequiredService<SharedHost>().Read(db => db.Rows<TRow>());
+            services.GetRequiredService<EgregoreWorlds>().ReadShared(db => db.Rows<TRow>());
     }
 }

@@ -1,25 +1,28 @@
 using System.Data.Common;
 using System.Diagnostics.Metrics;
-using Egregore.Authority.Telemetry;
 using Egregore.Payments.Server.Views;
-using Egregore.Server.Hosting;
-using Egregore.Server.Rooms;
+using Egregore.Server.Nodes;
 
 namespace Egregore.Payments.Server;
 
 /// <summary>Opens the ledger, and runs the background work. Every node does all of it.</summary>
 internal sealed partial class Upkeep(
     PaymentSystem payments,
-    MainWorld main,
-    GameRooms rooms,
+    HostedWorlds worlds,
     TimeProvider time,
-    ILogger<Upkeep> log
+    ILogger<Upkeep> log,
+    INodes? cluster = null
 ) : BackgroundService
 {
     /// <summary>The rows that one step handles at once.</summary>
     public const int BatchSize = 200;
 
-    public static readonly Gauge<int> OpenAlerts = ServerMeter.Meter.CreateGauge<int>(
+    /// <summary>The interval of retries, releases and refunds.</summary>
+    public const int PeriodMs = 2_000;
+
+    private static readonly Meter Meter = new("Egregore.Server");
+
+    public static readonly Gauge<int> OpenAlerts = Meter.CreateGauge<int>(
         "egregore.payments.alerts",
         "{alert}",
         "Open alerts of payments"
@@ -40,15 +43,15 @@ internal sealed partial class Upkeep(
             throw new EgregoreEnvironmentException($"payments cannot start: {e.Message}", e);
         }
         // The server does not listen yet. A cluster has the game and the ledger in one database, so neither lags.
-        if (main.IsAlone)
+        if (cluster is null)
             await RepairOnceAsync();
         await base.StartAsync(cancellationToken);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(
-            RepeatAsync(payments.Options.UpkeepMs, ServeGameAsync, stoppingToken),
-            RepeatAsync(payments.Options.UpkeepMs, payments.ServeProviderAsync, stoppingToken),
+            RepeatAsync(PeriodMs, ServeGameAsync, stoppingToken),
+            RepeatAsync(PeriodMs, payments.ServeProviderAsync, stoppingToken),
             RepeatAsync(Times.MinuteMs, () => payments.Failures.TryAsync("monitoring", MonitorAsync), stoppingToken)
         );
 
@@ -73,15 +76,15 @@ internal sealed partial class Upkeep(
     private async Task RepairAsync()
     {
         var revived = await payments.Deliveries.RepairAsync();
-        if (revived is not [] && main.IsAlone)
-            main.Start();
+        if (revived is not [] && cluster is null)
+            worlds.Start(HostedWorlds.Main);
         foreach (var order in revived)
             await payments.Deliveries.TryNowAsync(order.Id);
     }
 
     private async Task MonitorAsync()
     {
-        var players = rooms.Worlds().Append(main.World).Sum(world => world?.Sessions.Peers.Length ?? 0);
+        var players = worlds.Players().Sum(world => world.Players.Length);
         await payments.Database.WriteAsync(sql => Economics.CountPlayers(sql, players * Times.MinuteMs));
         var alerts = await payments.Database.ReadAsync(sql => Overview.Read(sql, payments).Alerts);
         foreach (var alert in alerts.Except(_alerts))

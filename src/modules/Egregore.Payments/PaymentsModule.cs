@@ -38,10 +38,11 @@ public sealed partial class PaymentsModule : Module
 
     /// <summary>Makes deliveries idempotent. A revoked or cancelled order has an inactive row.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record DeliveredOrder([Key] string Order, bool IsActive, int PlayMinutes);
+    public sealed partial record DeliveredOrder([Key] string Order, bool IsActive, int PlayMinutes);
 
+    /// <summary>An asset of the marketplace, for <see cref="PaymentRules.MayUse"/>.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ListedAsset([Key] string Asset, PeerId Seller, bool HasPrice, long Version);
+    public sealed partial record ListedAsset([Key] string Asset, PeerId Seller, bool HasPrice, long Version);
 
     /// <summary>What the game sells. Default: nothing.</summary>
     public IReadOnlyList<Product> Products { get; init; } = [];
@@ -50,7 +51,7 @@ public sealed partial class PaymentsModule : Module
     public int FreePlayMinutes { get; init; }
 
     /// <summary>
-    /// How many rooms at once one minute of play time covers, 1 to 32. Further rooms cost further minutes, so a crowd
+    /// How many rooms at once one minute of play time covers, 1 to 32. Further rooms cost further minutes, so a group
     /// cannot share one account's time. The main world counts as one room. Default 2: a lobby and a match.
     /// </summary>
     public int RoomsPerPlayMinute { get; init; } = 2;
@@ -66,14 +67,17 @@ public sealed partial class PaymentsModule : Module
     /// </summary>
     public Action<ReducerContext, Purchase>? OnRefund { get; init; }
 
-    internal override bool PaysAuthors => true;
+    /// <inheritdoc/>
+    public override bool PaysAuthors => true;
 
-    internal bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
+    /// <summary>Whether a product adds play time, so that players need some to join.</summary>
+    public bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) => SellsPlayTime ? new PlayMeter(world) : null;
 
-    internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
+    /// <inheritdoc/>
+    public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(FreePlayMinutes);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(RoomsPerPlayMinute);
@@ -181,7 +185,7 @@ public sealed partial class PaymentsModule : Module
 
     private void Store(ReducerContext ctx, PlayTime time)
     {
-        ctx.Db.Shared?.AllowInCopy(typeof(PlayTime));
+        ctx.AllowInLoadedRoom<PlayTime>();
         PlayTimes.Put(time);
     }
 

@@ -50,13 +50,13 @@ public abstract class Module
     protected virtual void Register(WorldBuilder world) { }
 
     /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
-    internal virtual bool PaysAuthors => false;
+    public virtual bool PaysAuthors => false;
 
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
-    internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
+    public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>Whether a player is not a person, but run by this module.</summary>
-    internal virtual bool Controls(ReducerContext ctx, PeerId player) => false;
+    public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
 
     /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>
     /// <exception cref="ArgumentException">An entry is null, or has an invalid or duplicate name.</exception>
@@ -92,6 +92,8 @@ public abstract class Module
     internal void Define(WorldBuilder world)
     {
         world.Owner = $"the module {Name}";
+        if (this is IAccountRules)
+            StoredAccounts.Register(world);
         Register(world);
     }
 

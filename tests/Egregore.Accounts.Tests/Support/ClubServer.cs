@@ -25,7 +25,6 @@ public class ClubServer : IAsyncLifetime
         {
             ["Accounts:Token:Secret"] = Secret,
             ["Accounts:Token:Audience"] = "club",
-            ["Accounts:DevicesMax"] = "3",
             // Nothing listens there.
             ["Accounts:Providers:down:Authority"] = "http://127.0.0.1:9",
             ["Accounts:Providers:down:ClientId"] = "club",

@@ -6,6 +6,7 @@ using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Scenarios.Money;
 using Egregore.Server.Seams;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Payments.Tests.Support;
 
@@ -24,7 +25,7 @@ public abstract class PaymentTest : IAsyncLifetime
 
     internal FakeStripe Stripe => Rig.Stripe;
 
-    internal virtual Func<TimeProvider, PaymentDatabase>? OpenDatabase => null;
+    internal virtual Func<TimeProvider, SqlDatabase>? OpenDatabase => null;
 
     public Task InitializeAsync()
     {
@@ -57,7 +58,7 @@ public abstract class PaymentTest : IAsyncLifetime
             sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
-            sql.RunScript("DROP TABLE payment_claim; DROP TABLE payment_asset; DROP TABLE payment_reference");
+            sql.RunScript("DROP TABLE payment_asset; DROP TABLE payment_reference");
             sql.RunScript("DROP TABLE payment_tally; DROP INDEX payment_order_standing");
             sql.RunScript("DROP TABLE payment_prerequisite; ALTER TABLE payment_listing DROP COLUMN ancestors");
             sql.RunScript("ALTER TABLE payment_deposit DROP COLUMN disputed");
@@ -93,6 +94,9 @@ public abstract class PaymentTest : IAsyncLifetime
     internal Task FreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Freeze(player, Freezes.ByOperator));
 
     internal Task UnfreezeAsync(PeerId player) => Node.Shop.UnfreezeAsync(player);
+
+    internal Task RepayAsync(Order order, bool isForced = false) =>
+        Node.Database.WriteAsync(sql => Withholding.Repay(sql, order.Id, isForced));
 
     internal Task TakeDownAsync(Order order)
     {

@@ -1,8 +1,8 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Scenarios.Money;
 

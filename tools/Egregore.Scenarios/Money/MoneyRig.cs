@@ -1,7 +1,7 @@
 using System.Net;
 using Egregore.Payments.Server;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
+using Egregore.Storage.Sqlite;
 using Egregore.Testing;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http;
@@ -68,7 +68,7 @@ internal sealed class MoneyRig : IGameLink, IDisposable
     public PaymentOptions Options { get; set; } = Defaults;
 
     /// <summary>Opens another database than the one in memory.</summary>
-    public Func<TimeProvider, PaymentDatabase>? OpenDatabase { get; init; }
+    public Func<TimeProvider, SqlDatabase>? OpenDatabase { get; init; }
 
     public ManualClock Clock { get; } = new();
 
@@ -98,7 +98,7 @@ internal sealed class MoneyRig : IGameLink, IDisposable
 
     public async Task<PaymentSystem> StartNodeAsync()
     {
-        var database = OpenDatabase?.Invoke(Clock) ?? new(Connect, isPostgres: false, Clock, new InlineScheduler());
+        var database = OpenDatabase?.Invoke(Clock) ?? new(Connect, postgresLock: null, Clock, new InlineScheduler());
         var node = new PaymentSystem(
             Options,
             Stall.Products,

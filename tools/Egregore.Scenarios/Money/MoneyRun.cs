@@ -4,6 +4,7 @@ using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Seams;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Scenarios.Money;
 
@@ -103,7 +104,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
             await node.Database.WriteAsync(sql =>
             {
                 sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {player} AND is_withheld = 1")
-                    .ForEach(order => Withholding.Repay(sql, order));
+                    .ForEach(order => TryRepay(sql, order));
                 sql.Unfreeze(player);
             });
             foreach (var payout in (await node.Database.ReadAsync(sql => new Wallet(sql, node, player))).Payouts)
@@ -112,6 +113,18 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
                     await node.Payouts.DeclineAsync(payout.Id, "Declined.");
             }
         });
+
+    private static void TryRepay(Sql sql, string order)
+    {
+        try
+        {
+            Withholding.Repay(sql, order);
+        }
+        catch (PaymentRefusal refusal) when (refusal.Code == "unpaid")
+        {
+            // Its seller still owes the money. Nothing was written.
+        }
+    }
 
     private async Task DepositAsync(PeerId player)
     {

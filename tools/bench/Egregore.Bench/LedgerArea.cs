@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Bench;
 
@@ -66,8 +67,8 @@ public sealed class LedgerArea : IBenchArea
 
     private static async Task<double> MeasureLedgerAsync(string file)
     {
-        using var database = PaymentDatabase.InFile(file, TimeProvider.System);
-        await database.PrepareAsync();
+        using var database = SqlDatabase.InFile(file, TimeProvider.System);
+        await Schema.PrepareAsync(database);
         var clock = Stopwatch.StartNew();
         var count = (await Task.WhenAll(Enumerable.Range(0, Callers).Select(CallAsync))).Sum();
         var rate = count / clock.Elapsed.TotalSeconds;
@@ -90,7 +91,8 @@ public sealed class LedgerArea : IBenchArea
     /// <summary>The least that a ledger can do: prepared statements, no checks, and no index for the history.</summary>
     private static double MeasurePlain(string file)
     {
-        using var sql = new Sql(PaymentDatabase.ConnectTo(file));
+        using var connection = SqlDatabase.ConnectTo(file);
+        var sql = new Sql(connection);
         sql.RunScript("CREATE TABLE entry (id PRIMARY KEY, debit, credit, amount)");
         sql.RunScript("CREATE TABLE account (name PRIMARY KEY, balance)");
         var (clock, done) = (Stopwatch.StartNew(), 0);

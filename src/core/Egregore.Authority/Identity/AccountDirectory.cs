@@ -6,18 +6,20 @@ namespace Egregore.Authority.Identity;
 /// <param name="Device">The hash of the device's key.</param>
 /// <param name="Player">The same for a guest.</param>
 /// <param name="Account">What reducers see.</param>
-internal sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account)
+public sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account)
 {
+    /// <summary>What the player of a revoked device reads.</summary>
     public const string Revoked = "This device was signed out of its account. Sign in again, or play as a guest.";
 
     /// <summary>Why the device may not play: it was revoked, or its player is banned. Null: it may.</summary>
     public (RefusalCode Code, string Text)? Refusal { get; init; }
 
     /// <summary>A <see cref="AccountDirectory.Version"/> at which this was still true.</summary>
-    public long Version { get; set; }
+    internal long Version { get; set; }
 
-    public static PlayerAccount Guest => PlayerAccount.Guest;
+    internal static PlayerAccount Guest => PlayerAccount.Guest;
 
+    /// <summary>The login of a device without an account.</summary>
     public static Login OfGuest(PeerId device) => new(device, device, Guest);
 
     /// <summary>An account with its names sorted, and each of them once.</summary>
@@ -33,7 +35,7 @@ internal sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account
 /// Maps devices to players, for all worlds of a game with accounts. The host supplies the store. Worlds learn of
 /// changes by comparing versions, so none is missed between a lookup and the start of its session. Thread-safe.
 /// </summary>
-internal abstract class AccountDirectory
+public abstract class AccountDirectory
 {
     private const int ChangesMax = 4_096;
 

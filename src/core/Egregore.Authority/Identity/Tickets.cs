@@ -7,13 +7,24 @@ using Egregore.Wire;
 namespace Egregore.Authority.Identity;
 
 /// <summary>Why an identity step was refused.</summary>
-internal enum IdentityResult : byte
+public enum IdentityResult : byte
 {
+    /// <summary>It was not refused.</summary>
     Ok,
+
+    /// <summary>A value has the wrong length or encoding.</summary>
     Malformed,
+
+    /// <summary>A signature or an HMAC is wrong.</summary>
     Forged,
+
+    /// <summary>The challenge or the ticket is too old.</summary>
     Expired,
+
+    /// <summary>It has been used before.</summary>
     Replayed,
+
+    /// <summary>The cache of used nonces is full.</summary>
     Overloaded,
 
     /// <summary>The cluster's database does not answer.</summary>
@@ -21,7 +32,7 @@ internal enum IdentityResult : byte
 }
 
 /// <summary>The nonces of the challenges and tickets that any node of a cluster has accepted.</summary>
-internal interface IUsedNonces
+public interface IUsedNonces
 {
     /// <summary>Records a nonce until a Unix time. The task does not fail.</summary>
     /// <returns>Ok, Replayed or Unavailable.</returns>
@@ -183,11 +194,11 @@ internal sealed class Tickets(
             _ => Task.FromResult(IdentityResult.Overloaded),
         };
 
-    private static void Mac(byte[] key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, Span<byte> mac)
+    private static void Mac(ReadOnlyMemory<byte> key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, Span<byte> mac)
     {
         Span<byte> all = stackalloc byte[head.Length + tail.Length];
         head.CopyTo(all);
         tail.CopyTo(all[head.Length..]);
-        HMACSHA256.HashData(key, all, mac);
+        HMACSHA256.HashData(key.Span, all, mac);
     }
 }

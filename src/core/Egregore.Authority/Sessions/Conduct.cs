@@ -10,7 +10,7 @@ namespace Egregore.Authority.Sessions;
 /// Who broke the rules, what they bear for it, and how much each player's word weighs. For all rooms of a server. Any
 /// thread.
 /// </summary>
-internal sealed partial class Conduct
+internal sealed partial class Conduct : IReputationLog
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;

@@ -3,7 +3,7 @@ using Egregore.World.Journal;
 namespace Egregore.Authority.Shared;
 
 /// <summary>The journal of the shared tables, where several nodes append to it. Thread-safe.</summary>
-internal interface IClusterJournal : IJournalStore
+public interface IClusterJournal : IJournalStore
 {
     /// <summary>Appends a group, unless another node has used its number.</summary>
     /// <param name="group">The number after the last one that this node has read.</param>

@@ -71,7 +71,7 @@ internal sealed class MigrateCommand : Command
     private static List<(string, SchemaPlan)>? PreviewCluster(Game game, CommandSettings settings, string? database) =>
         ServerModules
             .Of(game)
-            .Select(module => module.PreviewMigration(game, settings, database))
+            .Select(module => module.PreviewMigration(game, settings, database)?.ToList())
             .FirstOrDefault(plans => plans is not null)
         ?? (
             database is null

@@ -86,7 +86,7 @@ internal sealed class ReplayCommand : Command
 
     private ReplayReport Replay(string path, ParseResult result)
     {
-        using var store = new SqliteJournalStore(path, new SqliteJournalOptions { ReadOnly = true });
+        using var store = new SqliteJournalStore(path, new SqliteJournalOptions { Access = JournalAccess.Read });
         var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
         var report = JournalReplay.Run(WorldDefinition.Of(game, OptionsOf(path, result)), store);
         if (result.GetValue(_json))

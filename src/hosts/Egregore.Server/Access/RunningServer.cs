@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Egregore.Server.Access;
 
 /// <summary>The options with which a command reaches a running server: its address, and an API key.</summary>
-internal sealed class RunningServer
+public sealed class RunningServer
 {
     /// <summary>In the data folder: the API key of a server that was given none.</summary>
     public const string OperatorKeyFile = "operator.key";
@@ -23,6 +23,7 @@ internal sealed class RunningServer
         Description = "The server's data folder, for its operator.key [default: the option DataFolder]",
     };
 
+    /// <summary>Adds <c>--url</c>, <c>--data</c> and <c>--api-key-file</c> to a command.</summary>
     public RunningServer(Command command)
     {
         command.Add(_url);

@@ -6,8 +6,9 @@ using Egregore.Wire;
 namespace Egregore.Server.Api;
 
 /// <summary>The types of a game's fields as JSON.</summary>
-internal static class GameJson
+public static class GameJson
 {
+    /// <summary>Writes rows as the HTTP API does: players, enums and 64-bit numbers as strings.</summary>
     public static readonly JsonSerializerOptions Options = new(JsonSerializerOptions.Web)
     {
         IncludeFields = true,

@@ -71,7 +71,7 @@ internal sealed class OfflineMigration : IDisposable
     {
         if (!File.Exists(journal))
             return;
-        using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { ReadOnly = true });
+        using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { Access = JournalAccess.Read });
         Worlds.Add(new StoredWorld(name, journal, definition, SchemaPlan.Preview(definition, store)));
     }
 

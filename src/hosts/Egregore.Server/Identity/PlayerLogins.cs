@@ -1,36 +1,78 @@
+using System.Buffers.Text;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Server.Api;
+using Egregore.Wire;
 
 namespace Egregore.Server.Identity;
 
-/// <summary>Finds the player behind a ticket, for HTTP routes. A ticket itself names only a device.</summary>
-internal sealed class PlayerLogins(Tickets tickets, AccountDirectory? accounts = null)
+/// <summary>
+/// Authenticates players in HTTP routes, by a ticket from <c>/api/session/ticket</c>. A ticket names a device, and
+/// works once. Get it by dependency injection. Thread-safe.
+/// </summary>
+public sealed class PlayerLogins
 {
-    /// <summary>Takes a ticket, once.</summary>
+    private readonly IServiceProvider _services;
+
+    internal PlayerLogins(IServiceProvider services) => _services = services;
+
+    /// <summary>Problem details with a <c>code</c>. It is counted in the metric of refusals.</summary>
+    public static IResult Refuse(int status, string code, string text)
+    {
+        ServerMeter.Refused(RefusalCode.Unauthenticated);
+        return TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]);
+    }
+
+    /// <summary>Redeems a ticket.</summary>
+    /// <returns>Its device, which may be revoked; or the response that says why not.</returns>
+    public async Task<(PeerId Device, IResult? Refusal)> RedeemDeviceAsync(string? ticket)
+    {
+        var (result, device) = await _services.GetRequiredService<Tickets>().RedeemAsync(ticket);
+        return result switch
+        {
+            IdentityResult.Ok => (device, null),
+            IdentityResult.Unavailable => (default, Unreachable(Texts.OfTicket(result))),
+            _ => (default, Refuse(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result))),
+        };
+    }
+
+    /// <summary>Redeems a ticket, and finds the player of its device.</summary>
     /// <returns>The player, who may be banned, and its device; or the response that says why not.</returns>
     public async Task<(PeerId Player, PeerId Device, IResult? Refusal)> RedeemAsync(string? ticket)
     {
-        var (result, device) = await tickets.RedeemAsync(ticket);
-        if (result == IdentityResult.Unavailable)
-            return Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", Texts.OfTicket(result));
-        if (result != IdentityResult.Ok)
-            return Refuse(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result));
-        if (accounts is null)
-            return (device, device, null);
+        var (device, refusal) = await RedeemDeviceAsync(ticket);
+        if (refusal is not null || _services.GetService<AccountDirectory>() is not { } accounts)
+            return (device, device, refusal);
         var found = new TaskCompletionSource<Login?>();
         accounts.Find(device, found.SetResult);
         return await found.Task switch
         {
-            null => Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", Texts.NoAccounts),
-            { Refusal.Code: Wire.RefusalCode.SignedOut } => Refuse(
-                StatusCodes.Status403Forbidden,
-                "signed-out",
-                Login.Revoked
+            null => (default, default, Unreachable(Texts.NoAccounts)),
+            { Refusal.Code: RefusalCode.SignedOut } => (
+                default,
+                default,
+                Refuse(StatusCodes.Status403Forbidden, "signed-out", Login.Revoked)
             ),
             var login => (login.Player, device, null),
         };
     }
 
-    private static (PeerId, PeerId, IResult?) Refuse(int status, string code, string text) =>
-        (default, default, TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]));
+    /// <summary>Certifies that a device's key signs for a player; see <see cref="PlayerKeys"/>.</summary>
+    /// <returns>The certified key as base64url, or null if <paramref name="publicKey"/> is not the device's.</returns>
+    public string? Certify(string? publicKey, PeerId device, PeerId player)
+    {
+        var point = new byte[EcdsaP256.PublicKeyBytes];
+        return SessionApi.TryDecode(publicKey, point) && PeerId.FromPublicKey(point) == device
+            ? Base64Url.EncodeToString(_services.GetRequiredService<TrustSigner>().Certify(point, player))
+            : null;
+    }
+
+    /// <summary>A player's current sanction, and the state of its appeal.</summary>
+    public PenaltyInfo SanctionOf(PeerId player, long nowMs) =>
+        _services.GetRequiredService<Conduct>().Describe(player, nowMs);
+
+    private static IResult Unreachable(string text) =>
+        Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", text);
 }

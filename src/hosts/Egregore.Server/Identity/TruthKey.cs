@@ -8,10 +8,11 @@ namespace Egregore.Server.Identity;
 /// Truth's own key pair: receipts and snapshots of trust are signed with it. It is kept beside the journal, so that
 /// they can be verified after a restart. Nodes share one, in their database.
 /// </summary>
-internal static class TruthKey
+public static class TruthKey
 {
     private const string FileName = "truth.key";
 
+    /// <summary>Loads the key, or creates it. The caller disposes of it.</summary>
     /// <exception cref="EgregoreEnvironmentException">The file is there and holds no key.</exception>
     public static EcdsaP256 Load(ServerOptions options) =>
         options.ClusterKey is { } shared ? EcdsaP256.FromPrivateKey(shared) : Load(options.DataFolder);

@@ -6,10 +6,23 @@ using Egregore.Wire;
 namespace Egregore.Server.Nodes;
 
 /// <summary>The worlds that this node runs, as <see cref="INodes"/> tells it to. Any thread.</summary>
-internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplicationLifetime lifetime)
+public sealed class HostedWorlds
 {
     /// <summary>Names the main world; no room can have this name.</summary>
     public const string Main = "(main)";
+
+    private readonly IServiceProvider _services;
+    private readonly MainWorld _main;
+    private readonly GameRooms _rooms;
+    private readonly IHostApplicationLifetime _lifetime;
+
+    internal HostedWorlds(IServiceProvider services)
+    {
+        _services = services;
+        _main = services.GetRequiredService<MainWorld>();
+        _rooms = services.GetRequiredService<GameRooms>();
+        _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
+    }
 
     /// <summary>Opens a world's journal and starts the world in it; does nothing where it runs already.</summary>
     /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
@@ -19,21 +32,21 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
         if (IsStopping)
             throw new InvalidOperationException("this node stops");
         if (world == Main)
-            main.Start();
+            _main.Start();
         else
-            rooms.Start(world);
+            _rooms.Start(world);
     }
 
     /// <summary>Whether players can enter it here. A room falls asleep when nobody is in it.</summary>
     public bool IsRunning(string world) =>
-        !IsStopping && (world == Main ? main.World is not null : rooms.FindWorld(world) is not null);
+        !IsStopping && (world == Main ? _main.World is not null : _rooms.FindWorld(world) is not null);
 
     /// <summary>Gives a zone a message of another one, or a room an order, and keeps it awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> TellAsync(string world, byte[] message)
     {
-        var running = (world == Main ? main.World : rooms.Visit(world))
+        var running = (world == Main ? _main.World : _rooms.Visit(world))
             ?? throw new InvalidOperationException($"{world} does not run here");
         var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (running.Zone is not { } zone)
@@ -60,20 +73,22 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> CallAsync(string world, ReducerCall call) =>
         WorldCalls.AnswerAsync(
-            (world == Main ? main.World : rooms.Visit(world))
+            (world == Main ? _main.World : _rooms.Visit(world))
                 ?? throw new InvalidOperationException($"world {world} does not run here"),
             call
         );
 
     /// <summary>Players of each world in which somebody is.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>
-        main.World?.Sessions.Peers is { Length: > 0 } players ? [(Main, players), .. rooms.Players()] : rooms.Players();
+        _main.World?.Sessions.Peers is { Length: > 0 } players
+            ? [(Main, players), .. _rooms.Players()]
+            : _rooms.Players();
 
     /// <summary>The world in which a player is here; null: in none.</summary>
     public string? FindPlayer(PeerId player) => Players().FirstOrDefault(world => world.Players.Contains(player)).World;
 
     /// <summary>Whether this node ends: other nodes go on with its worlds.</summary>
-    public bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
+    public bool IsStopping => _lifetime.ApplicationStopping.IsCancellationRequested;
 
     /// <summary>
     /// Ends a world: its players are told, and its journal takes what is left. The main one ends with its node only.
@@ -81,8 +96,36 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
     public void Stop(string world)
     {
         if (world != Main)
-            rooms.Stop(world);
+            _rooms.Stop(world);
         else if (IsStopping)
-            main.World?.Loop.Stop();
+            _main.World?.Loop.Stop();
+    }
+
+    /// <summary>The names of the rooms and zones that run here.</summary>
+    public IEnumerable<string> Rooms() => _rooms.Worlds().Select(world => world.Name);
+
+    /// <summary>This node's part of the public room list.</summary>
+    public IReadOnlyList<RoomInfo> Listed() => _rooms.Listed();
+
+    /// <summary>The seats of the matches that run here. <c>Members</c> is null unless the match is locked.</summary>
+    public IEnumerable<(string Room, PeerId[] Players, PeerId[]? Members, MatchVacancy? Vacancy)> Matches() =>
+        _rooms.Matches().Select(match => (match.Room, match.Seats.Players, match.Seats.Members, match.Seats.Vacancy));
+
+    /// <summary>Loads the shared tables, so that the first world does not wait for them.</summary>
+    /// <exception cref="World.Journal.JournalStoreException">They cannot be loaded.</exception>
+    public void OpenSharedTables() => _services.GetRequiredService<SharedHost>().Data?.Open();
+
+    /// <summary>Starts and stops an empty room, so that the code for that is compiled before players come.</summary>
+    /// <returns>The room, which the caller should delete; null if the game has no rooms.</returns>
+    /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
+    public string? WarmUp()
+    {
+        var waker = _services.GetRequiredService<RoomWaker>();
+        if (waker.PlayersMax == 0)
+            return null;
+        // If the node dies first, the room expires as a match does.
+        var room = GameRooms.NewMatchName() + "-warm-up";
+        waker.Wake(room, reachableSinceMs: 0, _ => { }).Dispose();
+        return room;
     }
 }

@@ -12,7 +12,7 @@ namespace Egregore.Server.Nodes;
 /// It decides where a world runs, and tells the node by <see cref="HostedWorlds"/>. Worlds are named as rooms are;
 /// <see cref="HostedWorlds.Main"/> is the main one.
 /// </remarks>
-internal interface INodes
+public interface INodes
 {
     /// <summary>The address of this one, as players reach it.</summary>
     string Here { get; }
@@ -73,7 +73,9 @@ internal interface INodes
     /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
     Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
 
-    /// <summary>See <see cref="RoomWaker.SetAlarm"/>. Does nothing if another node has taken the room over.</summary>
+    /// <summary>Stores when a room has to wake, unless another node has taken it over.</summary>
+    /// <param name="room">Its name.</param>
+    /// <param name="atMs">A Unix time; 0 while it runs; null for never.</param>
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     void SetAlarm(string room, long? atMs);
 

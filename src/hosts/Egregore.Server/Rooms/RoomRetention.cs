@@ -3,11 +3,12 @@ using Egregore.Authority;
 namespace Egregore.Server.Rooms;
 
 /// <summary>What a sleeping room is worth. The numbers are stored.</summary>
-internal enum Retention : short
+public enum Retention : short
 {
     /// <summary>Players have only joined it, and only when it was new.</summary>
     Unplayed = 0,
 
+    /// <summary>Players have used it.</summary>
     Played = 1,
 
     /// <summary>The game has marked it, or the server's own code has created it.</summary>
@@ -15,7 +16,7 @@ internal enum Retention : short
 }
 
 /// <summary>How long rooms are stored, and when to warn that there are many. Thread-safe.</summary>
-internal sealed partial class RoomRetention(
+public sealed partial class RoomRetention(
     Game game,
     ServerOptions options,
     TimeProvider time,
@@ -36,7 +37,7 @@ internal sealed partial class RoomRetention(
     /// <summary>Null while there is much space for new rooms.</summary>
     public string? Warning => _warning;
 
-    public static Retention Of(WorldAuthority room) =>
+    internal static Retention Of(WorldAuthority room) =>
         room.Status.IsKept ? Retention.Kept
         : room.Status.IsUnplayed ? Retention.Unplayed
         : Retention.Played;

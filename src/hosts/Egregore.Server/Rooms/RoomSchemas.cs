@@ -30,7 +30,7 @@ internal static partial class RoomSchemas
             {
                 using var store = new SqliteJournalStore(
                     journal,
-                    new SqliteJournalOptions { ReadOnly = true, Offline = true }
+                    new SqliteJournalOptions { Access = JournalAccess.ReadOffline }
                 );
                 if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                     refused.Add((folder, plan));

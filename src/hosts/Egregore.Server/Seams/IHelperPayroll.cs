@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Server.Seams;
 
 /// <summary>Where the helpers module sends earnings, if the game has payments.</summary>
-internal interface IHelperPayroll
+public interface IHelperPayroll
 {
     /// <summary>Stores a batch. It may be repeated.</summary>
     /// <returns>Whether it is durable.</returns>
@@ -12,7 +12,7 @@ internal interface IHelperPayroll
 }
 
 /// <summary>A service of the helpers module. Without it, payments set nothing aside for helpers.</summary>
-internal sealed class HelpersMarker;
+public sealed class HelpersMarker;
 
 /// <summary>
 /// The running total of one helper's verified work for one payer, in one hour. A receipt with a higher total replaces
@@ -25,7 +25,7 @@ internal sealed class HelpersMarker;
 /// <param name="Work">Millionths of a work credit.</param>
 /// <param name="Fuel">The tasks' fuel.</param>
 /// <param name="Signature">The server's, over <see cref="SignedBytes"/>, in Base64.</param>
-internal sealed record EarningsReceipt(
+public sealed record EarningsReceipt(
     string Id,
     PeerId Helper,
     PeerId Payer,
@@ -35,12 +35,14 @@ internal sealed record EarningsReceipt(
     string Signature = ""
 )
 {
+    /// <summary>A copy with the signature of the server's key.</summary>
     public EarningsReceipt SignedWith(EcdsaP256 key) =>
         this with
         {
             Signature = Convert.ToBase64String(key.Sign(SignedBytes())),
         };
 
+    /// <summary>Verifies the signature.</summary>
     public bool IsSignedBy(ReadOnlySpan<byte> publicKey) =>
         EcdsaP256.Verify(publicKey, SignedBytes(), Convert.FromBase64String(Signature));
 

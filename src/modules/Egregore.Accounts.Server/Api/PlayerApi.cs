@@ -1,14 +1,9 @@
-using System.Buffers.Text;
 using System.Text.Json;
 using Egregore.Accounts.Server.SignIn;
 using Egregore.Accounts.Server.Storage;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Routing;
-using Egregore.Authority.Sessions;
-using Egregore.Authority.Telemetry;
 using Egregore.Server;
 using Egregore.Server.Api;
-using Egregore.Wire;
+using Egregore.Server.Identity;
 
 namespace Egregore.Accounts.Server.Api;
 
@@ -35,7 +30,7 @@ internal sealed record DeviceRequest(
 /// <summary>Who plays on a device.</summary>
 /// <param name="Account">Its account or its guest.</param>
 /// <param name="Device">Its own id.</param>
-/// <param name="Key">The key for its signatures on the mesh, base64url; see <see cref="PlayerKeys"/>.</param>
+/// <param name="Key">The key for its signatures on the mesh, base64url.</param>
 /// <param name="Providers">Those that the server offers.</param>
 internal sealed record LoginResponse(
     AccountInfo Account,
@@ -50,9 +45,8 @@ internal sealed record LoginResponse(
 internal sealed class PlayerApi(
     AccountStore store,
     EgregoreWorlds worlds,
-    Tickets tickets,
-    TrustSigner signer,
-    Conduct conduct,
+    SignIns signIns,
+    PlayerLogins logins,
     HostTokens tokens,
     Passkeys passkeys,
     OpenIdProviders providers
@@ -70,7 +64,7 @@ internal sealed class PlayerApi(
     {
         Post("/login", "The player of a device; with a token, signs it in first", LoginAsync);
         Post("/passkey/add/begin", "The options for creating a passkey", async (device, _, context) =>
-            await passkeys.BeginAddAsync(context, device, (await store.RequireFreshAsync(device)).ToString())
+            await passkeys.BeginAddAsync(context, device, (await signIns.RequireFreshAsync(device)).ToString())
         );
         Change("/passkey/add", "Adds a passkey", (device, request, context) =>
             passkeys.AddAsync(context, device, LabelOf(context), request.State, $"{request.Credential}")
@@ -102,22 +96,24 @@ internal sealed class PlayerApi(
             "/provider/redeem",
             "Signs in with the code that a provider's sign-in has returned",
             (device, request, context) =>
-                store.SignInAsync(device, LabelOf(context), providers.Redeem(device, request.State))
+                signIns.SignInAsync(device, LabelOf(context), providers.Redeem(device, request.State))
         );
-        Change("/sign-out", "Signs this device out", (device, _, _) => store.SignOutAsync(device));
+        Change("/sign-out", "Signs this device out", (device, _, _) => signIns.SignOutAsync(device));
         Change("/revoke", "Signs another device out, and ends its sessions", (device, request, _) =>
-            store.RevokeAsync(device, PeerId.TryParse(request.Id, out var other) ? other : default)
+            signIns.RevokeAsync(device, PeerId.TryParse(request.Id, out var other) ? other : default)
         );
         Change("/remove-login", "Removes a passkey or a provider", (device, request, _) =>
-            store.RemoveLoginAsync(device, request.Id ?? "")
+            signIns.RemoveLoginAsync(device, request.Id ?? "")
         );
         Post("/export", "Everything that the server stores under the player's id", ExportAsync);
         Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device)).WithCost(25);
 
         RouteHandlerBuilder Post(string path, string summary, Handler handle) =>
             api.MapPost(path, async (DeviceRequest request, HttpContext context) =>
-                    await handle(await DeviceOfAsync(request), request, context)
-                )
+                {
+                    var (device, refusal) = await logins.RedeemDeviceAsync(request.Ticket);
+                    return refusal ?? await handle(device, request, context);
+                })
                 .WithSummary(summary);
 
         RouteHandlerBuilder Change(
@@ -141,17 +137,17 @@ internal sealed class PlayerApi(
         }
         catch (AccountRefusal refusal)
         {
-            ServerMeter.Refused(RefusalCode.Unauthenticated);
-            return Problem(refusal.Status, refusal.Code, refusal.Message);
+            return PlayerLogins.Refuse(refusal.Status, refusal.Code, refusal.Message);
         }
         catch (Exception e) when (AccountStore.IsOutage(e))
         {
             store.NoteOutage(e);
-            return Problem(StatusCodes.Status503ServiceUnavailable, "unreachable", Texts.NoAccounts);
+            return PlayerLogins.Refuse(
+                StatusCodes.Status503ServiceUnavailable,
+                "unreachable",
+                AccountStore.Unreachable
+            );
         }
-
-        static IResult Problem(int status, string code, string text) =>
-            TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]);
     }
 
     /// <summary>A name for a device from fixed words, so nothing that it sends is stored.</summary>
@@ -162,37 +158,19 @@ internal sealed class PlayerApi(
         return Array.Find(Systems, agent.Contains) is { } system ? $"{browser} on {system}" : browser;
     }
 
-    private async Task<PeerId> DeviceOfAsync(DeviceRequest request) =>
-        await tickets.RedeemAsync(request.Ticket) switch
-        {
-            (IdentityResult.Ok, var device) => device,
-            (IdentityResult.Unavailable and var result, _) => throw new AccountRefusal(
-                StatusCodes.Status503ServiceUnavailable,
-                "unreachable",
-                Texts.OfTicket(result)
-            ),
-            var (result, _) => throw new AccountRefusal(
-                StatusCodes.Status401Unauthorized,
-                "refused",
-                Texts.OfTicket(result)
-            ),
-        };
-
     private async Task<AccountInfo> RequireAsync(PeerId device) =>
         await store.FindByDeviceAsync(device) ?? throw AccountRefusal.SignedOut();
 
     private async Task<object> LoginAsync(PeerId device, DeviceRequest request, HttpContext context)
     {
-        var point = new byte[EcdsaP256.PublicKeyBytes];
-        if (!SessionApi.TryDecode(request.PublicKey, point) || PeerId.FromPublicKey(point) != device)
-            throw AccountRefusal.Bad("publicKey must be the key that the ticket was issued for.");
         if (request.Token is { } token)
-            await store.SignInAsync(device, LabelOf(context), await tokens.VerifyAsync(token, store.NowMs));
+            await signIns.SignInAsync(device, LabelOf(context), await tokens.VerifyAsync(token, store.NowMs));
         var account = await RequireAsync(device);
         if (account.Devices.FirstOrDefault(one => one.Id == device.ToString()) is { } own)
             await store.NoteSeenAsync(own);
-        var key = signer.Certify(point, account.Player);
-        return new LoginResponse(account, device.ToString(), Base64Url.EncodeToString(key), providers.All);
+        var key = logins.Certify(request.PublicKey, device, account.Player)
+            ?? throw AccountRefusal.Bad("publicKey must be the key that the ticket was issued for.");
+        return new LoginResponse(account, device.ToString(), key, providers.All);
     }
 
     private async Task<object> ExportAsync(PeerId device, DeviceRequest request, HttpContext context)
@@ -208,7 +186,7 @@ internal sealed class PlayerApi(
             {
                 account,
                 rows,
-                sanction = conduct.Describe(account.Player, store.NowMs),
+                sanction = logins.SanctionOf(account.Player, store.NowMs),
             };
         }
         catch (InvalidOperationException)
@@ -220,7 +198,7 @@ internal sealed class PlayerApi(
 
     private async Task DeleteAsync(PeerId device)
     {
-        var player = await store.DeleteAsync(device);
+        var player = await signIns.DeleteAsync(device);
         try
         {
             await worlds.DeleteAccountRowsAsync(player);

@@ -12,6 +12,9 @@ internal sealed class HostTokens
     private const int LengthMax = 8 * 1024;
     private const int ClockSkewMs = 60_000;
 
+    /// <summary>A used token is remembered until it expires, so that must not be far away.</summary>
+    private const int LifetimeHoursMax = 24;
+
     private readonly JsonWebTokenHandler _handler = new() { MaximumTokenSizeInBytes = LengthMax };
     private readonly TokenOptions _options;
     private readonly TokenValidationParameters _rules;
@@ -23,8 +26,7 @@ internal sealed class HostTokens
         _rules = new TokenValidationParameters
         {
             ValidAudience = _options.Audience,
-            ValidIssuer = _options.Issuer,
-            ValidateIssuer = _options.Issuer.Length + _options.Authority.Length > 0,
+            ValidateIssuer = _options.Authority.Length > 0,
             // VerifyAsync checks the times, on the server's own clock.
             LifetimeValidator = (_, _, _, _) => true,
         };
@@ -57,15 +59,15 @@ internal sealed class HostTokens
             jwt.ValidTo == default ? "The token has no expiry (exp)."
             : endsMs + ClockSkewMs < nowMs ? "The token has expired. Ask for a new one."
             : beginsMs - ClockSkewMs > nowMs ? "The token is not valid yet (nbf)."
-            : endsMs - ClockSkewMs > nowMs + (_options.LifetimeHoursMax * 3_600_000L)
-                ? $"The token must expire within {_options.LifetimeHoursMax} hours (Accounts:Token:LifetimeHoursMax)."
+            : endsMs - ClockSkewMs > nowMs + (LifetimeHoursMax * 3_600_000L)
+                ? $"The token must expire within {LifetimeHoursMax} hours."
             : null;
         if (problem is not null)
             throw AccountRefusal.BadToken(problem);
         var proof = Proof.Of(Proof.Token, result.ClaimsIdentity, _options.RolesClaim)
             ?? throw AccountRefusal.BadToken("The token needs a subject (sub) of 1 to 255 characters.");
         // Not the signature: anybody can write a valid one in another way.
-        return _options.IsReusable ? proof : proof with { Once = (jwt.EncodedPayload, endsMs + ClockSkewMs) };
+        return proof with { Once = (jwt.EncodedPayload, endsMs + ClockSkewMs) };
     }
 
     private static long MsOf(DateTime utc) => (long)(utc - DateTime.UnixEpoch).TotalMilliseconds;

@@ -49,7 +49,13 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     {
         (_http, _pages, _time, _logs) = (http, pages, time, logs);
         (_codes, _starts) = (seal.For("code"), seal.For("start"));
-        All = [.. options.Providers.Select(one => new ProviderInfo(one.Key, TitleOf(one.Key, one.Value)))];
+        All =
+        [
+            .. options.Providers.Keys.Select(name => new ProviderInfo(
+                name,
+                CultureInfo.InvariantCulture.TextInfo.ToTitleCase(name)
+            )),
+        ];
         foreach (var info in All)
         {
             var handler = _handlers[info.Name] = Configure(info, options.Providers[info.Name]);
@@ -124,9 +130,6 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     OpenIdConnectOptions IOptionsMonitor<OpenIdConnectOptions>.Get(string? name) => _handlers[name!];
 
     IDisposable? IOptionsMonitor<OpenIdConnectOptions>.OnChange(Action<OpenIdConnectOptions, string?> listener) => null;
-
-    private static string TitleOf(string name, ProviderOptions provider) =>
-        provider.Title.Length > 0 ? provider.Title : CultureInfo.InvariantCulture.TextInfo.ToTitleCase(name);
 
     private ProviderInfo Find(string name) =>
         All.FirstOrDefault(provider => provider.Name == name)

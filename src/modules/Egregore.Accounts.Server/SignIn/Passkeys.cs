@@ -14,8 +14,14 @@ internal sealed record PasskeyChallenge(JsonElement Options, string State);
 
 /// <summary>Registers and verifies passkeys with ASP.NET Core's <see cref="PasskeyHandler{TUser}"/>.</summary>
 /// <remarks>A user of that handler is a player's id.</remarks>
-internal sealed class Passkeys(AccountStore store, AccountOptions options, SignInPages pages, Seal seal, Game game)
-    : IDisposable
+internal sealed class Passkeys(
+    AccountStore store,
+    SignIns signIns,
+    AccountOptions options,
+    SignInPages pages,
+    Seal seal,
+    Game game
+) : IDisposable
 {
     private const int CeremonyMs = 300_000;
 
@@ -60,7 +66,7 @@ internal sealed class Passkeys(AccountStore store, AccountOptions options, SignI
             );
         if (!result.Succeeded)
             throw Refusal(result.Failure);
-        await store.SignInAsync(device, label, ProofOf(result.Passkey, label, opened), IdOf(result.UserEntity.Id));
+        await signIns.SignInAsync(device, label, ProofOf(result.Passkey, label, opened), IdOf(result.UserEntity.Id));
     }
 
     public async Task<PasskeyChallenge> BeginSignInAsync(HttpContext context, PeerId device)
@@ -84,7 +90,7 @@ internal sealed class Passkeys(AccountStore store, AccountOptions options, SignI
             );
         if (!result.Succeeded)
             throw Refusal(result.Failure);
-        await store.SignInAsync(device, label, ProofOf(result.Passkey, "", opened), IdOf(result.User));
+        await signIns.SignInAsync(device, label, ProofOf(result.Passkey, "", opened), IdOf(result.User));
     }
 
     public void Dispose() => _users.Dispose();

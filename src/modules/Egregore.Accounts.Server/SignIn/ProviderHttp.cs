@@ -1,12 +1,14 @@
 namespace Egregore.Accounts.Server.SignIn;
 
 /// <summary>The connections to identity providers, bounded in time and size.</summary>
-internal sealed partial class ProviderHttp(AccountOptions options, ILogger<ProviderHttp> log) : IDisposable
+internal sealed partial class ProviderHttp(ILogger<ProviderHttp> log) : IDisposable
 {
+    private const int TimeoutSeconds = 5;
+
     public HttpClient Client { get; } =
         new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5), MaxConnectionsPerServer = 32 })
         {
-            Timeout = TimeSpan.FromSeconds(options.ProviderTimeoutSeconds),
+            Timeout = TimeSpan.FromSeconds(TimeoutSeconds),
             MaxResponseContentBufferSize = 1 << 20,
         };
 

@@ -76,7 +76,8 @@ internal sealed class Seal(LoginKeys keys, string purposes = "accounts") : IData
         }
     }
 
-    private AesGcm CipherOf(byte[] key) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purposes)), TagBytes);
+    private AesGcm CipherOf(ReadOnlyMemory<byte> key) =>
+        new(HMACSHA256.HashData(key.Span, Encoding.UTF8.GetBytes(purposes)), TagBytes);
 }
 
 internal sealed record Sealed<T>(T Value, long EndsMs);

@@ -1,5 +1,4 @@
 using Egregore.Server;
-using Egregore.Server.Security;
 
 namespace Egregore.Accounts.Server.SignIn;
 
@@ -66,7 +65,11 @@ internal sealed class SignInPages(AccountOptions options, ServerOptions server)
     /// page, but one for a whole domain could be requested by a stranger's subdomain.
     /// </summary>
     private bool IsOwn(HttpRequest request, Uri url) =>
-        OriginPolicy.IsOwn(OriginOf(url), request.Host)
+        url.Scheme is "http" or "https"
+        && new[] { url.Authority, $"{url.Host}:{url.Port}" }.Contains(
+            request.Host.Value,
+            StringComparer.OrdinalIgnoreCase
+        )
         && (
             server.HostNames.Count > 0
                 ? server.HostNames.Contains(url.IdnHost, StringComparer.OrdinalIgnoreCase)

@@ -1,27 +1,20 @@
 using System.Security.Cryptography;
 using Egregore.Authority.Identity;
 using Egregore.Cluster.Storage;
-using Egregore.Server;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Egregore.Cluster.Players;
 
 /// <summary>
-/// Lets each step of a login go to any node: it keeps <see cref="LoginKeys"/> and the used nonces in the database.
+/// Lets each step of a login go to any node: it stores <see cref="LoginKeys"/> and the used nonces in the database.
 /// </summary>
-internal sealed partial class ClusterLogins(
-    LoginKeys keys,
-    NpgsqlDataSource data,
-    TimeProvider time,
-    ILogger<ClusterLogins> log
-) : BackgroundService, IUsedNonces
+internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeProvider time) : IUsedNonces
 {
     /// <summary>A new key starts this long after the rotation, so that all nodes have read it by then.</summary>
-    internal const int KeyDelayMs = 10_000;
+    public const int KeyDelayMs = 10_000;
 
-    private const int RefreshMs = 2_000;
+    /// <summary>How often a node has to call <see cref="RefreshAsync"/>.</summary>
+    public const int RefreshMs = 2_000;
 
     /// <summary>A rotation deletes all but this many keys.</summary>
     private const int KeysMax = 8;
@@ -63,59 +56,29 @@ internal sealed partial class ClusterLogins(
     public async Task<long> RotateAsync()
     {
         var startsMs = NowMs + KeyDelayMs;
-        await ExecuteAsync("INSERT INTO login_key VALUES ($1, $2) ON CONFLICT DO NOTHING", startsMs, NewSecret());
-        await ExecuteAsync(
+        await data.ExecuteAsync(
+            "INSERT INTO login_key VALUES (@startsMs, @secret) ON CONFLICT DO NOTHING",
+            new { startsMs, secret = NewSecret() }
+        );
+        await data.ExecuteAsync(
             $"DELETE FROM login_key WHERE starts NOT IN (SELECT starts FROM login_key ORDER BY 1 DESC LIMIT {KeysMax})"
         );
         return startsMs;
     }
 
-    /// <summary>Reads the keys before the node listens.</summary>
-    public override async Task StartAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await RefreshAsync();
-        }
-        catch (NpgsqlException e)
-        {
-            throw new EgregoreEnvironmentException($"the cluster's database: {e.Message}", e);
-        }
-
-        await base.StartAsync(cancellationToken);
-    }
-
     /// <summary>Reads the keys, after creating the first if there is none, and deletes expired nonces.</summary>
-    internal async Task RefreshAsync()
+    public async Task RefreshAsync()
     {
-        await ExecuteAsync(
-            "INSERT INTO login_key SELECT 0, $1 WHERE NOT EXISTS (SELECT FROM login_key) ON CONFLICT DO NOTHING",
-            NewSecret()
+        await data.ExecuteAsync(
+            "INSERT INTO login_key SELECT 0, @secret WHERE NOT EXISTS (SELECT FROM login_key) ON CONFLICT DO NOTHING",
+            new { secret = NewSecret() }
         );
-        await ExecuteAsync("DELETE FROM login_nonce WHERE expires < $1", NowMs - ClockSkewMs);
-        List<LoginKey> stored = [];
-        await using var command = data.CreateCommand("SELECT starts, secret FROM login_key ORDER BY 1 DESC");
-        await using var reader = await command.ExecuteReaderAsync();
-        while (await reader.ReadAsync())
-            stored.Add(new(reader.GetInt64(0), reader.GetFieldValue<byte[]>(1)));
+        await data.ExecuteAsync("DELETE FROM login_nonce WHERE expires < @oldMs", new { oldMs = NowMs - ClockSkewMs });
+        var stored = await data.QueryAsync<(long StartsMs, byte[] Secret)>(
+            "SELECT starts, secret FROM login_key ORDER BY 1 DESC"
+        );
         if (stored.Count > 0)
-            keys.Replace([.. stored]);
-    }
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(RefreshMs), time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            try
-            {
-                await RefreshAsync();
-            }
-            catch (NpgsqlException e)
-            {
-                LogOutage(log, e.Message);
-            }
-        }
+            keys.Replace([.. stored.Select(key => new LoginKey(key.StartsMs, key.Secret))]);
     }
 
     private async Task WriteNoncesAsync()
@@ -148,20 +111,17 @@ internal sealed partial class ClusterLogins(
     private async Task<HashSet<string>?> InsertAsync(List<PendingNonce> group)
     {
         // In order, so that the groups of two nodes cannot deadlock.
-        const string Sql =
-            "INSERT INTO login_nonce SELECT * FROM unnest($1, $2) ORDER BY 1 ON CONFLICT DO NOTHING RETURNING nonce";
+        const string Sql = """
+            INSERT INTO login_nonce SELECT * FROM unnest(@nonces, @expiries) ORDER BY 1
+            ON CONFLICT DO NOTHING RETURNING upper(encode(nonce, 'hex'))
+            """;
+        var (nonces, expiries) = (
+            group.Select(one => one.Nonce).ToArray(),
+            group.Select(one => one.ExpiresMs).ToArray()
+        );
         try
         {
-            await using var command = data.CreateCommand(
-                Sql,
-                group.Select(one => one.Nonce).ToArray(),
-                group.Select(one => one.ExpiresMs).ToArray()
-            );
-            await using var reader = await command.ExecuteReaderAsync();
-            HashSet<string> inserted = [];
-            while (await reader.ReadAsync())
-                inserted.Add(Convert.ToHexString(reader.GetFieldValue<byte[]>(0)));
-            return inserted;
+            return [.. await data.QueryAsync<string>(Sql, new { nonces, expiries })];
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -170,15 +130,6 @@ internal sealed partial class ClusterLogins(
     }
 
     private static byte[] NewSecret() => RandomNumberGenerator.GetBytes(LoginKeys.KeyBytes);
-
-    private async Task<int> ExecuteAsync(string sql, params object[] values)
-    {
-        await using var command = data.CreateCommand(sql, values);
-        return await command.ExecuteNonQueryAsync();
-    }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "players cannot log in, because the database fails: {Why}")]
-    private static partial void LogOutage(ILogger log, string why);
 
     private sealed record PendingNonce(byte[] Nonce, long ExpiresMs, TaskCompletionSource<IdentityResult> Result);
 }

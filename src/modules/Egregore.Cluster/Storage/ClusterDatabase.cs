@@ -1,28 +1,27 @@
 using System.Globalization;
+using Dapper;
 using Egregore.Wire;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>The PostgreSQL database of a cluster: connections, and the tables in it.</summary>
+/// <summary>Connects to a cluster's PostgreSQL database, creates its tables, and runs single statements.</summary>
 internal static class ClusterDatabase
 {
-    /// <summary>What this version of the program makes and knows: <c>schema-N.sql</c> leads from N - 1 to N.</summary>
+    /// <summary>The script <c>schema-N.sql</c> upgrades version N - 1 to N.</summary>
     private const int SchemaVersion = 7;
 
-    /// <summary>Nodes that start at once make the tables one after the other.</summary>
+    /// <summary>Serializes the upgrades of nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
 
-    // Codes of PostgreSQL, its documentation's appendix A.
-    private const string UndefinedDatabase = "3D000",
-        InvalidPassword = "28P01",
-        InvalidAuthorization = "28000";
+    /// <summary>The operator's connection string can override these.</summary>
+    private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=40;";
 
-    /// <summary>Connects, and makes or upgrades the tables.</summary>
-    /// <param name="options">Where it is.</param>
-    /// <param name="seed">The seed of the worlds; null: that of the database, or 1.</param>
-    /// <param name="cancel">Gives up.</param>
-    /// <returns>The connections, and the seed and the private key that hold for all nodes.</returns>
+    /// <summary>Connects, and creates or upgrades the tables.</summary>
+    /// <param name="options">Its connection string.</param>
+    /// <param name="seed">The seed of the worlds; null for the stored one, or 1.</param>
+    /// <param name="cancel">Cancels it.</param>
+    /// <returns>The connections, and the seed and the private key that all nodes share.</returns>
     /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
     public static async Task<(NpgsqlDataSource Data, ulong Seed, byte[] Key)> OpenAsync(
         ClusterOptions options,
@@ -30,11 +29,11 @@ internal static class ClusterDatabase
         CancellationToken cancel
     )
     {
-        var data = NpgsqlDataSource.Create(Settings(options));
+        var data = NpgsqlDataSource.Create(Settings(options.Database));
         try
         {
             await using var connection = await data.OpenConnectionAsync(cancel);
-            return (data, await PrepareAsync(connection, seed, cancel), await KeyAsync(connection, cancel));
+            return (data, Prepare(connection, seed), ReadKey(connection));
         }
         catch (Exception e)
         {
@@ -45,15 +44,15 @@ internal static class ClusterDatabase
         }
     }
 
-    /// <summary>Connects without making or upgrading a table, and gives the worlds' seed to a function.</summary>
+    /// <summary>Connects without changing any table, and passes the worlds' seed to a function.</summary>
     /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
-    public static T Read<T>(ClusterOptions options, Func<NpgsqlDataSource, ulong, T> read)
+    public static T Read<T>(string database, Func<NpgsqlDataSource, ulong, T> read)
     {
-        using var data = NpgsqlDataSource.Create(Settings(options));
+        using var data = NpgsqlDataSource.Create(Settings(database));
         try
         {
-            using var command = data.CreateCommand("SELECT seed FROM egregore");
-            return read(data, ulong.Parse((string)command.ExecuteScalar()!, CultureInfo.InvariantCulture));
+            var seed = data.Query<string>("SELECT seed FROM egregore")[0];
+            return read(data, ulong.Parse(seed, CultureInfo.InvariantCulture));
         }
         catch (NpgsqlException e)
         {
@@ -62,29 +61,48 @@ internal static class ClusterDatabase
         }
     }
 
-    /// <summary>A statement with the values of <c>$1</c>, <c>$2</c> and so on.</summary>
-    public static NpgsqlCommand CreateCommand(
-        this NpgsqlDataSource data,
-        string sql,
-        params ReadOnlySpan<object> values
-    )
+    // These four run one statement with Dapper, on a connection from the pool.
+    public static int Execute(this NpgsqlDataSource data, string sql, object values)
     {
-        var command = data.CreateCommand(sql);
-        foreach (var value in values)
-            command.Parameters.Add(new NpgsqlParameter { Value = value });
-        return command;
+        using var connection = data.OpenConnection();
+        return connection.Execute(sql, values);
     }
 
-    private static NpgsqlConnectionStringBuilder Settings(ClusterOptions options)
+    public static List<T> Query<T>(this NpgsqlDataSource data, string sql, object? values = null)
+    {
+        using var connection = data.OpenConnection();
+        return connection.Query<T>(sql, values).AsList();
+    }
+
+    public static async Task<int> ExecuteAsync(
+        this NpgsqlDataSource data,
+        string sql,
+        object? values = null,
+        CancellationToken cancel = default
+    )
+    {
+        await using var connection = await data.OpenConnectionAsync(cancel);
+        return await connection.ExecuteAsync(new CommandDefinition(sql, values, cancellationToken: cancel));
+    }
+
+    public static async Task<List<T>> QueryAsync<T>(
+        this NpgsqlDataSource data,
+        string sql,
+        object? values = null,
+        CancellationToken cancel = default
+    )
+    {
+        await using var connection = await data.OpenConnectionAsync(cancel);
+        return (await connection.QueryAsync<T>(new CommandDefinition(sql, values, cancellationToken: cancel))).AsList();
+    }
+
+    private static NpgsqlConnectionStringBuilder Settings(string database)
     {
         try
         {
-            return new NpgsqlConnectionStringBuilder(options.Database)
+            return new NpgsqlConnectionStringBuilder(Defaults + database)
             {
                 ApplicationName = "egregore",
-                Timeout = options.DatabaseTimeoutSeconds,
-                CommandTimeout = options.DatabaseTimeoutSeconds,
-                MaxPoolSize = options.DatabaseConnectionsMax,
                 MaxAutoPrepare = 20,
                 // No statement here leaves anything behind in its session.
                 NoResetOnClose = true,
@@ -103,27 +121,25 @@ internal static class ClusterDatabase
     private static string Reason(NpgsqlException exception) =>
         exception switch
         {
-            PostgresException { SqlState: UndefinedDatabase or InvalidPassword or InvalidAuthorization } e =>
-                e.MessageText,
+            // An unknown database, or a refused login.
+            PostgresException { SqlState: "3D000" or "28P01" or "28000" } e => e.MessageText,
             PostgresException e => $"{e.MessageText} ({e.SqlState})",
             { InnerException: { } inner } => $"it does not answer: {inner.Message}",
             _ => $"it does not answer: {exception.Message}",
         };
 
-    private static async Task<ulong> PrepareAsync(NpgsqlConnection connection, ulong? seed, CancellationToken cancel)
+    /// <returns>The seed of the worlds.</returns>
+    private static ulong Prepare(NpgsqlConnection connection, ulong? seed)
     {
-        await using var transaction = await connection.BeginTransactionAsync(cancel);
-        await ExecuteAsync($"SELECT pg_advisory_xact_lock({SchemaLock})");
-        await ExecuteAsync("CREATE TABLE IF NOT EXISTS egregore (version int NOT NULL, seed text NOT NULL)");
-        var version = 0;
-        var kept = (seed ?? 1).ToString(CultureInfo.InvariantCulture);
-        await using (var command = new NpgsqlCommand("SELECT version, seed FROM egregore", connection))
-        await using (var reader = await command.ExecuteReaderAsync(cancel))
-        {
-            if (await reader.ReadAsync(cancel))
-                (version, kept) = (reader.GetInt32(0), reader.GetString(1));
-        }
-
+        using var transaction = connection.BeginTransaction();
+        connection.Execute($"SELECT pg_advisory_xact_lock({SchemaLock})");
+        connection.Execute("CREATE TABLE IF NOT EXISTS egregore (version int NOT NULL, seed text NOT NULL)");
+        var wanted = (seed ?? 1).ToString(CultureInfo.InvariantCulture);
+        connection.Execute(
+            "INSERT INTO egregore SELECT 0, @wanted WHERE NOT EXISTS (SELECT FROM egregore)",
+            new { wanted }
+        );
+        var (version, stored) = connection.QuerySingle<(int, string)>("SELECT version, seed FROM egregore");
         if (version > SchemaVersion)
         {
             throw new EgregoreEnvironmentException(
@@ -132,44 +148,30 @@ internal static class ClusterDatabase
             );
         }
 
-        if (seed is not null && kept != seed.Value.ToString(CultureInfo.InvariantCulture))
+        if (seed is not null && stored != wanted)
         {
             throw new EgregoreEnvironmentException(
-                $"the cluster's worlds were made with seed {kept}: leave --seed out, or take another database"
+                $"the cluster's worlds were made with seed {stored}: leave --seed out, or use another database"
             );
         }
 
         for (var next = version + 1; next <= SchemaVersion; next++)
-            await ExecuteAsync(await ScriptAsync(next, cancel));
-        if (version == 0)
-            await ExecuteAsync($"INSERT INTO egregore VALUES ({SchemaVersion}, '{kept}')");
-        else if (version < SchemaVersion)
-            await ExecuteAsync($"UPDATE egregore SET version = {SchemaVersion}");
-        await transaction.CommitAsync(cancel);
-        return ulong.Parse(kept, CultureInfo.InvariantCulture);
-
-        async Task ExecuteAsync(string sql)
         {
-            await using var command = new NpgsqlCommand(sql, connection);
-            await command.ExecuteNonQueryAsync(cancel);
+            var resource = typeof(ClusterDatabase).Assembly.GetManifestResourceStream($"schema-{next}.sql")!;
+            using var script = new StreamReader(resource);
+            connection.Execute(script.ReadToEnd());
         }
+
+        connection.Execute($"UPDATE egregore SET version = {SchemaVersion}");
+        transaction.Commit();
+        return ulong.Parse(stored, CultureInfo.InvariantCulture);
     }
 
-    private static async Task<byte[]> KeyAsync(NpgsqlConnection connection, CancellationToken cancel)
+    /// <summary>The first node stores a new key.</summary>
+    private static byte[] ReadKey(NpgsqlConnection connection)
     {
         using var offered = EcdsaP256.Create();
-        await using var command = new NpgsqlCommand(
-            "UPDATE egregore SET key = coalesce(key, $1) RETURNING key",
-            connection
-        );
-        command.Parameters.Add(new NpgsqlParameter { Value = offered.ExportPrivateKey() });
-        return (byte[])(await command.ExecuteScalarAsync(cancel))!;
-    }
-
-    private static async Task<string> ScriptAsync(int version, CancellationToken cancel)
-    {
-        var script = typeof(ClusterDatabase).Assembly.GetManifestResourceStream($"schema-{version}.sql")!;
-        using var reader = new StreamReader(script);
-        return await reader.ReadToEndAsync(cancel);
+        const string Sql = "UPDATE egregore SET key = coalesce(key, @key) RETURNING key";
+        return connection.ExecuteScalar<byte[]>(Sql, new { key = offered.ExportPrivateKey() })!;
     }
 }

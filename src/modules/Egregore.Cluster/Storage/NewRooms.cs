@@ -1,12 +1,12 @@
-using Egregore.Authority.Routing;
 using Egregore.Server;
+using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>Makes rooms in the database, and evicts others for them, by the rules of <see cref="GameRooms"/>.</summary>
-/// <remarks>Any thread. Requests at the same moment can each take the last place, one for each connection.</remarks>
+/// <summary>Creates rooms in the database, and evicts others for them, by the rules of a single server.</summary>
+/// <remarks>Thread-safe. Concurrent requests can exceed the limit, by one room for each connection.</remarks>
 internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
     private static readonly TimeSpan RememberFor = TimeSpan.FromSeconds(1);
@@ -18,73 +18,72 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
     // has opened it meanwhile.
     private const string Make = $"""
         WITH room AS MATERIALIZED (
-          SELECT name, maker, greatest(taken, visited) AS used, (name LIKE 'm-%') = ($1 LIKE 'm-%') AS same_kind,
-            alarm IS NULL AND retention < 2 AND maker <> $8 AND greatest(taken, visited) < now() - $7 AS evictable,
-            CASE WHEN maker LIKE '%::' THEN left(maker, $11) ELSE maker END AS site
+          SELECT name, maker, greatest(taken, visited) AS used, (name LIKE 'm-%') = (@room LIKE 'm-%') AS same_kind,
+            alarm IS NULL AND retention < 2 AND maker <> @ServerAddress
+              AND greatest(taken, visited) < now() - @Margin AS evictable,
+            CASE WHEN maker LIKE '%::' THEN left(maker, @SiteLength) ELSE maker END AS site
           FROM world WHERE maker IS NOT NULL),
         total AS (
-          SELECT $3 - count(*) AS free, count(*) FILTER (WHERE evictable AND used < now() - $6) AS abandoned FROM room),
+          SELECT @roomsMax - count(*) AS free,
+            count(*) FILTER (WHERE evictable AND used < now() - @abandonedAfter) AS abandoned
+          FROM room),
         network AS (
-          SELECT weight, count(name) AS own, count(name) FILTER (WHERE same_kind) < weight * $5 AS has_quota
-          FROM unnest($9, $10) AS prefixes (prefix, weight)
+          SELECT weight, count(name) AS own, count(name) FILTER (WHERE same_kind) < weight * @perAddressMax AS has_quota
+          FROM unnest(@prefixes, @weights) AS prefixes (prefix, weight)
           LEFT JOIN room ON maker = prefix OR (weight > 1 AND starts_with(maker, prefix)) GROUP BY weight),
         share AS (
           SELECT free, bool_and(has_quota) AS within_quota,
-            bool_and(has_quota AND own < greatest(weight * (free + abandoned), $4)) AS within_share
+            bool_and(has_quota AND own < greatest(weight * (free + abandoned), @AlwaysGranted)) AS within_share
           FROM total, network GROUP BY free),
         sites AS (SELECT site, count(*) AS rooms FROM room GROUP BY site),
         old AS (
           SELECT world.name FROM world JOIN room USING (name) JOIN sites USING (site), share
-          WHERE evictable AND NOT (within_share AND free > 0) AND NOT EXISTS (SELECT FROM room WHERE name = $1)
-            AND (within_share OR (room.maker = $2 AND (within_quota OR same_kind)
-              AND (name ~ '{MadeByServer}' OR used < now() - $6)))
+          WHERE evictable AND NOT (within_share AND free > 0) AND NOT EXISTS (SELECT FROM room WHERE name = @room)
+            AND (within_share OR (room.maker = @address AND (within_quota OR same_kind)
+              AND (name ~ '{MadeByServer}' OR used < now() - @abandonedAfter)))
             AND alarm IS NULL AND greatest(taken, visited) = used
-          ORDER BY CASE WHEN used >= now() - $6 THEN rooms END DESC NULLS FIRST, used
+          ORDER BY CASE WHEN used >= now() - @abandonedAfter THEN rooms END DESC NULLS FIRST, used
           LIMIT 1 FOR UPDATE OF world SKIP LOCKED),
         {OldRooms.DeleteJournals},
         evicted AS ({OldRooms.DeleteWorlds})
         INSERT INTO world (name, epoch, owner, node, maker)
-        SELECT $1, 0, gen_random_uuid(), '', $2 FROM share WHERE (within_share AND free > 0) OR EXISTS (SELECT FROM old)
+        SELECT @room, 0, gen_random_uuid(), '', @address FROM share
+        WHERE (within_share AND free > 0) OR EXISTS (SELECT FROM old)
         ON CONFLICT DO NOTHING
         """;
 
     private readonly Lock _gate = new();
 
-    // Of the last second: all players of a lost world ask at once, and a flood must not have rooms counted each time.
+    // The last second's answers. A failed world's players all ask at once, and counting rooms is expensive.
     private readonly Dictionary<string, Task<bool>> _rooms = new(StringComparer.Ordinal);
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private long _forgottenAt;
 
-    /// <summary>Whether there is a world of that name. If so, it is not deleted before the caller opens it.</summary>
+    /// <summary>Whether a world exists. If so, it is not deleted before the caller opens it.</summary>
     public async Task<bool> ExistsAsync(string world, CancellationToken cancel)
     {
         const string Sql = """
             WITH asked AS (
               UPDATE world SET visited = now()
-              WHERE name = $1 AND alarm IS NULL AND greatest(taken, visited) < now() - $2 / 2)
-            SELECT 1 FROM world WHERE name = $1
+              WHERE name = @world AND alarm IS NULL AND greatest(taken, visited) < now() - @Margin / 2)
+            SELECT 1 FROM world WHERE name = @world
             """;
-        await using var command = data.CreateCommand(Sql, world, OldRooms.Margin);
-        return await command.ExecuteScalarAsync(cancel) is not null;
+        return await data.QueryAsync<int>(Sql, new { world, OldRooms.Margin }, cancel) is not [];
     }
 
     /// <summary>Whether a world runs, or will be started without a player.</summary>
     public async Task<bool> IsAwakeAsync(string world, CancellationToken cancel)
     {
-        // RoomAlarms postpones the alarms of a failed node's rooms while it restarts them.
-        const string Sql = "SELECT 1 FROM world WHERE name = $1 AND alarm IS NOT NULL";
-        await using var command = data.CreateCommand(Sql, world);
-        return await command.ExecuteScalarAsync(cancel) is not null;
+        // RoomUpkeep postpones the alarms of a failed node's rooms while it restarts them.
+        const string Sql = "SELECT 1 FROM world WHERE name = @world AND alarm IS NOT NULL";
+        return await data.QueryAsync<int>(Sql, new { world }, cancel) is not [];
     }
 
     /// <summary>The rooms that count for <see cref="ServerOptions.RoomsMax"/>.</summary>
-    public async Task<long> CountAsync(CancellationToken cancel)
-    {
-        await using var command = data.CreateCommand("SELECT count(maker) FROM world");
-        return (long)(await command.ExecuteScalarAsync(cancel))!;
-    }
+    public async Task<long> CountAsync(CancellationToken cancel) =>
+        (await data.QueryAsync<long>("SELECT count(maker) FROM world", null, cancel))[0];
 
-    /// <summary>Makes a room unless it is there; false: the address gets no more of so many rooms.</summary>
+    /// <summary>Creates a room unless it exists. Returns false if the address has used up its share.</summary>
     public Task<bool> TryMakeAsync(string room, string address, int roomsMax, int perAddressMax)
     {
         lock (_gate)
@@ -108,25 +107,22 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
             return true;
         if (!WasRefused(address))
         {
-            List<AddressPrefix> prefixes = [];
-            foreach (var prefix in AddressPrefix.Of(address))
-                prefixes.Add(prefix);
-            await using var command = data.CreateCommand(
-                Make,
+            var values = new
+            {
                 room,
                 address,
                 roomsMax,
-                AddressSlots.AlwaysGranted,
                 perAddressMax,
-                TimeSpan.FromMilliseconds(RoomRetention.AbandonedMs),
+                prefixes = RoomRules.NetworksOf(address).Select(network => network.Prefix).ToArray(),
+                weights = RoomRules.NetworksOf(address).Select(network => network.Weight).ToArray(),
+                abandonedAfter = TimeSpan.FromMilliseconds(RoomRetention.AbandonedMs),
                 OldRooms.Margin,
-                EgregoreWorlds.Address,
-                prefixes.Select(prefix => prefix.ToString()).ToArray(),
-                prefixes.Select(prefix => prefix.Weight).ToArray(),
-                AddressPrefix.Length48
-            );
+                RoomRules.AlwaysGranted,
+                RoomRules.ServerAddress,
+                RoomRules.SiteLength,
+            };
             // Another node may have been faster.
-            if (await command.ExecuteNonQueryAsync() == 1 || await ExistsAsync(room, CancellationToken.None))
+            if (await data.ExecuteAsync(Make, values) == 1 || await ExistsAsync(room, CancellationToken.None))
                 return true;
         }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Dapper;
 using Egregore.Authority.Shared;
 using Egregore.World.Journal;
 using Npgsql;
@@ -10,7 +11,7 @@ namespace Egregore.Cluster.Storage;
 /// single statement, so a node that freezes holds no lock. Thread-safe.
 /// </summary>
 /// <remarks>Worlds wait for these calls, so they do not wait for a database that is down.</remarks>
-internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions options) : IClusterJournal
+internal sealed class PgSharedJournal(NpgsqlDataSource data) : IClusterJournal
 {
     /// <summary>No room can have this name.</summary>
     public const string Name = "(shared)";
@@ -21,64 +22,56 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
 
     private const int RetryMs = 100;
 
+    /// <summary>How long a node that starts waits while other nodes load the shared tables.</summary>
+    private const int OpenWaitSecondsMax = 120;
+
     // A takeover of the world waits for this statement, and then reads what it has appended.
     private const string AppendSql = """
         WITH allowed AS MATERIALIZED (
-          SELECT $3 = '' OR EXISTS (SELECT FROM world WHERE name = $3 AND owner = $4 FOR SHARE) AS is_owner,
-            $5 OR pg_try_advisory_xact_lock_shared($6) AS is_open),
+          SELECT @world = '' OR EXISTS (SELECT FROM world WHERE name = @world AND owner = @owner FOR SHARE) AS is_owner,
+            @isPausing OR pg_try_advisory_xact_lock_shared(@PauseLock) AS is_open),
         head AS (
-          UPDATE shared_head SET number = $1 FROM allowed WHERE number = $1 - 1 AND is_owner AND is_open
+          UPDATE shared_head SET number = @number FROM allowed WHERE number = @number - 1 AND is_owner AND is_open
           RETURNING number),
-        stored AS (INSERT INTO journal_group SELECT $7, number, $2 FROM head RETURNING 1)
+        stored AS (INSERT INTO journal_group SELECT @Shared, number, @bytes FROM head RETURNING 1)
         SELECT is_owner, is_open, EXISTS (SELECT FROM stored) FROM allowed
         """;
 
-    // The parts of an older snapshot that is still being written go, so that one must not be completed afterwards.
-    // The last groups always stay: for a node that lags, and so that one which has missed deleted ones finds the gap.
+    // This deletes the parts of any older snapshot that is still being written, so that one must not complete later.
+    // The last 10,000 groups always stay, so that a node that lags can catch up, or at least detect the gap.
     private const string CompleteSql = """
         WITH done AS (
-          INSERT INTO snapshot SELECT $1, $2 WHERE NOT EXISTS (SELECT FROM snapshot WHERE world = $1 AND number >= $2)
+          INSERT INTO snapshot SELECT @Name, @number
+          WHERE NOT EXISTS (SELECT FROM snapshot WHERE world = @Name AND number >= @number)
           ON CONFLICT DO NOTHING RETURNING 1),
-        snapshots AS (DELETE FROM snapshot USING done WHERE world = $1 AND number < $4),
-        parts AS (DELETE FROM snapshot_part USING done WHERE world = $1 AND snapshot < $4)
-        DELETE FROM journal_group USING done WHERE world = $1 AND number < least($3, $2 - 10000)
+        snapshots AS (DELETE FROM snapshot USING done WHERE world = @Name AND number < @snapshots),
+        parts AS (DELETE FROM snapshot_part USING done WHERE world = @Name AND snapshot < @snapshots)
+        DELETE FROM journal_group USING done WHERE world = @Name AND number < least(@groups, @number - 10000)
         """;
 
-    private readonly PgJournalStore _reader = PgJournalStore.OpenToRead(
-        data,
-        Name,
-        options with
-        {
-            DatabasePatienceSeconds = 0,
-        }
-    );
+    private readonly PgJournalStore _reader = PgJournalStore.OpenToRead(data, Name);
     private volatile bool _isPausing;
 
     public bool TryAppend(ulong group, ReadOnlySpan<byte> bytes, IJournalStore? world)
     {
         var (name, owner) = world is PgJournalStore own ? (own.World, own.Owner) : ("", Guid.Empty);
         using var connection = PgJournalStore.Translated(data.OpenConnection);
-        using var command = Command(
-            connection,
-            AppendSql,
-            (long)group,
-            bytes.ToArray(),
-            name,
+        var values = new
+        {
+            number = (long)group,
+            bytes = bytes.ToArray(),
+            world = name,
             owner,
-            _isPausing,
+            isPausing = _isPausing,
             PauseLock,
-            Name
-        );
-        bool isOwner,
-            isOpen,
-            isStored;
+            Shared = Name,
+        };
         try
         {
-            using var reader = command.ExecuteReader();
-            reader.Read();
-            (isOwner, isOpen, isStored) = (reader.GetBoolean(0), reader.GetBoolean(1), reader.GetBoolean(2));
-            // The commit follows the row.
-            reader.NextResult();
+            var (isOwner, isOpen, isStored) = connection.QuerySingle<(bool, bool, bool)>(AppendSql, values);
+            return !isOwner ? throw new JournalStoreException($"another node has taken {name} over") { IsTaken = true }
+                : !isOpen ? throw new JournalStoreException("another node is changing their schema")
+                : isStored;
         }
         catch (NpgsqlException e)
         {
@@ -86,10 +79,6 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
             var isRolledBack = e is PostgresException { InvariantSeverity: "ERROR" };
             throw new JournalStoreException($"the cluster's database: {e.Message}", e) { IsTaken = !isRolledBack };
         }
-
-        return !isOwner ? throw new JournalStoreException($"another node has taken {name} over") { IsTaken = true }
-            : !isOpen ? throw new JournalStoreException("another node is changing their schema")
-            : isStored;
     }
 
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
@@ -104,7 +93,7 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
             var reservation = new Reservation(this, data.OpenConnection());
             try
             {
-                reservation.Take(pausesWriters, TimeSpan.FromSeconds(options.SharedOpenSeconds));
+                reservation.Acquire(pausesWriters);
                 return reservation;
             }
             catch
@@ -118,16 +107,30 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
 
     public void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes) =>
         Run(
-            "INSERT INTO snapshot_part VALUES ($1, $2, $3, $4) ON CONFLICT (world, snapshot, part) DO UPDATE SET "
-                + "bytes = excluded.bytes",
-            Name,
-            (long)snapshot,
-            part,
-            bytes.ToArray()
+            """
+            INSERT INTO snapshot_part VALUES (@Name, @number, @part, @bytes)
+            ON CONFLICT (world, snapshot, part) DO UPDATE SET bytes = excluded.bytes
+            """,
+            new
+            {
+                Name,
+                number = (long)snapshot,
+                part,
+                bytes = bytes.ToArray(),
+            }
         );
 
     public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom) =>
-        Run(CompleteSql, Name, (long)snapshot, (long)keepGroupsFrom, (long)keepSnapshotsFrom);
+        Run(
+            CompleteSql,
+            new
+            {
+                Name,
+                number = (long)snapshot,
+                groups = (long)keepGroupsFrom,
+                snapshots = (long)keepSnapshotsFrom,
+            }
+        );
 
     public IReadOnlyList<ulong> Snapshots() => _reader.Snapshots();
 
@@ -139,43 +142,27 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
 
     public void Dispose() { }
 
-    private static NpgsqlCommand Command(NpgsqlConnection connection, string sql, params ReadOnlySpan<object> values)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        foreach (var value in values)
-            command.Parameters.Add(new NpgsqlParameter { Value = value });
-        return command;
-    }
-
-    private void Run(string sql, params object[] values)
-    {
-        using var command = data.CreateCommand(sql, values);
-        PgJournalStore.Translated(command.ExecuteNonQuery);
-    }
+    private void Run(string sql, object values) => PgJournalStore.Translated(() => data.Execute(sql, values));
 
     /// <summary>An open transaction that holds advisory locks. They end with it, and with its node.</summary>
     private sealed class Reservation(PgSharedJournal journal, NpgsqlConnection connection) : IDisposable
     {
         private NpgsqlTransaction? _transaction;
 
-        public void Take(bool pausesWriters, TimeSpan patience)
+        public void Acquire(bool pausesWriters)
         {
             _transaction = connection.BeginTransaction();
-            using var open = Command(connection, "SELECT pg_try_advisory_xact_lock($1)", OpenLock);
-            for (var started = Stopwatch.GetTimestamp(); open.ExecuteScalar() is false; Thread.Sleep(RetryMs))
+            var started = Stopwatch.GetTimestamp();
+            while (!connection.ExecuteScalar<bool>($"SELECT pg_try_advisory_xact_lock({OpenLock})"))
             {
-                if (Stopwatch.GetElapsedTime(started) > patience)
-                {
-                    throw new JournalStoreException(
-                        "another node is still opening the shared tables (Cluster:SharedOpenSeconds)"
-                    );
-                }
+                if (Stopwatch.GetElapsedTime(started).TotalSeconds > OpenWaitSecondsMax)
+                    throw new JournalStoreException("another node is still opening the shared tables");
+                Thread.Sleep(RetryMs);
             }
 
             if (!pausesWriters)
                 return;
-            using var pause = Command(connection, "SELECT pg_advisory_xact_lock($1)", PauseLock);
-            pause.ExecuteNonQuery();
+            connection.Execute($"SELECT pg_advisory_xact_lock({PauseLock})");
             journal._isPausing = true;
         }
 

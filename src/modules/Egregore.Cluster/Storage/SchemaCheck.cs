@@ -1,4 +1,3 @@
-using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -7,52 +6,36 @@ using Npgsql;
 namespace Egregore.Cluster.Storage;
 
 /// <summary>
-/// A node opens worlds only when they are asked for. With a version of the game that cannot read them it would seem
-/// healthy, and a rolling upgrade would go on until no node is left that can.
+/// Keeps a node from starting with a version of the game that cannot read the stored worlds. A node opens worlds only
+/// on demand, so it would seem healthy, and a rolling upgrade would replace all the nodes that can.
 /// </summary>
-internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource data, ClusterOptions options)
+internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource data)
 {
-    private const string Samples = """
-        SELECT array(
-          SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%' ORDER BY name = $1 DESC, taken DESC LIMIT 4)
-        """;
-
-    /// <summary>What a game would do to each journal, beginning with the shared tables. Nodes may be running.</summary>
-    public static List<(string Title, SchemaPlan Plan)> PreviewAll(
-        Game game,
-        ulong seed,
-        NpgsqlDataSource data,
-        ClusterOptions options
-    )
-    {
-        using var command = data.CreateCommand(
-            "SELECT array(SELECT world FROM snapshot GROUP BY world ORDER BY world <> $1, world <> $2, world)",
-            PgSharedJournal.Name,
-            HostedWorlds.Main
-        );
-        var (own, shared) = OfflineMigration.DefinitionsOf(game, seed);
-        return
-        [
-            .. ((string[])command.ExecuteScalar()!).Select(world =>
-            {
-                using var store = PgJournalStore.OpenToRead(data, world, options);
-                var name =
-                    world == PgSharedJournal.Name ? null
-                    : world == HostedWorlds.Main ? ""
-                    : world;
-                return (OfflineMigration.TitleOf(name), SchemaPlan.Preview(name is null ? shared : own, store));
-            }),
-        ];
-    }
+    /// <summary>All journals, the shared tables first, named as <c>ServerModule.PreviewJournals</c> needs.</summary>
+    public static IEnumerable<(string? World, IJournalStore Store)> Journals(NpgsqlDataSource data) =>
+        from world in data.Query<string>(
+            "SELECT world FROM snapshot GROUP BY world ORDER BY world <> @Name, world <> @Main, world",
+            new { PgSharedJournal.Name, HostedWorlds.Main }
+        )
+        let name = world switch
+        {
+            PgSharedJournal.Name => null,
+            HostedWorlds.Main => "",
+            _ => world,
+        }
+        select ((string?)name, (IJournalStore)PgJournalStore.OpenToRead(data, world));
 
     /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
     /// <exception cref="SchemaRefusedException">It cannot take one of them over.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await using var command = data.CreateCommand(Samples, HostedWorlds.Main);
-        foreach (var world in (string[])(await command.ExecuteScalarAsync(cancel))!)
+        const string Samples = """
+            SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%'
+            ORDER BY name = @Main DESC, taken DESC LIMIT 4
+            """;
+        foreach (var world in await data.QueryAsync<string>(Samples, new { HostedWorlds.Main }, cancel))
         {
-            using var store = PgJournalStore.OpenToRead(data, world, options);
+            using var store = PgJournalStore.OpenToRead(data, world);
             if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                 throw plan.ToException($"the cluster's world {world}");
         }

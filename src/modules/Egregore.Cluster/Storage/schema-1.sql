@@ -1,4 +1,4 @@
--- Worlds. Whoever takes one over raises its epoch; what an earlier owner still sends then finds no row to go with.
+-- A node that takes a world over raises its epoch, so the writes of earlier owners match no row.
 CREATE TABLE world (
   name text PRIMARY KEY,
   epoch bigint NOT NULL,
@@ -18,7 +18,7 @@ ALTER TABLE snapshot_part ALTER COLUMN bytes SET STORAGE EXTERNAL;
 -- Where worlds run: the grain directory.
 CREATE TABLE place (grain text PRIMARY KEY, activation text NOT NULL, silo text NOT NULL, version bigint NOT NULL);
 
--- Membership of Orleans: a version row for each cluster, a row for each life of a node. Orleans 10 reads the texts in
+-- Membership of Orleans: a version row for each cluster, a row for each incarnation of a node. Orleans 10 reads the texts in
 -- OrleansQuery once at its start, by these keys, and runs them with these parameters and result columns.
 CREATE TABLE cluster_version (
   cluster text PRIMARY KEY, version int NOT NULL DEFAULT 0, changed timestamptz NOT NULL DEFAULT now());

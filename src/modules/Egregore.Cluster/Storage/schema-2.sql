@@ -1,8 +1,7 @@
--- What nodes learn of players' conduct. Rows are added one after the other, so that whoever has read up to a number has
--- missed none below it; now and then one row takes the place of all before it.
+-- A log of sanctions and reputation; see ReputationSharer.
 CREATE TABLE conduct (number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, bytes bytea NOT NULL);
 
--- When worlds went on at another node.
+-- The moves of worlds between nodes.
 CREATE TABLE move (
   number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, world text NOT NULL, source text NOT NULL,
   target text NOT NULL, at timestamptz NOT NULL DEFAULT clock_timestamp());
@@ -13,5 +12,5 @@ END $$;
 CREATE TRIGGER moved AFTER UPDATE OF node ON world
   FOR EACH ROW WHEN (old.node <> new.node) EXECUTE FUNCTION keep_move();
 
--- When somebody was last seen in a world that runs; it is also visited when it is taken.
+-- When a world last had players. A takeover counts as a visit too.
 ALTER TABLE world ADD COLUMN visited timestamptz;

@@ -16,11 +16,11 @@ using Orleans.Dashboard;
 
 namespace Egregore.Cluster.Worlds;
 
-/// <summary>What the server asks of the cluster.</summary>
+/// <summary>Implements the server's requests to the cluster, with Orleans' grains and the database.</summary>
 internal sealed class ClusterNodes(
     IGrainFactory grains,
     IClusterMembershipService membership,
-    EndedNodes ended,
+    CrashDetector crashes,
     NpgsqlDataSource data,
     NewRooms rooms,
     ClusterLogins logins,
@@ -28,6 +28,12 @@ internal sealed class ClusterNodes(
     ClusterOptions options
 ) : INodes
 {
+    /// <summary>The time after which a call to another node is retried.</summary>
+    public const int CallMs = 1_000;
+
+    /// <summary>How long a player waits for a node to start a world.</summary>
+    private const int FindMs = 8_000;
+
     private const int RetryMs = 100;
     private const int ListMs = 250;
 
@@ -59,13 +65,13 @@ internal sealed class ClusterNodes(
 
     private ILobbyGrain Lobby => grains.GetGrain<ILobbyGrain>(0);
 
-    // All players of a lost world ask at once, when the nodes have the most to do: they share one search.
+    // After a failover, all players of a world ask at once, so they share one search.
     public Task<Uri> FindAsync(string world, CancellationToken cancel) =>
         _searches.GetOrAdd(world, name => new(() => SearchAsync(name))).Value.WaitAsync(cancel);
 
     // No retry: the sender handles a missing answer.
     public Task<byte[]> TellAsync(string world, byte[] message) =>
-        grains.GetGrain<IWorldGrain>(world).TellAsync(message).WaitAsync(TimeSpan.FromMilliseconds(options.FindMs));
+        grains.GetGrain<IWorldGrain>(world).TellAsync(message).WaitAsync(TimeSpan.FromMilliseconds(FindMs));
 
     // Every page that shows the list asks once a second, so they share an answer.
     public Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel)
@@ -78,28 +84,35 @@ internal sealed class ClusterNodes(
         }
     }
 
-    public void SetAlarm(string room, long? atMs)
-    {
-        const string Sql = "UPDATE world SET alarm = nullif($3, -1) WHERE name = $1 AND node = $2";
-        using var command = data.CreateCommand(Sql, room, Here, atMs ?? -1);
-        command.ExecuteNonQuery();
-    }
+    public void SetAlarm(string room, long? atMs) =>
+        data.Execute(
+            "UPDATE world SET alarm = @atMs WHERE name = @room AND node = @Here",
+            new
+            {
+                room,
+                Here,
+                atMs,
+            }
+        );
 
-    public void SetRetention(string room, Retention retention)
-    {
-        const string Sql = "UPDATE world SET retention = $3, visited = now() WHERE name = $1 AND node = $2";
-        using var command = data.CreateCommand(Sql, room, Here, (short)retention);
-        command.ExecuteNonQuery();
-    }
+    public void SetRetention(string room, Retention retention) =>
+        data.Execute(
+            "UPDATE world SET retention = @value, visited = now() WHERE name = @room AND node = @Here",
+            new
+            {
+                room,
+                Here,
+                value = (short)retention,
+            }
+        );
 
-    public void DeleteRoom(string room) =>
-        OldRooms.DeleteAsync(data, room, CancellationToken.None).GetAwaiter().GetResult();
+    public void DeleteRoom(string room) => OldRooms.Delete(data, room);
 
     public void DeleteOwnJournal(IJournalStore journal) => OldRooms.DeleteIfOwned(data, (PgJournalStore)journal);
 
     public async Task<NodesReport> LookAsync(CancellationToken cancel)
     {
-        var players = await AskAsync(() => Lobby.WorldsAsync(), cancel);
+        var players = await RetryAsync(() => Lobby.WorldsAsync(), cancel);
         return await ClusterReport.ReadAsync(data, players.ToDictionary(), cancel);
     }
 
@@ -109,7 +122,7 @@ internal sealed class ClusterNodes(
         try
         {
             var answer = grains.GetGrain<IWorldGrain>(world).CallAsync(reducer, arguments);
-            return await answer.WaitAsync(TimeSpan.FromMilliseconds(options.FindMs));
+            return await answer.WaitAsync(TimeSpan.FromMilliseconds(FindMs));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -118,17 +131,17 @@ internal sealed class ClusterNodes(
     }
 
     public Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel) =>
-        AskAsync(() => Lobby.FindAsync(player.High, player.Low), cancel);
+        RetryAsync(() => Lobby.FindAsync(player.High, player.Low), cancel);
 
     public async Task<IReadOnlyList<MatchVacancy>> VacanciesAsync() =>
         [
-            .. (await AskAsync(() => Lobby.VacanciesAsync(), CancellationToken.None))
+            .. (await RetryAsync(() => Lobby.VacanciesAsync(), CancellationToken.None))
                 .Select(bytes => MatchVacancy.TryRead(bytes, out var vacancy) == VerifyError.None ? vacancy : null)
                 .OfType<MatchVacancy>(),
         ];
 
     public Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel) =>
-        AskAsync(() => Lobby.AdmitsAsync(room, player.High, player.Low, playersMax), cancel);
+        RetryAsync(() => Lobby.AdmitsAsync(room, player.High, player.Low, playersMax), cancel);
 
     public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
 
@@ -137,7 +150,7 @@ internal sealed class ClusterNodes(
         await rooms.IsAwakeAsync(room, cancel) || _searches.ContainsKey(room);
 
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
-        AskAsync(
+        RetryAsync(
             () =>
                 rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
             cancel
@@ -152,8 +165,8 @@ internal sealed class ClusterNodes(
 
     private async Task<IReadOnlyList<RoomInfo>> ListAsync()
     {
-        var reports = await AskAsync(grains.GetGrain<IRoomListGrain>(0).ListAsync, CancellationToken.None);
-        // The nodes take turns, which keeps the order of each. A room that has just moved is in two reports.
+        var reports = await RetryAsync(Lobby.ListAsync, CancellationToken.None);
+        // Interleaving keeps each node's order. A room that has just moved is in two reports.
         return
         [
             .. reports
@@ -168,7 +181,7 @@ internal sealed class ClusterNodes(
     {
         try
         {
-            return new Uri(await AskAsync(grains.GetGrain<IWorldGrain>(world).WhereAsync, CancellationToken.None));
+            return new Uri(await RetryAsync(grains.GetGrain<IWorldGrain>(world).WhereAsync, CancellationToken.None));
         }
         finally
         {
@@ -177,30 +190,30 @@ internal sealed class ClusterNodes(
     }
 
     /// <summary>
-    /// Asks until somebody answers: what was asked of a node that has just died is answered by nobody, and the next
-    /// question finds the grain's new place.
+    /// Repeats a call to a grain. A call to a node that has just died gets no answer, and the next one finds the grain
+    /// on its new node.
     /// </summary>
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                var answer = ask().WaitAsync(TimeSpan.FromMilliseconds(options.CallMs), cancel);
+                var answer = ask().WaitAsync(TimeSpan.FromMilliseconds(CallMs), cancel);
                 await ((Task)answer)
                     .WaitAsync(TimeSpan.FromMilliseconds(RetryMs), cancel)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!answer.IsCompletedSuccessfully)
-                    ended.Look();
+                    crashes.Check();
                 return await answer;
             }
-            // Whatever went wrong on the way to another node or on it, the next attempt may find it well again.
+            // Any failure of the network or of the other node may be over at the next attempt.
 #pragma warning disable CA1031
             catch (Exception e) when (!cancel.IsCancellationRequested)
 #pragma warning restore CA1031
             {
-                if (Stopwatch.GetElapsedTime(started).TotalMilliseconds > options.FindMs)
+                if (Stopwatch.GetElapsedTime(started).TotalMilliseconds > FindMs)
                     throw new EgregoreEnvironmentException($"no node answers: {e.Message}", e);
             }
 

@@ -1,8 +1,8 @@
 namespace Egregore.Cluster.Worlds;
 
 /// <summary>
-/// Ends the process when the others have declared this node dead: it hung, or was cut off. Its worlds are theirs now;
-/// whatever supervises the process starts it again as a new node.
+/// Ends the process when the other nodes have declared this one dead, because it hung or was cut off. They have taken
+/// its worlds over, and a supervisor restarts the process as a new node.
 /// </summary>
 internal sealed class DeadNode : IFatalErrorHandler
 {

@@ -2,13 +2,13 @@ using Orleans.Concurrency;
 
 namespace Egregore.Cluster.Worlds;
 
-/// <summary>Owns one world: where this grain is, the world runs. Its key is the world's name.</summary>
+/// <summary>Owns one world, which runs on the node of this grain. Its key is the world's name.</summary>
 internal interface IWorldGrain : IGrainWithStringKey
 {
     /// <summary>The address of the node it runs on, as players reach it.</summary>
     Task<string> WhereAsync();
 
-    /// <summary>Gives a zone a message of another one, or a room an order, for a reply.</summary>
+    /// <summary>Delivers another zone's message to a zone, or an order to a room, and returns the reply.</summary>
     [AlwaysInterleave]
     Task<byte[]> TellAsync(byte[] message);
 

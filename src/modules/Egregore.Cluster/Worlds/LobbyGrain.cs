@@ -1,128 +1,105 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Egregore.Authority.Sessions;
-using Egregore.Wire;
 
 namespace Egregore.Cluster.Worlds;
 
-/// <summary>Knows in which worlds somebody is, on all nodes, and the seats of matches. There is one.</summary>
+/// <summary>
+/// The one grain that knows the players, matches and listed rooms of all nodes. Players are passed as the bytes of
+/// their ids, or as the two halves of one id.
+/// </summary>
 internal interface ILobbyGrain : IGrainWithIntegerKey
 {
-    /// <summary>A node says, once a second, who is in its worlds.</summary>
-    /// <param name="worlds">Each with the ids of its players; null: the same as a second ago.</param>
-    /// <returns>False: nothing is known of a second ago.</returns>
-    Task<bool> ReportAsync((string World, byte[]? Players)[] worlds);
+    /// <summary>Replaces a node's previous report. Nodes call it once a second.</summary>
+    /// <param name="node">Its address.</param>
+    /// <param name="worlds">Those that have players.</param>
+    /// <param name="matches">The members are null unless the match is locked.</param>
+    /// <param name="listed">Its part of the room list, as JSON.</param>
+    Task ReportAsync(
+        string node,
+        (string World, byte[] Players)[] worlds,
+        (string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches,
+        byte[] listed
+    );
 
-    /// <summary>A node reports its matches once a second, as the fields of <see cref="Occupancy"/>.</summary>
-    Task ReportMatchesAsync((string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches);
-
-    /// <summary>False if a match is known to have no seat for a player, named by the two halves of the id.</summary>
+    /// <summary>False if a match is known to have no seat for a player.</summary>
     Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax);
 
-    /// <summary>The world in which a player is, by the two halves of the id; null: in none.</summary>
+    /// <summary>The world in which a player is, or null.</summary>
     Task<string?> FindAsync(ulong high, ulong low);
 
-    /// <summary>Worlds in which somebody is, by name.</summary>
+    /// <summary>The worlds that have players.</summary>
     Task<(string World, int Players)[]> WorldsAsync();
 
-    /// <summary>The matches that take waiting players, each as an encoded <see cref="MatchVacancy"/>.</summary>
+    /// <summary>The matches that accept waiting players, each as an encoded <c>MatchVacancy</c>.</summary>
     Task<byte[][]> VacanciesAsync();
+
+    /// <summary>Each node's room list, the newest first.</summary>
+    Task<byte[][]> ListAsync();
 }
 
-/// <summary>It keeps nothing: after a move, the nodes' next reports tell it all again.</summary>
+/// <summary>It stores nothing: after a failover, the nodes' next reports fill it again.</summary>
 internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
 {
-    /// <summary>A room is forgotten when no node has named it for so long.</summary>
-    private const int KeepMs = 3_000;
+    private static readonly TimeSpan ReportLifetime = TimeSpan.FromSeconds(3);
 
-    private readonly SortedDictionary<string, Room> _rooms = new(StringComparer.Ordinal);
+    // The newest first, because a world that has just moved is in two reports.
+    private readonly List<Report> _reports = [];
 
-    public Task<bool> ReportAsync((string World, byte[]? Players)[] worlds)
+    private IEnumerable<Report> Recent => _reports.Where(report => time.GetElapsedTime(report.At) <= ReportLifetime);
+
+    private IEnumerable<(string World, byte[] Players)> Worlds =>
+        Recent.SelectMany(report => report.Worlds).DistinctBy(world => world.World);
+
+    private IEnumerable<(string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)> Matches =>
+        Recent.SelectMany(report => report.Matches).DistinctBy(match => match.Room);
+
+    public Task ReportAsync(
+        string node,
+        (string World, byte[] Players)[] worlds,
+        (string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches,
+        byte[] listed
+    )
     {
-        var isKnown = true;
-        foreach (var (name, players) in worlds)
-        {
-            var room = Find(name);
-            isKnown &= players is not null || room.ToldMs > 0;
-            room.Told(players, NowMs);
-        }
-
-        Forget();
-        return Task.FromResult(isKnown);
+        _reports.RemoveAll(report => report.Node == node || time.GetElapsedTime(report.At) > ReportLifetime);
+        _reports.Insert(0, new(node, time.GetTimestamp(), worlds, matches, listed));
+        return Task.CompletedTask;
     }
 
-    public Task<string?> FindAsync(ulong high, ulong low)
+    public Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax)
     {
-        Forget();
-        var player = new PeerId(high, low);
-        return Task.FromResult<string?>(_rooms.FirstOrDefault(room => room.Value.Has(player)).Key);
-    }
-
-    public Task<(string World, int Players)[]> WorldsAsync()
-    {
-        Forget();
+        var (player, (found, players, members, _)) = (
+            new PeerId(high, low),
+            Matches.FirstOrDefault(one => one.Room == room)
+        );
         return Task.FromResult(
-            _rooms.Where(room => room.Value.Players > 0).Select(room => (room.Key, room.Value.Players)).ToArray()
+            found is null
+                || Ids(players).Contains(player)
+                || (Ids(players).Length < playersMax && (members is null || Ids(members).Contains(player)))
         );
     }
 
-    public Task ReportMatchesAsync((string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches)
-    {
-        foreach (var (name, players, members, vacancy) in matches)
-        {
-            var room = Find(name);
-            room.Seats = new Occupancy(Ids(players), [], members is null ? null : Ids(members));
-            room.Vacancy = vacancy;
-            room.Told(players, NowMs);
-        }
+    public Task<string?> FindAsync(ulong high, ulong low) =>
+        Task.FromResult(
+            Worlds
+                .Where(world => Ids(world.Players).Contains(new PeerId(high, low)))
+                .Select(world => world.World)
+                .Min(StringComparer.Ordinal)
+        );
 
-        return Task.CompletedTask;
+    public Task<(string World, int Players)[]> WorldsAsync() =>
+        Task.FromResult(Worlds.Select(world => (world.World, Ids(world.Players).Length)).ToArray());
 
-        static PeerId[] Ids(byte[] bytes) => MemoryMarshal.Cast<byte, PeerId>(bytes).ToArray();
-    }
+    public Task<byte[][]> VacanciesAsync() =>
+        Task.FromResult(Matches.Select(match => match.Vacancy).OfType<byte[]>().ToArray());
 
-    public Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax) =>
-        Task.FromResult(_rooms.GetValueOrDefault(room)?.Seats?.Admits(new(high, low), "", playersMax) != false);
+    public Task<byte[][]> ListAsync() => Task.FromResult(Recent.Select(report => report.Listed).ToArray());
 
-    public Task<byte[][]> VacanciesAsync()
-    {
-        Forget();
-        return Task.FromResult(_rooms.Values.Select(room => room.Vacancy).OfType<byte[]>().ToArray());
-    }
+    private static ReadOnlySpan<PeerId> Ids(byte[] bytes) => MemoryMarshal.Cast<byte, PeerId>(bytes);
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
-
-    private Room Find(string name)
-    {
-        if (!_rooms.TryGetValue(name, out var room))
-            _rooms.Add(name, room = new Room());
-        return room;
-    }
-
-    private void Forget()
-    {
-        var now = NowMs;
-        foreach (var (name, room) in _rooms.ToArray())
-        {
-            if (now - room.ToldMs > KeepMs)
-                _rooms.Remove(name);
-        }
-    }
-
-    private sealed class Room
-    {
-        private byte[] _players = [];
-
-        public int Players => _players.Length / Unsafe.SizeOf<PeerId>();
-
-        public long ToldMs { get; private set; }
-
-        public Occupancy? Seats { get; set; }
-
-        public byte[]? Vacancy { get; set; }
-
-        public bool Has(PeerId player) => MemoryMarshal.Cast<byte, PeerId>(_players).Contains(player);
-
-        public void Told(byte[]? players, long nowMs) => (_players, ToldMs) = (players ?? _players, nowMs);
-    }
+    private sealed record Report(
+        string Node,
+        long At,
+        (string World, byte[] Players)[] Worlds,
+        (string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] Matches,
+        byte[] Listed
+    );
 }

@@ -1,9 +1,9 @@
 using System.Buffers.Text;
 using System.Net.Http.Json;
+using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Api;
-using Egregore.Server.Hosting;
-using Egregore.Server.Rooms;
+using Egregore.Server.Nodes;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -15,35 +15,38 @@ using Npgsql;
 namespace Egregore.Cluster.Worlds;
 
 /// <summary>
-/// A node's first world and its first request each take up to a second, while their code is compiled. In a rolling
-/// upgrade, all players of the next node would wait for that. So a node does both once by itself.
+/// Prepares a node for players. Its first world and its first login each take up to a second of JIT compilation, for
+/// which players would wait in a rolling upgrade. So the node does both once by itself.
 /// </summary>
 internal sealed partial class WarmUp(
     SchemaCheck schema,
-    SharedHost shared,
-    RoomWaker waker,
+    ClusterLogins logins,
+    HostedWorlds worlds,
     NpgsqlDataSource data,
     IServer web,
     ILogger<WarmUp> log
 ) : IHostedLifecycleService
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Before the node joins, it reads real worlds' tables, and runs an empty room. If one is left over, it goes as a
-    /// match's does.
-    /// </summary>
+    /// <summary>Before the node joins: checks the schemas, reads the login keys, and runs an empty room.</summary>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        await schema.RunAsync(cancellationToken);
-        shared.Data?.Open();
-        if (waker.PlayersMax == 0)
-            return;
-        var room = GameRooms.NewMatchName() + "-warm-up";
         try
         {
-            waker.Wake(room, reachableSinceMs: 0, _ => { }).Dispose();
-            await OldRooms.DeleteAsync(data, room, cancellationToken);
+            await schema.RunAsync(cancellationToken);
+            await logins.RefreshAsync();
+        }
+        catch (NpgsqlException e)
+        {
+            throw new EgregoreEnvironmentException($"the cluster's database: {e.Message}", e);
+        }
+
+        worlds.OpenSharedTables();
+        try
+        {
+            if (worlds.WarmUp() is { } room)
+                OldRooms.Delete(data, room);
         }
         catch (Exception e) when (e is JournalStoreException or NpgsqlException)
         {
@@ -51,7 +54,7 @@ internal sealed partial class WarmUp(
         }
     }
 
-    /// <summary>Once it listens, it logs in. With TLS, whose certificate is for another name, it does not.</summary>
+    /// <summary>Logs in at its own address, unless that has TLS, whose certificate is for another name.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
         var addresses = web
@@ -62,7 +65,7 @@ internal sealed partial class WarmUp(
         if (here.Host is "0.0.0.0" or "[::]")
             here.Host = "localhost";
         using var direct = new SocketsHttpHandler { UseProxy = false };
-        using var http = new HttpClient(direct) { BaseAddress = here.Uri, Timeout = Patience };
+        using var http = new HttpClient(direct) { BaseAddress = here.Uri, Timeout = LoginTimeout };
         try
         {
             await LogInAsync(http, cancellationToken);

@@ -8,24 +8,24 @@ using Orleans.Runtime.Placement;
 namespace Egregore.Cluster.Worlds;
 
 /// <summary>
-/// Runs a world on its node for as long as it is active. The world itself is no grain: it has its own thread, and its
-/// players' sockets lead to it directly.
+/// Runs a world on its node for as long as it is active. The world itself is not a grain: it has its own thread, and
+/// its players' sockets lead to it directly.
 /// </summary>
-[GrainDirectory(PlaceDirectory.Name)]
+[GrainDirectory(WorldDirectory.Name)]
 [PlacedAsWorld]
 [Immovable]
 internal sealed partial class WorldGrain(
     HostedWorlds worlds,
     IClusterMembershipService membership,
     ILocalSiloDetails here,
-    PlaceDirectory directory,
+    WorldDirectory directory,
     ClusterOptions options,
     ILogger<WorldGrain> log
 ) : Grain, IWorldGrain, IGrainMigrationParticipant
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(5);
 
-    // A newer version of the game has had the world, and one of its nodes has to go on with it.
+    // A newer version of the game has written the world, so a node of that version has to run it.
     private bool _isRefused;
 
     // Nodes that have passed it on since it last ran. One that stops still seems active, and would hold it for 30 s.
@@ -46,7 +46,7 @@ internal sealed partial class WorldGrain(
             LogRefused(log, World, e.Message);
         }
 
-        this.RegisterGrainTimer(LookAsync, new GrainTimerCreationOptions(LookEvery, LookEvery) { KeepAlive = true });
+        this.RegisterGrainTimer(CheckAsync, new GrainTimerCreationOptions(CheckEvery, CheckEvery) { KeepAlive = true });
     }
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
@@ -78,19 +78,19 @@ internal sealed partial class WorldGrain(
         worlds.CallAsync(World, new ReducerCall(reducer, arguments));
 
     /// <summary>
-    /// A journal waits for the database. Twenty of them at once would hold all threads of the pool, which also has to
+    /// Opening a journal blocks. Twenty at once would occupy all threads of the pool, which also has to
     /// answer probes and players.
     /// </summary>
     private static Task BlockAsync(Action work, CancellationToken cancel) =>
         Task.Factory.StartNew(work, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>A room without players falls asleep, and its next node may be another one.</summary>
-    private Task LookAsync() => worlds.IsRunning(World) ? Task.CompletedTask : LeaveAsync();
+    /// <summary>Deactivates the grain of a room that has fallen asleep. It may wake on another node.</summary>
+    private Task CheckAsync() => worlds.IsRunning(World) ? Task.CompletedTask : LeaveAsync();
 
     /// <summary>
     /// The world is asleep, or belongs to another node now: the next request finds its new node. Restarting it here
     /// would take it from a node that may have it already. A stopping node names the successor, because the other nodes
-    /// do not know yet that it would turn them away.
+    /// do not know yet that it would refuse the world.
     /// </summary>
     private async Task LeaveAsync()
     {
@@ -104,7 +104,7 @@ internal sealed partial class WorldGrain(
         MigrateOnIdle();
     }
 
-    /// <summary>Another node for each world, so that they spread.</summary>
+    /// <summary>Chooses among the other nodes, so that this node's worlds spread over them.</summary>
     private async Task<SiloAddress?> NextNodeAsync()
     {
         var others = membership

@@ -4,10 +4,10 @@ using Orleans.Runtime.Placement;
 namespace Egregore.Cluster.Worlds;
 
 /// <summary>
-/// A world starts on a node that has less than its share, by the directory. Orleans' own placement goes by statistics
-/// that nodes send now and then, and so gave all worlds of a lost node to an old one while a new one had none.
+/// Starts a world on a node that has less than its share in the directory. Orleans' own placement uses periodic
+/// statistics, and so gave all worlds of a failed node to an old node while a new one had none.
 /// </summary>
-internal sealed class WorldPlacement(PlaceDirectory directory) : IPlacementDirector
+internal sealed class WorldPlacement(WorldDirectory directory) : IPlacementDirector
 {
     public async Task<SiloAddress> OnAddActivation(
         PlacementStrategy strategy,
@@ -21,11 +21,11 @@ internal sealed class WorldPlacement(PlaceDirectory directory) : IPlacementDirec
     }
 
     /// <summary>
-    /// By the world's hash among the free places: worlds that start at once spread, and nodes that ask at once agree.
+    /// Picks a free slot by the world's hash, so worlds that start together spread, and all nodes pick the same.
     /// </summary>
     /// <param name="world">The world.</param>
-    /// <param name="nodes">Those that may take it, at least one.</param>
-    /// <param name="worlds">How many each node has. Those of other nodes will come to these as well.</param>
+    /// <param name="nodes">The candidates; at least one.</param>
+    /// <param name="worlds">Each node's number of worlds. Those of other nodes count as if they moved here.</param>
     public static SiloAddress Choose(GrainId world, SiloAddress[] nodes, Dictionary<SiloAddress, int> worlds)
     {
         var share = (worlds.Values.Sum() / nodes.Length) + 1;

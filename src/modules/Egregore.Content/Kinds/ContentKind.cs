@@ -47,7 +47,8 @@ public abstract class ContentKind : Module
         get => field ??= FieldCodec.Of(Record, Record.Name);
     }
 
-    internal sealed override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
+    /// <inheritdoc/>
+    public sealed override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
         modules.Any(module => module is ContentModule) ? modules : [.. modules, new ContentModule()];
 
     internal bool Holds(Thing thing) => thing.Type == Type && (thing.Value is not Custom custom || custom.Kind == Kind);

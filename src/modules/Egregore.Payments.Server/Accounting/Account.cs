@@ -27,7 +27,7 @@ internal enum AccountKind
     /// <summary>The providers' fees, as a negative balance.</summary>
     Fees,
 
-    /// <summary>What sellers could not return to a player yet.</summary>
+    /// <summary>What sellers could not return to a player, until the operator repays it.</summary>
     Claims,
 
     /// <summary>The prices of revoked products, until the operator repays them.</summary>
@@ -52,12 +52,9 @@ internal readonly record struct Account(AccountKind Kind, PeerId Player = defaul
     public static implicit operator Account(AccountKind kind) => new(kind);
 
     public static Account Parse(string text) =>
-        text.Split(':') is [var kind, var player]
-            ? new(Enum.Parse<AccountKind>(kind), ParsePlayer(player))
+        text.Split(':') is [var kind, var id] && PeerId.TryParse(id, out var player)
+            ? new(Enum.Parse<AccountKind>(kind), player)
             : new(Enum.Parse<AccountKind>(text));
-
-    public static PeerId ParsePlayer(string stored) =>
-        PeerId.TryParse(stored, out var id) ? id : throw new InvalidDataException($"'{stored}' is no player's id");
 
     /// <summary>Whether a balance stays within the bounds, however its pending transfers end.</summary>
     public bool Allows(Balance balance)

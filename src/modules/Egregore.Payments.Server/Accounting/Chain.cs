@@ -1,19 +1,15 @@
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Accounting;
 
 /// <summary>The linked transfers of one event, with the ids <c>ID/0</c>, <c>ID/1</c> and so on.</summary>
-/// <param name="sql">The transaction.</param>
-/// <param name="id">The event.</param>
-/// <param name="count">How many transfers it has already.</param>
-internal sealed class Chain(Sql sql, string id, int count = 0)
+internal sealed class Chain(Sql sql, string id)
 {
     /// <summary>The transfers that this instance has posted.</summary>
     public List<Transfer> Added { get; } = [];
 
-    public string NextId => $"{id}/{count + Added.Count}";
+    private string NextId => $"{id}/{Added.Count}";
 
     public static List<Transfer> Read(Sql sql, string id)
     {

@@ -1,5 +1,3 @@
-using Egregore.Payments.Server.Storage;
-
 namespace Egregore.Payments.Server.Accounting;
 
 /// <summary>

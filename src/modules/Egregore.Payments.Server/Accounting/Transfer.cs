@@ -15,6 +15,8 @@ internal enum Reason
     Deposit,
     Reversal,
     Repayment,
+
+    /// <summary>Only in entries of earlier versions.</summary>
     Restored,
     Grant,
     Prize,

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Egregore.Accounts.Server;
 using Egregore.Payments.Server.Providers;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -30,10 +29,6 @@ internal sealed class Answers(Failures failures) : IEndpointFilter
             };
         }
         catch (PaymentRefusal refusal)
-        {
-            return Problem(refusal.Status, refusal.Code, refusal.Message);
-        }
-        catch (AccountRefusal refusal)
         {
             return Problem(refusal.Status, refusal.Code, refusal.Message);
         }

@@ -9,7 +9,7 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant or a payout, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds or lowers a deposit even if its credits are spent, or reuses a reference.</param>
+/// <param name="Force">Overrides the refusals <c>spent</c>, <c>reference</c> and <c>unpaid</c>.</param>
 /// <param name="SentMs">When a lost payout was sent, in milliseconds since 1970.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false, long SentMs = 0);
 
@@ -54,8 +54,8 @@ internal static class BooksApi
         Change("/orders/{id}/release", "Releases a prize or a blocked order", (id, _) =>
             payments.Shop.ReleaseAsync(id)
         );
-        Change("/orders/{id}/repay", "Returns the withheld price of a revoked product", (id, _) =>
-            database.WriteAsync(sql => Withholding.Repay(sql, id))
+        Change("/orders/{id}/repay", "Returns the withheld part of a refund", (id, body) =>
+            database.WriteAsync(sql => Withholding.Repay(sql, id, body.Force))
         );
         Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
             payments.Deposits.RefundAsync(id, body.Force)

@@ -1,9 +1,7 @@
 using Egregore.Accounts.Server;
-using Egregore.Accounts.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server;
-using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 
 namespace Egregore.Payments.Server.Api;
@@ -38,9 +36,9 @@ internal sealed record WalletRequest(
 internal sealed class WalletApi(
     PaymentSystem payments,
     PlayerLogins logins,
-    AccountStore accounts,
+    EgregoreAccounts accounts,
     Game game,
-    SharedHost shared
+    EgregoreWorlds worlds
 )
 {
     private const int PagesMax = 10_000;
@@ -141,15 +139,10 @@ internal sealed class WalletApi(
 
     private void Require(AccountInfo account, Needs needs)
     {
-        if (account.Ban is { } ban && ban.EndsMs > accounts.NowMs)
+        if (account.Ban is { } ban)
             throw new PaymentRefusal(StatusCodes.Status403Forbidden, "banned", $"You are banned: {ban.Reason}");
-        if (
-            needs.HasFlag(Needs.Admission)
-            && game.AccountRules?.Refusal(account.ToPlayerAccount(), accounts.NowMs) is { } refusal
-        )
-        {
+        if (needs.HasFlag(Needs.Admission) && accounts.RefusalOf(account) is { } refusal)
             throw new PaymentRefusal(StatusCodes.Status403Forbidden, "not-admitted", refusal);
-        }
         if (needs.HasFlag(Needs.SignIn) && account.IsGuest && payments.Options.Provider != PaymentProvider.PlayMoney)
         {
             const string Why =
@@ -173,7 +166,7 @@ internal sealed class WalletApi(
 
     private int? PlayMinutesOf(PeerId player) =>
         game.Modules.OfType<PaymentsModule>().Single() is { SellsPlayTime: true } module
-            ? shared.Read(db => db.Table<PaymentsModule.PlayTime, PeerId>().Find(player))?.Minutes
+            ? worlds.ReadShared(db => db.Table<PaymentsModule.PlayTime, PeerId>().Find(player))?.Minutes
                 ?? module.FreePlayMinutes
             : null;
 

@@ -1,6 +1,5 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
@@ -28,7 +27,7 @@ internal sealed record Deposit(
 /// ledger gets the difference.
 /// </summary>
 internal sealed class Deposits(
-    PaymentDatabase database,
+    SqlDatabase database,
     PaymentOptions options,
     IPaymentProvider provider,
     Failures failures
@@ -79,13 +78,10 @@ internal sealed class Deposits(
     /// arrival, since it pays the debt of any earlier deposit that was reversed.
     /// </summary>
     public static long FirstFundedBy(Sql sql, Deposit deposit) =>
-        Math.Min(ArrivalOf(sql, deposit), FirstReversed(sql, deposit.Player));
-
-    /// <summary>The first entry of a player's oldest reversed deposit, or <see cref="long.MaxValue"/>.</summary>
-    public static long FirstReversed(Sql sql, PeerId player) =>
-        sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player} AND credited < credits")
+        sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {deposit.Player} AND credited < credits")
             .Where(one => one.Charge is not "")
-            .Aggregate(long.MaxValue, (first, one) => Math.Min(first, ArrivalOf(sql, one)));
+            .Append(deposit)
+            .Min(one => ArrivalOf(sql, one));
 
     /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
     public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
@@ -206,52 +202,41 @@ internal sealed class Deposits(
     }
 
     /// <summary>The part of a deposit's reversal that bought credit could not pay at the time.</summary>
-    private static long UnpaidOf(Sql sql, Deposit deposit, long reversed, long afterEntry = 0)
+    private static long UnpaidOf(Sql sql, Deposit deposit, long reversed)
     {
         var bought = new Account(AccountKind.Bought, deposit.Player);
         var paid = sql.Find<long>(
-            $"""
-            SELECT SUM(amount) FROM ledger_transfer
-            WHERE debit = {bought} AND number > {afterEntry} AND id LIKE {deposit.Id + "-%"}
-            """
+            $"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {bought} AND id LIKE {deposit.Id + "-%"}"
         );
         return Math.Max(0, reversed - paid);
     }
 
-    private static void UpdateDoubt(Sql sql, Deposit deposit, PaymentStatus status, bool isSpentCreditReversed)
-    {
-        var isDisputed = status.State is DepositState.Disputed or DepositState.ChargedBack;
-        var hasImproved = status.Credits > deposit.Credited || deposit.State == DepositState.Disputed;
-        if (isSpentCreditReversed || (isDisputed && status.State != deposit.State))
-            sql.RaiseDoubt(deposit, deposit.Id);
-        else if (!isDisputed && hasImproved && status.Credits >= deposit.Credits)
-            sql.EndDoubt(deposit.Player, deposit.Id);
-
-        // A warning counts once, so that the operator can dismiss it.
-        var warnings = sql.Run(
-            $"UPDATE payment_notice SET dispute = '' WHERE subject = {status.Payment} AND dispute = {Notice.Fraud}"
-        );
-        if (warnings > 0)
-            sql.RaiseDoubt(deposit, Notice.Fraud + deposit.Id);
-    }
-
+    /// <summary>Books the difference between the provider's state of a deposit and the ledger's.</summary>
     private static void Apply(Sql sql, Deposit deposit, PaymentStatus status)
     {
         var (player, chain) = (deposit.Player, new Chain(sql, $"{deposit.Id}-{deposit.Version}"));
         var credits = Math.Min(status.Credits, deposit.Credits);
         var change = checked((credits - deposit.Credited) * Ledger.Credit);
         var wasDisputed = deposit.State is DepositState.Disputed or DepositState.ChargedBack;
+        var isDisputed = status.State is DepositState.Disputed or DepositState.ChargedBack;
         var unspent = change < 0 ? Math.Max(0, Unspent(sql, deposit)) : 0;
+        if (unspent < -change || (isDisputed && status.State != deposit.State))
+            sql.RaiseDoubt(deposit, deposit.Id);
+        // A warning counts once, so that the operator can dismiss it.
+        var warnings = sql.Run(
+            $"UPDATE payment_notice SET dispute = '' WHERE subject = {status.Payment} AND dispute = {Notice.Fraud}"
+        );
+        if (warnings > 0)
+            sql.RaiseDoubt(deposit, Notice.Fraud + deposit.Id);
+
         if (change >= 0)
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        if (change > 0 && deposit.State != DepositState.Open)
-            RestoreEarnings(sql, chain, deposit, change);
         chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? UnpaidOf(sql, deposit, change) : unspent);
-        BuyerClaims.AssignRepayments(sql, player);
+        if (!isDisputed && credits == deposit.Credits && (change > 0 || deposit.State == DepositState.Disputed))
+            sql.EndDoubt(deposit);
         Reconciliation.NoteBooked(sql, status.Charge);
-        UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)
             Reconciliation.Report(sql, $"{deposit.Id}-twice", $"{deposit.Id} was both refunded and disputed.");
 
@@ -269,36 +254,6 @@ internal sealed class Deposits(
         var isFinal = credits + status.Disputed < deposit.Credits;
         if (isFinal && (change < 0 || (deposit.State == DepositState.Disputed && status.State != deposit.State)))
             Orders.Unwind(sql, deposit);
-    }
-
-    /// <summary>
-    /// When a reversal is taken back, as by a won dispute, earnings that have paid for it return as earnings, once.
-    /// As bought credit, they could be neither paid out nor locked.
-    /// </summary>
-    private static void RestoreEarnings(Sql sql, Chain chain, Deposit deposit, long returned)
-    {
-        var player = deposit.Player;
-        var (earned, debt) = (new Account(AccountKind.Earned, player), new Account(AccountKind.Debt, player));
-        var reversal = sql.Find<long>(
-            $"SELECT MAX(number) FROM ledger_transfer WHERE debit = {debt} AND id LIKE {deposit.Id + "-%"}"
-        );
-        var repayments = sql.Rows<Transfer>(
-            $"SELECT * FROM ledger_transfer WHERE debit = {earned} AND credit = {debt} AND reason = 'Repayment'"
-        );
-        var restored = sql.Find<long>(
-            $"SELECT SUM(amount) FROM ledger_transfer WHERE credit = {earned} AND reason = 'Restored'"
-        );
-        var taken = Math.Min(
-            repayments.Where(one => reversal > 0 && one.Number > reversal).Sum(one => one.Amount),
-            repayments.Sum(one => one.Amount) - restored
-        );
-        var bought = new Account(AccountKind.Bought, player);
-        var amountMax = UnpaidOf(sql, deposit, returned, afterEntry: reversal);
-        var amount = chain.MoveUpTo(bought, AccountKind.Escrow, Math.Min(taken, amountMax), Reason.Restored);
-        // A corrected manual deposit can be a new payment, so it has a holding period.
-        if (amount > 0 && deposit.Provider == PaymentProvider.Manual)
-            sql.LockRepayment(chain.NextId, player, amount);
-        chain.Move(AccountKind.Escrow, earned, amount, Reason.Restored);
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)
@@ -319,7 +274,7 @@ internal sealed class Deposits(
     {
         sql.RequireActive(
             player,
-            options.RequestsPerDayMax,
+            Freezes.RequestsPerDayMax,
             $"SELECT COUNT(*) FROM payment_deposit WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         sql.Run(

@@ -1,26 +1,28 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
-using Egregore.Payments.Server.Storage;
-using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>
-/// A frozen player cannot deposit, buy or be paid out. The cause is a deposit in doubt, or the operator.
+/// A frozen player cannot deposit, buy or be paid out, and its purchases and sales stay held until the operator has
+/// reviewed them. The cause of a freeze is the operator, a restore, or the id of a deposit that is in doubt.
 /// </summary>
 internal static class Freezes
 {
     public const string ByOperator = "operator";
+    public const string ByLostDeposit = "restore";
+    public const string ByLostPayout = "lost-payout";
+
+    /// <summary>How many deposits, payouts and payout setups, each, one player can begin in a day.</summary>
+    public const int RequestsPerDayMax = 10;
 
     /// <summary>
-    /// False under review, or the player's own chargeback would take what a takedown has to refund. Also false during
-    /// a pause, because a restored ledger lacks later freezes and payouts.
+    /// False during a freeze or a pause: a won dispute must leave earnings as they were, and a takedown must find them.
+    /// But earnings that a restored ledger books late have left with a lost payout, so they pay that debt at once.
     /// </summary>
-    public static bool CanEarningsPayDebt(this Sql sql, PeerId player) => !sql.IsPaused() && !sql.IsUnderReview(player);
-
-    /// <summary>Whether the operator has frozen a player.</summary>
-    public static bool IsUnderReview(this Sql sql, PeerId player) =>
-        sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player} AND cause = {ByOperator}");
+    public static bool CanEarningsPayDebt(this Sql sql, PeerId player) =>
+        (!sql.IsPaused() && !sql.IsFrozen(player))
+        || sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player} AND cause = {ByLostPayout}");
 
     public static bool IsFrozen(this Sql sql, PeerId player) =>
         sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player}");
@@ -28,50 +30,33 @@ internal static class Freezes
     public static void Freeze(this Sql sql, PeerId player, string cause) =>
         sql.Run($"INSERT INTO payment_freeze VALUES ({player}, {cause}) ON CONFLICT DO NOTHING");
 
-    /// <summary>Stops a deposit's money, as far as it has not left: with its owner, and with the sellers.</summary>
+    /// <summary>Stops a deposit's money, as far as it is still with its owner or with that player's sellers.</summary>
     public static void RaiseDoubt(this Sql sql, Deposit deposit, string cause)
     {
         sql.Freeze(deposit.Player, cause);
         sql.LockSales(deposit, cause);
     }
 
-    /// <summary>Extends the locks of a player's doubtful deposits to the sales that were released since.</summary>
-    public static void RenewLocks(this Sql sql, PeerId player)
+    public static void EndDoubt(this Sql sql, Deposit deposit)
     {
-        var causes = sql.Rows<string>($"SELECT cause FROM payment_freeze WHERE player = {player}");
-        foreach (var deposit in sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player}"))
-        {
-            foreach (var cause in causes.Intersect([deposit.Id, Notice.Fraud + deposit.Id]))
-                sql.LockSales(deposit, cause);
-        }
-    }
-
-    public static void EndDoubt(this Sql sql, PeerId player, string cause)
-    {
-        sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND cause = {cause}");
-        sql.UnlockCause(cause);
+        sql.Run($"DELETE FROM payment_freeze WHERE player = {deposit.Player} AND cause = {deposit.Id}");
+        sql.UnlockCause(deposit.Id);
+        sql.RepayDebts([deposit.Player]);
     }
 
     /// <summary>It also dismisses fraud warnings. Sales that a dispute or a reversal has locked stay locked.</summary>
-    /// <exception cref="PaymentRefusal">The earnings that its buyers claim cannot reach them yet.</exception>
     public static void Unfreeze(this Sql sql, PeerId player)
     {
-        if (sql.IsUnderReview(player))
-        {
-            if (sql.IsPaused())
-                throw PaymentRefusal.Conflict("claims", "Resume payments first, so that takedowns can refund buyers.");
-            if (BuyerClaims.OwedBy(sql, player) > 0 && sql.BalanceOf(new(AccountKind.Earned, player)).Reserved > 0)
-            {
-                throw PaymentRefusal.Conflict(
-                    "claims",
-                    "This seller owes refunds. Decline its pending payouts, and wait until they have ended."
-                );
-            }
-            BuyerClaims.SettleUnspent(sql, player);
-        }
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
-        sql.RepayFromUnlocked([player]);
+        sql.RepayDebts([player]);
+    }
+
+    /// <summary>Pays debts from money that an unfreeze, an unlock or the end of a pause has freed.</summary>
+    public static void RepayDebts(this Sql sql, List<PeerId> players)
+    {
+        var chain = new Chain(sql, $"unlock-{sql.Find<long>($"SELECT MAX(number) FROM ledger_transfer")}");
+        players.ForEach(player => chain.RepayDebt(player));
     }
 
     /// <summary>Refuses a request during a pause, from a frozen player, or beyond the player's daily limit.</summary>

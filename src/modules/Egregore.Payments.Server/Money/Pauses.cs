@@ -33,7 +33,7 @@ internal static class Pauses
         sql.Set(ResumedAt, $"{sql.NowMs}");
         sql.Set(PausedAt, "0");
         var debts = sql.Rows<Account>($"SELECT name FROM ledger_account WHERE name LIKE 'Debt:%' AND balance < 0");
-        sql.RepayFromUnlocked(debts.ConvertAll(debt => debt.Player));
+        sql.RepayDebts(debts.ConvertAll(debt => debt.Player));
     }
 
     public static long ReturnPeriodStartMs(this Sql sql, long boughtMs) =>

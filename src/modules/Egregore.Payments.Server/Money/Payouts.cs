@@ -27,7 +27,7 @@ internal sealed record Payout(
 /// Money out: reserve the credit, commit, ask the provider, then post or void. Without a final answer, the credit
 /// stays reserved.
 /// </summary>
-internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, IPaymentProvider provider)
+internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPaymentProvider provider)
 {
     /// <summary>Longer than an attempt can take, so that only one node at a time sends a payout.</summary>
     private const long LeaseMs = 5 * Times.MinuteMs;
@@ -51,10 +51,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         if (payout.State != PayoutState.Pending)
             throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
         sql.EndPending(id, result.IsPaid);
-        var chain = new Chain(sql, id);
-        chain.RepayDebt(payout.Player);
-        if (!result.IsPaid)
-            Repayments.KeepBought(sql, chain, sql.FindTransfer(id)!, payout.Player);
+        new Chain(sql, id).RepayDebt(payout.Player);
         Reconciliation.NoteBooked(sql, result.Reference);
         sql.Run(
             $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
@@ -171,7 +168,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             if (_today != database.NowMs / Times.DayMs)
                 _setupsToday.Clear();
             _today = database.NowMs / Times.DayMs;
-            if ((_setupsToday[player] = _setupsToday.GetValueOrDefault(player) + 1) > options.RequestsPerDayMax)
+            if ((_setupsToday[player] = _setupsToday.GetValueOrDefault(player) + 1) > Freezes.RequestsPerDayMax)
                 throw PaymentRefusal.Conflict("daily-limit", "You have done that too often today. Try again tomorrow.");
         }
     }
@@ -180,7 +177,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     {
         sql.RequireActive(
             player,
-            options.RequestsPerDayMax,
+            Freezes.RequestsPerDayMax,
             $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         var earned = new Account(AccountKind.Earned, player);

@@ -6,7 +6,7 @@ using Egregore.Payments.Server.Trade;
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>Finds what webhooks have missed, and compares the books with the provider's statement.</summary>
-internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions options, IPaymentProvider provider)
+internal sealed class Reconciliation(SqlDatabase database, PaymentOptions options, IPaymentProvider provider)
 {
     /// <summary>The setting with the time of the last comparison.</summary>
     public const string ReconciledAt = "reconciled-ms";
@@ -61,11 +61,9 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
             sql.Set(CaughtUpAt, $"{nowMs}");
             if (sql.IsPaused() || Deposits.AreUnchecked(sql))
                 return;
-            Recovery.UpdateLocks(sql);
             Payouts.StopUncovered(sql);
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
-            BuyerClaims.SettleAll(sql);
         });
     }
 

@@ -5,13 +5,31 @@ namespace Egregore.Payments.Server.Storage;
 /// <summary>Creates or upgrades the tables, and stores named settings beside them.</summary>
 internal static class Schema
 {
+    /// <summary>The name of the database.</summary>
+    public const string Name = "payments";
+
     /// <summary>A setting that exists once the database has turned out to be a copy of the one last opened.</summary>
     public const string Copied = "copied";
 
-    private const int Version = 7;
+    private const int Version = 8;
 
-    /// <exception cref="InvalidDataException">The tables are of another version.</exception>
-    public static void Prepare(Sql sql, bool isPostgres)
+    /// <exception cref="InvalidDataException">The tables are of a newer version.</exception>
+    public static Task PrepareAsync(SqlDatabase database) =>
+        database.WriteAsync(sql => Prepare(sql, database.IsPostgres));
+
+    public static string? Setting(this Sql sql, string name) =>
+        sql.Find<string>($"SELECT value FROM payment_setting WHERE name = {name}");
+
+    /// <summary>A setting that is a time; 0 if it is not set.</summary>
+    public static long TimeOf(this Sql sql, string name) =>
+        long.Parse(sql.Setting(name) ?? "0", CultureInfo.InvariantCulture);
+
+    public static void Set(this Sql sql, string name, string value) =>
+        sql.Run(
+            $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
+        );
+
+    private static void Prepare(Sql sql, bool isPostgres)
     {
         sql.RunScript("CREATE TABLE IF NOT EXISTS payment_setting (name text PRIMARY KEY, value text NOT NULL)");
         if (sql.Setting("schema") is null)
@@ -37,18 +55,6 @@ internal static class Schema
             throw new InvalidDataException("it is of a newer version of Egregore");
         sql.Set("identity", IdentityOf(sql, isPostgres));
     }
-
-    public static string? Setting(this Sql sql, string name) =>
-        sql.Find<string>($"SELECT value FROM payment_setting WHERE name = {name}");
-
-    /// <summary>A setting that is a time; 0 if it is not set.</summary>
-    public static long TimeOf(this Sql sql, string name) =>
-        long.Parse(sql.Setting(name) ?? "0", CultureInfo.InvariantCulture);
-
-    public static void Set(this Sql sql, string name, string value) =>
-        sql.Run(
-            $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
-        );
 
     /// <summary>Not a script, because the two databases have no common way to remove punctuation.</summary>
     private static void FillReferences(Sql sql)

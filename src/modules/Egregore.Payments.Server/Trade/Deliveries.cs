@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Server.Trade;
@@ -19,7 +18,7 @@ internal interface IGameLink
 /// A transactional outbox: orders and listings are sent to the game until it has stored them. Its reducers ignore
 /// repetitions, so each takes effect exactly once.
 /// </summary>
-internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failures failures)
+internal sealed class Deliveries(SqlDatabase database, IGameLink game, Failures failures)
 {
     private const int RetryMsMin = 1_000;
 

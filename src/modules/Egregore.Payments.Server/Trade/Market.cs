@@ -1,19 +1,24 @@
 using System.Collections.Immutable;
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Trade;
 
 /// <summary>Listings of players' assets, with ratings, takedowns and contest prizes.</summary>
-internal sealed class Market(PaymentDatabase database, PaymentOptions options, IAssetCatalog? assets)
+internal sealed class Market(SqlDatabase database, PaymentOptions options, IAssetCatalog? assets)
 {
+    /// <summary>The part of the creator's share that a remix pays to the author of its original.</summary>
+    public const int RemixPercent = 20;
+
     /// <summary>Votes can reach the server after the deadline.</summary>
     private const long ContestGraceMs = 10 * Times.MinuteMs;
 
     private const int RemixDepthMax = 64;
+
+    /// <summary>The entries that a contest needs for a badge and a prize.</summary>
+    private const int ContestEntriesMin = 3;
 
     private ImmutableHashSet<string> _takenDown = [];
     private long _awardAtMs;
@@ -42,11 +47,11 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     {
         if (assets is null || _areAssetsRestored)
             return;
-        var kept = await database.ReadAsync(sql =>
+        var stored = await database.ReadAsync(sql =>
             sql.Stream<(PeerId Author, string Id)>($"SELECT author, short_id FROM payment_asset")
                 .ToLookup(one => one.Author, one => one.Id)
         );
-        foreach (var id in kept.SelectMany(ids => ids.Except(assets.MadeBy(ids.Key).Select(ShortIdOf))))
+        foreach (var id in stored.SelectMany(ids => ids.Except(assets.MadeBy(ids.Key).Select(ShortIdOf))))
         {
             var upload = await database.ReadAsync(sql =>
                 sql.Find<string>($"SELECT upload FROM payment_asset WHERE short_id = {id}")
@@ -69,7 +74,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     {
         // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
         var original = OriginalsOf(listing, lineage).LastOrDefault();
-        var royalty = original is null ? 0 : options.CreatorPercent * options.RemixPercent;
+        var royalty = original is null ? 0 : options.CreatorPercent * RemixPercent;
         var sale = new Share(new(Earned, lineage[0].Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
         return original is null ? [sale] : [sale, new(new(Earned, original.Author), royalty, Reason.Royalty)];
     }
@@ -77,7 +82,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
     public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale, bool isConfirmed)
     {
-        Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
+        Input.Number(price, "price", 0, isForSale ? options.DepositMax : Product.PriceMax);
         if (await FindLineageAsync(id ?? "") is not [var asset, ..] lineage || asset.Author != seller)
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
         var state = isForSale ? ListingState.ForSale : ListingState.Withdrawn;
@@ -105,7 +110,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
                 sql.Run($"INSERT INTO payment_prerequisite VALUES ({asset.Id}, {priced.Id})");
             if (isForSale && FindUnpaid(sql, listing, lineage) is { } unpaid)
                 throw PaymentRefusal.Conflict("original", $"Buy “{unpaid.Name}” before you list a remix of it.");
-            lineage.ForEach(one => KeepUpload(sql, one));
+            lineage.ForEach(one => StoreUpload(sql, one));
             if (isForSale)
                 originals.ForEach(one => ForbidReturn(sql, seller, one.Id));
             Tallies.Recount(sql, asset.Id);
@@ -143,7 +148,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             return;
         _awardAtMs = database.NowMs + Times.MinuteMs;
         var ended = assets.ContestsEndedBy(database.NowMs - ContestGraceMs);
-        foreach (var contest in ended.Where(contest => contest.Entries >= options.ContestEntriesMin))
+        foreach (var contest in ended.Where(contest => contest.Entries >= ContestEntriesMin))
             await database.WriteAsync(sql => Award(sql, contest));
     }
 
@@ -172,7 +177,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             """
         );
 
-    private static void KeepUpload(Sql sql, CatalogAsset asset)
+    private static void StoreUpload(Sql sql, CatalogAsset asset)
     {
         var id = ShortIdOf(asset.Id);
         if (sql.Exists($"SELECT 1 FROM payment_asset WHERE short_id = {id}"))
@@ -199,7 +204,6 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
         var orders = sold.SelectMany(LatestOf).OrderByDescending(one => one.AtMs).Take(Upkeep.BatchSize).ToList();
         orders.ForEach(order => Orders.Refund(sql, order, "It was taken down."));
-        BuyerClaims.LockSpentShares(sql, orders);
         return orders.Count < Upkeep.BatchSize;
 
         // One query for all assets would sort all their orders for each batch.

@@ -100,52 +100,42 @@ internal static class Orders
 
     /// <summary>
     /// Gives the price back. Money returns only as far as it is recovered, or a buyer and a seller could have the same
-    /// deposit paid out twice. The seller owes the rest, and the buyer has a <see cref="BuyerClaims">claim</see>.
+    /// deposit paid out twice. The seller owes the rest, which is <see cref="Withholding">withheld</see>.
     /// </summary>
     public static void Refund(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: false);
 
     /// <summary>Undoes an order whose payment is reversed or in doubt. A product's price is withheld.</summary>
     public static void Revoke(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: true);
 
-    /// <summary>Whether the money that has paid for an order is disputed, owed or locked.</summary>
-    public static bool IsInDoubt(Sql sql, Order order) =>
-        IsInDoubt(sql, order.Buyer) || sql.Exists($"SELECT 1 FROM payment_lock WHERE subject = {order.Id}");
-
-    /// <summary>Whether an order would stay held after its holding period, as in <see cref="FindMature"/>.</summary>
-    public static bool IsBlocked(Sql sql, Order order) => IsInDoubt(sql, order.Buyer) || sql.IsFrozen(order.Seller);
+    /// <summary>Whether a player's money is frozen, owed or disputed, so that its purchases stay held.</summary>
+    public static bool IsInDoubt(Sql sql, PeerId player) =>
+        sql.IsFrozen(player)
+        || sql.HasShortfall(player)
+        || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {player} AND state = 'Disputed'");
 
     /// <summary>
-    /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
-    /// released ones, it undoes only the products since the deposit, so no seller loses earnings by another's act.
+    /// After a final reversal: undoes what a player has paid with bought credit until that covers its debt, the held
+    /// and the newest orders first. Of released orders, it undoes only the products since the deposit, so no seller
+    /// loses earnings by another player's act.
     /// </summary>
     public static void Unwind(Sql sql, Deposit reversed)
     {
         var (buyer, depositEntry) = (reversed.Player, Deposits.FirstFundedBy(sql, reversed));
         // Open disputes are undecided, and withheld prices stand against the debt without paying it.
-        var covered =
-            Ledger.Credit * sql.Find<long>($"SELECT SUM(disputed) FROM payment_deposit WHERE player = {buyer}");
-        covered += Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
-        var earnedBefore = sql.UsableOf(new(Earned, buyer));
-        foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
+        var uncovered =
+            sql.DebtOf(buyer)
+            - (Ledger.Credit * sql.Find<long>($"SELECT SUM(disputed) FROM payment_deposit WHERE player = {buyer}"))
+            - Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
+        foreach (var order in Unrefunded(sql, buyer).TakeWhile(_ => uncovered > 0))
         {
-            // A takedown may take the returned earnings that cannot pay debt yet, so they spare no product.
-            var returned = order.Kind == OrderKind.Product ? 0 : sql.UsableOf(new(Earned, buyer)) - earnedBefore;
-            if (sql.DebtOf(buyer) <= covered + returned)
+            if (Chain.Read(sql, order.Id).Find(leg => leg.Debit.Kind == Bought) is not { } payment)
                 continue;
-            if (Chain.Read(sql, order.Id).FindAll(one => one.Credit.Kind == Escrow) is not [var first, ..] money)
-                continue;
-            if (!IsSurelyHeld(sql, order) && (order.Kind != OrderKind.Product || first.Number < depositEntry))
+            if (!IsSurelyHeld(sql, order) && (order.Kind != OrderKind.Product || payment.Number < depositEntry))
                 continue;
             Revoke(sql, order, "The payment for these credits was reversed.");
-            if (order.Kind == OrderKind.Product)
-                covered += money.Sum(leg => leg.Amount);
+            uncovered -= payment.Amount;
         }
     }
-
-    private static bool IsInDoubt(Sql sql, PeerId buyer) =>
-        sql.IsFrozen(buyer)
-        || sql.HasShortfall(buyer)
-        || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'");
 
     private static void Distribute(Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)
     {
@@ -169,29 +159,30 @@ internal static class Orders
         if (shares.FirstOrDefault(one => one.Credit == new Account(HelperBudget, order.Buyer)) is { } part)
             RefillBudget(sql, part.Credit, part.Amount, note);
 
-        var undone = shares.Select(share => (share, ReleasedShare.Find(sql, share))).ToList();
-        foreach (var (_, released) in undone)
-            released?.RecallFromPayouts(sql);
-        sql.DropLocks(order.Id);
+        // The locks end last, or the earnings of a cancelled payout would pay the seller's other debts.
+        foreach (var share in shares.Where(one => one.Credit.Kind == Earned && order.State == OrderState.Released))
+        {
+            if (sql.BalanceOf(share.Credit).Available < share.Amount)
+                Payouts.StopAll(sql, share.Credit.Player);
+        }
+        sql.Run($"DELETE FROM payment_lock WHERE subject = {order.Id}");
+
         var chain = new Chain(sql, RefundChain(order.Id));
-        foreach (var (share, released) in undone)
+        foreach (var share in shares)
         {
             if (share.Phase == Phase.Pending && order.State == OrderState.Held)
                 sql.EndPending(share.Id, posts: false);
-            else if (released is not null)
-                BuyerClaims.Recover(sql, chain, released, order.Buyer);
+            else if (share.Credit.Kind == Earned)
+                Withholding.RecoverShare(sql, chain, order, share);
             else if (Reverse(share) is > 0 and var missing && order.Kind != OrderKind.Prize)
                 Compensate(share.Credit, missing);
         }
         foreach (var payment in payments)
             Reverse(payment);
-        var isWithheld = isReversal && order.Kind == OrderKind.Product;
-        if (isWithheld)
-            Withholding.Withhold(sql, order);
+        if (isReversal && order.Kind == OrderKind.Product)
+            Withholding.WithholdPrice(sql, chain, order);
         foreach (var player in shares.Select(share => share.Credit.Player).Append(order.Buyer))
             chain.RepayDebt(player);
-        if (!isWithheld)
-            Repayments.KeepBought(sql, chain, order.Id, order.Buyer);
         sql.Run(
             $"""
             UPDATE payment_order SET state = 'Refunded', note = {note}, due_ms = {DueMs(sql, order)}
@@ -219,7 +210,7 @@ internal static class Orders
     /// <summary>Undoes helpers' held pay, like a seller's held share. They keep what has been released.</summary>
     private static void RefillBudget(Sql sql, Account budget, long amount, string note)
     {
-        var held = Standing(sql, budget.Player).Where(one => one.Kind == OrderKind.Work && IsSurelyHeld(sql, one));
+        var held = Unrefunded(sql, budget.Player).Where(one => one.Kind == OrderKind.Work && IsSurelyHeld(sql, one));
         foreach (var work in held.TakeWhile(_ => sql.BalanceOf(budget).Available < amount))
             Revoke(sql, work, note);
     }
@@ -228,7 +219,7 @@ internal static class Orders
     private static bool IsSurelyHeld(Sql sql, Order order) =>
         order.State == OrderState.Held && (order.ReleaseMs > sql.NowMs || !sql.IsPaused());
 
-    private static List<Order> Standing(Sql sql, PeerId buyer) =>
+    private static List<Order> Unrefunded(Sql sql, PeerId buyer) =>
         sql.Rows<Order>(
             $"SELECT * FROM payment_order WHERE buyer = {buyer} AND state <> 'Refunded' ORDER BY state, at_ms DESC, id"
         );

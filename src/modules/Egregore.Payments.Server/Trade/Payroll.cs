@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -10,7 +9,7 @@ namespace Egregore.Payments.Server.Trade;
 /// demand reaches nobody else's money. Other work earns only <see cref="PaymentOptions.HelperGrants"/>.
 /// </summary>
 internal sealed class Payroll(
-    PaymentDatabase database,
+    SqlDatabase database,
     PaymentOptions options,
     ReadOnlyMemory<byte> serverKey,
     Failures failures

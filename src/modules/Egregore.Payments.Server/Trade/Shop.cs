@@ -1,6 +1,5 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -10,16 +9,18 @@ namespace Egregore.Payments.Server.Trade;
 /// Purchases, refunds and grants. Each method may be repeated, and throws <see cref="PaymentRefusal"/>.
 /// </summary>
 internal sealed class Shop(
-    PaymentDatabase database,
+    SqlDatabase database,
     PaymentOptions options,
     IReadOnlyList<Product> products,
     Market market,
     Deliveries deliveries
 )
 {
+    private const int PurchasesPerDayMax = 200;
+
     /// <summary>With the operator's prices.</summary>
     public IReadOnlyList<Product> Products { get; } =
-    [.. products.Select(one => one with { Price = options.Products.GetValueOrDefault(one.Id)?.Price ?? one.Price })];
+    [.. products.Select(one => one with { Price = options.Prices.GetValueOrDefault(one.Id, one.Price) })];
 
     /// <summary>Buys a product or an asset at the price that the player has seen.</summary>
     /// <remarks>A purchase is confirmed with play money, or if its device has signed in recently.</remarks>
@@ -64,7 +65,7 @@ internal sealed class Shop(
                 sql.RequireRunning();
             if (buyer is not null && order.State != OrderState.Refunded && ReturnRefusal(sql, order) is { } refusal)
                 throw PaymentRefusal.Conflict("final", refusal);
-            if (order.Kind == OrderKind.Product && Orders.IsInDoubt(sql, order))
+            if (order.Kind == OrderKind.Product && Orders.IsInDoubt(sql, order.Buyer))
                 Orders.Revoke(sql, order, "Its payment is in doubt.");
             // A restore brings back goods that were unused when the operator first refunded them.
             else if (order.Kind == OrderKind.Product && sql.IsPaused())
@@ -142,7 +143,7 @@ internal sealed class Shop(
         var (buyer, sinceMs) = (order.Buyer, sql.NowMs - Times.DayMs);
         sql.RequireActive(
             buyer,
-            options.PurchasesPerDayMax,
+            PurchasesPerDayMax,
             $"SELECT COUNT(*) FROM payment_order WHERE buyer = {buyer} AND kind <> 'Work' AND at_ms > {sinceMs}"
         );
         if (sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND wants_refund = 1"))

@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Storage;
 
 namespace Egregore.Payments.Server.Trade;
 

@@ -1,55 +1,100 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Trade;
 
 /// <summary>
-/// Keeps the price of a revoked product from its buyer. The server cannot know whether the product was used up, so
-/// that price pays no debt and buys nothing until the operator repays it.
+/// The parts of refunds that wait until the operator repays them. One is the price of a revoked product, since the
+/// server cannot know whether the product was used up. The other is a share that its seller no longer had, since any
+/// advance would also go to a seller's accomplice.
 /// </summary>
 internal static class Withholding
 {
-    /// <summary>Moves what the order's refund has just returned out of the wallet again.</summary>
-    public static void Withhold(Sql sql, Order order)
+    /// <summary>Moves what a product's refund has just returned out of the wallet again.</summary>
+    public static void WithholdPrice(Sql sql, Chain refund, Order order)
     {
-        var chain = new Chain(sql, ChainOf(order));
-        foreach (var (_, _, account, amount, _, _, _, _) in Chain.Read(sql, Orders.RefundChain(order.Id)))
-        {
-            if (account.Player == order.Buyer)
-                chain.Move(account, account.IsMoney ? Withheld : Grants, amount, Reason.Withheld);
-        }
-        sql.Run($"UPDATE payment_order SET is_withheld = 1 WHERE id = {order.Id}");
+        var chain = new Chain(sql, PriceChain(order));
+        foreach (var leg in refund.Added.Where(leg => leg.Credit.Player == order.Buyer))
+            chain.Move(leg.Credit, leg.Credit.IsMoney ? Withheld : Grants, leg.Amount, Reason.Withheld);
+        Mark(sql, order, isWithheld: true);
     }
 
-    /// <summary>Returns each kind of credit as it was paid. Repeating it changes nothing.</summary>
-    /// <exception cref="PaymentRefusal">There is no such order.</exception>
-    public static void Repay(Sql sql, string id)
+    /// <summary>Takes a released share back to escrow. What its seller no longer has becomes a debt.</summary>
+    public static void RecoverShare(Sql sql, Chain refund, Order order, Transfer share)
     {
-        if (sql.FindOrder(id) is not { Kind: OrderKind.Product, State: OrderState.Refunded } order)
-            throw PaymentRefusal.Unknown("revoked product");
+        var seller = share.Credit.Player;
+        // Or the refund of an accomplice's sale that was cashed out would take the money of later, honest buyers.
+        var reserved = sql.IsFrozen(seller) ? LaterShares(sql, share) : 0;
+        var recovered = Math.Clamp(sql.UsableOf(share.Credit) - reserved, 0, share.Amount);
+        refund.Move(share.Credit, Escrow, recovered, Reason.Refund);
+        if (recovered == share.Amount)
+            return;
+        refund.Move(new(Debt, seller), new(Claims, order.Buyer), share.Amount - recovered, Reason.Refund);
+        Mark(sql, order, isWithheld: true);
+    }
+
+    /// <summary>Gives the buyer what was withheld. Repeating it changes nothing.</summary>
+    /// <exception cref="PaymentRefusal">There is no such order, or its seller has not paid for good.</exception>
+    public static void Repay(Sql sql, string id, bool isForced = false)
+    {
+        if (sql.FindOrder(id) is not { State: OrderState.Refunded } order)
+            throw PaymentRefusal.Unknown("refunded order");
         if (!order.IsWithheld)
             return;
         var chain = new Chain(sql, $"{id}-repay");
-        foreach (var leg in Chain.Read(sql, ChainOf(order)))
+        if (order.Kind == OrderKind.Product)
+            RepayPrice(sql, chain, order);
+        else
+            RepayShares(sql, chain, order, isForced);
+        chain.RepayDebt(order.Buyer);
+        Mark(sql, order, isWithheld: false);
+    }
+
+    /// <summary>The bought credit that has paid for withheld products after an entry of the ledger.</summary>
+    public static long SpentSince(Sql sql, PeerId buyer, long entry) =>
+        sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {buyer} AND kind = 'Product' AND is_withheld = 1")
+            .SelectMany(order => Chain.Read(sql, order))
+            .Where(leg => leg.Debit.Kind == Bought && leg.Number > entry)
+            .Sum(leg => leg.Amount);
+
+    /// <summary>Returns each kind of credit as it was paid. The ledger accepts earnings only from escrow.</summary>
+    private static void RepayPrice(Sql sql, Chain chain, Order order)
+    {
+        foreach (var leg in Chain.Read(sql, PriceChain(order)))
         {
-            // The ledger accepts earnings only from escrow.
             var escrow = leg.Debit.IsMoney ? Escrow : GrantedEscrow;
             chain.Move(leg.Credit, escrow, leg.Amount, Reason.Refund);
             chain.Move(escrow, leg.Debit, leg.Amount, Reason.Refund);
         }
-        chain.RepayDebt(order.Buyer);
-        Repayments.KeepBought(sql, chain, id, order.Buyer);
-        sql.Run($"UPDATE payment_order SET is_withheld = 0 WHERE id = {id}");
     }
 
-    /// <summary>The money that a player has spent after an entry of the ledger, and that is withheld now.</summary>
-    public static long SpentSince(Sql sql, PeerId buyer, long entry) =>
-        sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {buyer} AND is_withheld = 1")
-            .SelectMany(order => Chain.Read(sql, order))
-            .Where(leg => leg.Credit.Kind == Escrow && leg.Number > entry)
-            .Sum(leg => leg.Amount);
+    /// <summary>Pays bought credit, because a seller may have repaid its debt with a deposit.</summary>
+    private static void RepayShares(Sql sql, Chain chain, Order order, bool isForced)
+    {
+        var (claims, refund) = (new Account(Claims, order.Buyer), Chain.Read(sql, Orders.RefundChain(order.Id)));
+        var missing = refund.FindAll(leg => leg.Credit == claims);
+        var sellers = missing.ConvertAll(leg => leg.Debit.Player);
+        if (!isForced && sellers.Exists(seller => Orders.IsInDoubt(sql, seller) || sql.LockedOf(seller) > 0))
+            throw PaymentRefusal.Conflict("unpaid", "Its seller owes money or is in doubt. This can be your loss.");
+        // Earlier versions paid claims in parts.
+        var paid = refund.Where(leg => leg.Debit == claims).Sum(leg => leg.Amount);
+        chain.Move(claims, new(Bought, order.Buyer), missing.Sum(leg => leg.Amount) - paid, Reason.Refund);
+    }
 
-    private static string ChainOf(Order order) => $"{order.Id}-withheld";
+    /// <summary>The seller's shares that were released after this one, and are not fully refunded.</summary>
+    private static long LaterShares(Sql sql, Transfer share) =>
+        sql.Find<long>(
+            $"""
+            SELECT SUM(t.amount)
+            FROM ledger_transfer t JOIN payment_order o ON o.id = SUBSTR(t.id, 1, LENGTH(t.id) - LENGTH('/0:end'))
+            WHERE t.credit = {share.Credit} AND t.phase = 'Posted' AND (o.state <> 'Refunded' OR o.is_withheld = 1)
+              AND t.number > (SELECT number FROM ledger_transfer WHERE id = {share.Id + Transfer.EndSuffix})
+            """
+        );
+
+    private static void Mark(Sql sql, Order order, bool isWithheld) =>
+        sql.Run($"UPDATE payment_order SET is_withheld = {isWithheld} WHERE id = {order.Id}");
+
+    private static string PriceChain(Order order) => $"{order.Id}-withheld";
 }

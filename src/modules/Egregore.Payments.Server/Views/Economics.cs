@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Views;
@@ -10,7 +9,6 @@ namespace Egregore.Payments.Server.Views;
 /// <param name="Creators">Their shares of money, including held ones.</param>
 /// <param name="Helpers">Their pay, including free credit, which players spend in place of bought credit.</param>
 /// <param name="Fees">The provider's.</param>
-/// <param name="Hosting">By the operator's price.</param>
 /// <param name="Cloud">What the helpers' work would have cost on cloud cores.</param>
 internal sealed record Economics(
     decimal PlayerHours,
@@ -18,7 +16,6 @@ internal sealed record Economics(
     decimal Creators,
     decimal Helpers,
     decimal Fees,
-    decimal Hosting,
     decimal Cloud
 )
 {
@@ -33,9 +30,7 @@ internal sealed record Economics(
     public static Economics Read(Sql sql, PaymentSystem payments)
     {
         var sinceMs = sql.NowMs - (30 * Times.DayMs);
-        var (hours, playerMs) = sql.Find<(long, long)>(
-            $"SELECT COUNT(*), SUM(player_ms) FROM payment_usage WHERE hour_ms >= {sinceMs}"
-        );
+        var playerMs = sql.Find<long>($"SELECT SUM(player_ms) FROM payment_usage WHERE hour_ms >= {sinceMs}");
         var (paid, unsettled, reserved, kilofuel) = sql.Find<(long, long, long, long)>(
             $"""
             SELECT SUM(paid), SUM(work - settled), SUM(reserved), SUM(fuel / 1000)
@@ -57,7 +52,6 @@ internal sealed record Economics(
             Ledger.InCredits(creators),
             Ledger.InCredits(paid + payments.Payroll.OwedFor(unsettled, reserved)),
             Ledger.InCredits(fees),
-            (decimal)(hours * payments.Options.HostingHourPrice),
             (decimal)(kilofuel * 1e3 / Payroll.FuelPerCoreHour * payments.Options.CloudCoreHourPrice)
         );
     }

@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Views;

@@ -46,7 +46,7 @@ internal sealed class Overview
     /// <summary>Orders that are held beyond their period, and released ones whose earnings are locked.</summary>
     public required List<BlockedOrder> Blocked { get; init; }
 
-    /// <summary>Revoked products whose price has not been repaid, the newest first.</summary>
+    /// <summary>Refunds of which a part waits for the operator, the newest first.</summary>
     public required List<BlockedOrder> Withheld { get; init; }
 
     /// <summary>Prizes of contests that wait for approval.</summary>
@@ -62,9 +62,6 @@ internal sealed class Overview
     public required List<string> UnsafePayouts { get; init; }
 
     public required List<PlayerSum> Debtors { get; init; }
-
-    /// <summary>Buyers whose refunds their sellers could not pay.</summary>
-    public required List<PlayerSum> Claimants { get; init; }
 
     public required List<PeerId> Frozen { get; init; }
 
@@ -90,10 +87,9 @@ internal sealed class Overview
                 net[account.Player] = net.GetValueOrDefault(account.Player) + Ledger.InCredits(balance);
         }
 
-        // A product's lock has no share. The empty lock of a share is only a marker of Recovery.
         var locked = sql.Rows<Order>(
             $"""
-            SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock WHERE amount > 0 OR whole = 0)
+            SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock)
             ORDER BY at_ms LIMIT {ListedMax}
             """
         );
@@ -153,8 +149,13 @@ internal sealed class Overview
                 select one.Id,
             ],
             Debts = -net.Values.Sum(one => Math.Min(0, one)),
-            Debtors = Largest(-1),
-            Claimants = Largest(1),
+            Debtors =
+            [
+                .. net.Where(one => one.Value < 0)
+                    .OrderBy(one => one.Value)
+                    .Take(ListedMax)
+                    .Select(one => new PlayerSum(one.Key, -one.Value)),
+            ],
             Frozen = sql.Rows<PeerId>($"SELECT DISTINCT player FROM payment_freeze LIMIT {ListedMax}"),
             Mismatches = sql.Rows<Mismatch>($"SELECT * FROM payment_mismatch WHERE is_open = 1 LIMIT {ListedMax}"),
             IsPaused = sql.IsPaused(),
@@ -162,14 +163,6 @@ internal sealed class Overview
         };
         overview.Alerts.AddRange(overview.FindAlerts(sql).Concat(payments.Failures.Recent));
         return overview;
-
-        List<PlayerSum> Largest(int sign) =>
-            [
-                .. net.Select(one => new PlayerSum(one.Key, sign * one.Value))
-                    .Where(one => one.Credits > 0)
-                    .OrderByDescending(one => one.Credits)
-                    .Take(ListedMax),
-            ];
     }
 
     private IEnumerable<string> FindAlerts(Sql sql)

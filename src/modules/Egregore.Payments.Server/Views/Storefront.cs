@@ -1,4 +1,3 @@
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Server.Seams;
 

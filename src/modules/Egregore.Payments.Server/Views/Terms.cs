@@ -35,7 +35,7 @@ internal sealed class Terms(PaymentSystem payments)
 
     public int CreatorPercent => _options.CreatorPercent;
 
-    public int RemixPercent => _options.RemixPercent;
+    public int RemixPercent { get; } = Trade.Market.RemixPercent;
 
-    public int ListingPriceMax => _options.ListingPriceMax;
+    public int ListingPriceMax => _options.DepositMax;
 }

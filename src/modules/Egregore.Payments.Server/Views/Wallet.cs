@@ -1,6 +1,5 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using static Egregore.Payments.Server.Accounting.Ledger;
 
@@ -95,9 +94,6 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
     public Balances Balances { get; } = Balances.Read(sql, player);
 
     public long Payable => (long)(Balances.Earned - Balances.Locked);
-
-    /// <summary>The refunds that wait for their sellers to repay them.</summary>
-    public decimal Claim { get; } = InCredits(Math.Max(0, BuyerClaims.NetOf(sql, player)));
 
     public bool IsFrozen { get; } = sql.IsFrozen(player);
 

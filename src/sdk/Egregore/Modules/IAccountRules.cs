@@ -1,8 +1,11 @@
 namespace Egregore.Modules;
 
-/// <summary>Marks the module that gives a game accounts, and says which of them may play.</summary>
-internal interface IAccountRules
+/// <summary>
+/// Marks the module that gives a game accounts, and says which of them may play. Each world then stores its players'
+/// accounts for <see cref="ReducerContext.Account"/>. The module's server part registers an <c>AccountDirectory</c>.
+/// </summary>
+public interface IAccountRules
 {
-    /// <summary>What a player reads who may not join; null: the player may.</summary>
+    /// <summary>Why a player may not join, as a sentence for that player; null if it may.</summary>
     string? Refusal(PlayerAccount account, long nowMs);
 }

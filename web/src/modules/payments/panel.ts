@@ -34,7 +34,7 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
   login.parentElement!.hidden = !needsKey(answer);
   if (needsKey(answer)) refreshAtMs = Infinity;
   const problem = (answer?.ok ? { detail: '' } : await answer?.json().catch(() => null)) as Problem | null;
-  const canForce = problem?.code === 'spent' || problem?.code === 'reference';
+  const canForce = problem && ['spent', 'reference', 'unpaid'].includes(problem.code ?? '');
   if (canForce && confirm(`${problem.detail} Force it?`)) return ask(path, { ...posted, force: true });
   status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
   return answer?.ok ? answer : null;
@@ -62,7 +62,7 @@ function draw(target: HTMLElement, parts: Cell[]): void {
 function totals(overview: Overview): Cell[] {
   const { terms, alerts, balances, debts, liabilities, economics, isPaused, reconciledMs } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
-  const { playerHours, income, creators, helpers, fees, hosting, cloud } = economics;
+  const { playerHours, income, creators, helpers, fees, cloud } = economics;
   const hourly = (credits: number) => (playerHours > 0 ? money(credits / playerHours) : '–');
   return [
     ...alerts.map(warning),
@@ -80,11 +80,10 @@ function totals(overview: Overview): Cell[] {
     h('h3', {}, `The last 30 days: ${number(playerHours)} player-hours`),
     figures([
       ['Income per player-hour', hourly(income)],
-      ['Cost per player-hour', hourly(creators + helpers + fees + hosting)],
+      ['Cost per player-hour', hourly(creators + helpers + fees)],
       ['Income', money(income)],
       ['Creators', money(creators)],
       ['Fees', money(fees)],
-      ['Hosting', money(hosting)],
       ['Helpers', money(helpers)],
       ['Their work in a cloud', money(cloud)],
     ]),
@@ -107,7 +106,7 @@ function totals(overview: Overview): Cell[] {
 }
 
 function queues(overview: Overview): Cell[] {
-  const { terms, mismatches, disputes, fraudWarnings, blocked, debtors, claimants, frozen } = overview;
+  const { terms, mismatches, disputes, fraudWarnings, blocked, debtors, frozen } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
   const dueMs = (requestedMs: number) => requestedMs + terms.payoutDelayHours * 3_600_000;
   return [
@@ -133,8 +132,14 @@ function queues(overview: Overview): Cell[] {
         action('Release', `orders/${id}/release`, confirmed('Pay its sellers, at your own risk?')),
       ),
     ),
-    list('Withheld prices', overview.withheld, ({ buyer, order }) =>
-      entry(`${order.title}, ${inCredits(order.credits)}`, h('span', {}, 'Revoked from ', link(buyer)), repay(order)),
+    list('Withheld refunds', overview.withheld, ({ buyer, seller, order }) =>
+      entry(
+        `${order.title}, ${inCredits(order.credits)}`,
+        order.kind === 'Product'
+          ? h('span', {}, 'Revoked from ', link(buyer))
+          : h('span', {}, 'Owed to ', link(buyer), ' by ', link(seller)),
+        repay(order),
+      ),
     ),
     list('Contest prizes', overview.prizes, ({ id, winner, title, credits, atMs }) =>
       entry(
@@ -145,7 +150,6 @@ function queues(overview: Overview): Cell[] {
       ),
     ),
     list('Debts', debtors, ({ player, credits }) => entry(link(player), '', money(credits))),
-    list('Refunds that sellers owe', claimants, ({ player, credits }) => entry(link(player), '', money(credits))),
     list('Frozen wallets', frozen, (player) =>
       entry(link(player), '', action('Unfreeze', `players/${player}/unfreeze`)),
     ),
@@ -227,14 +231,15 @@ function purchase(order: Order): HTMLElement {
   const { id, title, atMs, state, credits, isWithheld } = order;
   return entry(
     `${title}, ${inCredits(credits)}`,
-    `${isWithheld ? 'Revoked' : state} · ${day(atMs)} · ${id}`,
+    `${isWithheld ? 'Withheld' : state} · ${day(atMs)} · ${id}`,
     isWithheld && repay(order),
     state !== 'Refunded' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),
   );
 }
 
-function repay({ id, title }: Order): HTMLElement {
-  return action('Repay', `orders/${id}/repay`, confirmed(`Repay “${title}”? If it was used up, that is your loss.`));
+function repay({ id, kind, title }: Order): HTMLElement {
+  const risk = kind === 'Product' ? ' If it was used up, that is your loss.' : '';
+  return action('Repay', `orders/${id}/repay`, confirmed(`Repay “${title}”?${risk}`));
 }
 
 function link(player: string): HTMLElement {

@@ -76,7 +76,6 @@ export interface Wallet {
   payee: string | null;
   claimable: number;
   payable: number;
-  claim: number;
   purchases: Order[];
   sales: Order[];
   deposits: Deposit[];
@@ -106,18 +105,17 @@ export interface Overview {
   terms: Terms;
   balances: Record<'Provider' | 'Escrow' | 'Earned' | 'Revenue' | 'Fees' | 'Grants' | 'HelperBudget', number>;
   liabilities: number;
-  economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'hosting' | 'cloud', number>;
+  economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'cloud', number>;
   disputes: Deposit[];
   fraudWarnings: Deposit[];
   prizes: (Entry & { winner: string; title: string })[];
-  withheld: { buyer: string; order: Order }[];
+  withheld: Overview['blocked'];
   blocked: { buyer: string; seller: string; order: Order }[];
   deposits: Deposit[];
   payouts: Payout[];
   unsafePayouts: string[];
   debtors: { player: string; credits: number }[];
   debts: number;
-  claimants: Overview['debtors'];
   frozen: string[];
   mismatches: { id: string; what: string }[];
   isPaused: boolean;

@@ -135,9 +135,11 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
   }
 
   function purchase(order: Order): HTMLElement {
-    const refund = order.isWithheld
-      ? `Revoked: ${order.note} If you have not used it, ask the operator to repay its price.`
-      : `Refunded: ${order.note}`;
+    const withheld =
+      order.kind === 'Product'
+        ? `Revoked: ${order.note} If you have not used it, ask the operator to repay its price.`
+        : `Refunded in part: ${order.note} The operator can repay the rest when the seller has paid it.`;
+    const refund = order.isWithheld ? withheld : `Refunded: ${order.note}`;
     const state = order.state === 'Refunded' ? refund : order.isDelivered ? '' : 'On its way.';
     const giveBack = () => ask('return', { order: order.id }).then(() => refresh());
     const isPrize = order.kind === 'Prize';
@@ -197,14 +199,13 @@ function card(title: string, ...parts: Cell[]): HTMLElement | false {
   return parts.some(Boolean) && h('section', { className: 'card' }, h('h2', {}, title), ...parts);
 }
 
-function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
+function summary({ balances, terms, isFrozen }: Wallet): Cell[] {
   const held = number(balances.held + balances.heldGranted);
   return [
     h('p', { id: 'balance', className: 'value', tabIndex: -1 }, number(balances.spendable)),
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
     balances.locked > 0 && note(`Locked until a payment is cleared: ${inCredits(balances.locked, 'earned credit')}.`),
-    claim > 0 && note(`A refund of ${inCredits(claim)} waits until its seller has repaid it.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
       ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)

@@ -7,25 +7,24 @@ namespace Egregore.Cluster.Worlds;
 /// Declares a node dead at once if its machine refuses connections to it, since its process has ended then. Three
 /// failed probes take seconds, and longer on a busy cluster. They remain for nodes that hang or are cut off.
 /// </summary>
-internal sealed partial class EndedNodes(
+internal sealed partial class CrashDetector(
     IClusterMembershipService membership,
     ILocalSiloDetails here,
-    ClusterOptions options,
-    ILogger<EndedNodes> log
+    ILogger<CrashDetector> log
 )
 {
     private const int PauseMs = 250;
 
-    private int _isLooking;
+    private int _isChecking;
 
-    /// <summary>Checks all other nodes in the background, unless a check has just run. Any thread.</summary>
-    public void Look()
+    /// <summary>Checks all other nodes in the background, unless a check has just run. Thread-safe.</summary>
+    public void Check()
     {
-        if (Interlocked.Exchange(ref _isLooking, 1) == 0)
-            _ = LookAsync();
+        if (Interlocked.Exchange(ref _isChecking, 1) == 0)
+            _ = CheckAllAsync();
     }
 
-    private async Task LookAsync()
+    private async Task CheckAllAsync()
     {
         try
         {
@@ -38,7 +37,7 @@ internal sealed partial class EndedNodes(
                     .Append(Task.Delay(PauseMs))
             );
         }
-        // The database may be away as well. The next check, or the probes, will find the node.
+        // The database may be down as well. The next check, or the probes, will find the node.
 #pragma warning disable CA1031
         catch (Exception e)
 #pragma warning restore CA1031
@@ -46,7 +45,7 @@ internal sealed partial class EndedNodes(
             LogFailed(log, e.Message);
         }
 
-        Volatile.Write(ref _isLooking, 0);
+        Volatile.Write(ref _isChecking, 0);
     }
 
     private async Task CheckAsync(ClusterMember node)
@@ -57,7 +56,7 @@ internal sealed partial class EndedNodes(
 
     private async Task<bool> RefusesAsync(SiloAddress node)
     {
-        using var limit = new CancellationTokenSource(options.CallMs);
+        using var limit = new CancellationTokenSource(ClusterNodes.CallMs);
         using var socket = new Socket(node.Endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {

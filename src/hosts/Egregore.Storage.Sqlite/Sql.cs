@@ -2,28 +2,37 @@ using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
-using Egregore.Payments.Server.Accounting;
 
-namespace Egregore.Payments.Server.Storage;
+namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// One connection and its prepared statements. The holes of an interpolated statement become parameters.
+/// A transaction of a <see cref="SqlDatabase"/>. The holes of an interpolated statement become parameters, and
+/// statements stay prepared.
 /// </summary>
+/// <remarks>
+/// A column holds a <c>long</c>, a <c>bool</c> as 0 or 1, or text: a string, a <see cref="PeerId"/>, the name of an
+/// enum value, or a value whose type has a static <c>Parse(string)</c> for what its <c>ToString</c> returns.
+/// </remarks>
 [SuppressMessage("Security", "CA2100", Justification = "Statements are constants; values are parameters.")]
-internal sealed class Sql(DbConnection connection) : IDisposable
+public sealed class Sql
 {
+    private readonly DbConnection _connection;
+
     // Formats are literals, so comparing references saves hashing them.
     private readonly Dictionary<string, DbCommand> _commands = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The time of the current transaction, in milliseconds since the Unix epoch.</summary>
-    public long NowMs { get; set; }
+    internal Sql(DbConnection connection) => _connection = connection;
 
-    /// <returns>The number of rows that it has changed.</returns>
+    /// <summary>The time of the current transaction, in milliseconds since the Unix epoch.</summary>
+    public long NowMs { get; internal set; }
+
+    /// <summary>Runs a statement, and returns the number of rows that it has changed.</summary>
     public int Run(FormattableString statement) => Bind(statement).ExecuteNonQuery();
 
+    /// <summary>Runs statements without parameters, such as those that create tables.</summary>
     public void RunScript(string script)
     {
-        using var command = connection.CreateCommand();
+        using var command = _connection.CreateCommand();
         command.CommandText = script;
         command.ExecuteNonQuery();
     }
@@ -37,25 +46,27 @@ internal sealed class Sql(DbConnection connection) : IDisposable
             yield return Shape<T>.Read(reader);
     }
 
+    /// <summary>All rows, read as by <see cref="Stream{T}"/>.</summary>
     public List<T> Rows<T>(FormattableString query) => [.. Stream<T>(query)];
 
     /// <summary>The first row, or the default value. A NULL number is read as 0.</summary>
     public T? Find<T>(FormattableString query) => Stream<T>(query).FirstOrDefault();
 
+    /// <summary>Whether a query of the form <c>SELECT 1</c> has a row.</summary>
     public bool Exists(FormattableString query) => Stream<long>(query).Any();
 
-    public void Dispose()
+    internal void Close()
     {
         foreach (var command in _commands.Values)
             command.Dispose();
-        connection.Dispose();
+        _connection.Dispose();
     }
 
     private DbCommand Bind(FormattableString statement)
     {
         if (!_commands.TryGetValue(statement.Format, out var command))
         {
-            _commands[statement.Format] = command = connection.CreateCommand();
+            _commands[statement.Format] = command = _connection.CreateCommand();
             var names = new object[statement.ArgumentCount];
             for (var i = 0; i < names.Length; i++)
             {
@@ -71,7 +82,7 @@ internal sealed class Sql(DbConnection connection) : IDisposable
             command.Parameters[i].Value = statement.GetArgument(i) switch
             {
                 bool flag => flag ? 1L : 0L,
-                var value => value is PeerId or Account or Enum ? value.ToString() : value,
+                var value => value is long or int ? value : value!.ToString(),
             };
         }
         return command;
@@ -82,10 +93,14 @@ internal sealed class Sql(DbConnection connection) : IDisposable
         type == typeof(long) ? (row, i) => row.IsDBNull(i) ? 0 : row.GetInt64(i)
         : type == typeof(bool) ? (row, i) => row.GetInt64(i) != 0
         : type == typeof(string) ? (row, i) => row.GetString(i)
-        : type == typeof(PeerId) ? (row, i) => Account.ParsePlayer(row.GetString(i))
-        : type == typeof(Account) ? (row, i) => Account.Parse(row.GetString(i))
+        : type == typeof(PeerId) ? (row, i) => ParseId(row.GetString(i))
         : type.IsEnum ? (row, i) => Enum.Parse(type, row.GetString(i))
+        : type.GetMethod("Parse", [typeof(string)]) is { } parse
+            ? (row, i) => parse.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [row.GetString(i)], null)!
         : null;
+
+    private static PeerId ParseId(string text) =>
+        PeerId.TryParse(text, out var id) ? id : throw new InvalidDataException($"'{text}' is no player's id");
 
     private static class Shape<T>
     {
@@ -93,7 +108,7 @@ internal sealed class Sql(DbConnection connection) : IDisposable
 
         private static Func<DbDataReader, T> Create()
         {
-            if (ReaderOf(typeof(T)) is { } single)
+            if (ReaderOf(Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T)) is { } single)
                 return row => (T)single(row, 0);
             var constructor = typeof(T).GetConstructors().Single();
             var columns = Array.ConvertAll(constructor.GetParameters(), column => ReaderOf(column.ParameterType)!);

@@ -1,31 +1,25 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Text;
 using Microsoft.Data.Sqlite;
 
-namespace Egregore.Payments.Server.Storage;
+namespace Egregore.Storage.Sqlite;
 
 /// <summary>
-/// The ledger's database. Writes run one at a time on all nodes together, so each can check and then act. Those that
-/// wait share one commit (group commit). Thread-safe.
+/// A module's own SQL tables, in an SQLite file or in a cluster's PostgreSQL database. Writes run one at a time on all
+/// nodes together, so each can check and then act. Those that wait share one commit (group commit). Thread-safe.
 /// </summary>
-/// <param name="connect">Opens a connection.</param>
-/// <param name="isPostgres">False for SQLite.</param>
-/// <param name="time">The clock.</param>
-/// <param name="scheduler">Runs the statements, which block.</param>
-internal sealed class PaymentDatabase(
-    Func<DbConnection> connect,
-    bool isPostgres,
-    TimeProvider time,
-    TaskScheduler scheduler
-) : IDisposable
+public sealed class SqlDatabase : IDisposable
 {
-    public const string FileName = "payments.db";
-
-    private const long WriteLock = 0x5041_594d_454e_5453;
+    private const int WritesWaitingMax = 4_096;
     private const int ReadersMax = 3;
     private const int ReadWaitMs = 5_000;
 
-    private readonly TaskFactory _tasks = new(scheduler);
+    private readonly Func<DbConnection> _connect;
+    private readonly long? _postgresLock;
+    private readonly TimeProvider _time;
+    private readonly TaskFactory _tasks;
     private readonly ConcurrentStack<Sql> _idleReaders = [];
     private readonly ConcurrentStack<Sql> _idleWriter = [];
     private readonly SemaphoreSlim _readers = new(ReadersMax);
@@ -33,19 +27,33 @@ internal sealed class PaymentDatabase(
     private List<Write> _waiting = [];
     private bool _isWriting;
 
-    public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <param name="connect">Opens a connection.</param>
+    /// <param name="postgresLock">The advisory lock of writes; null for SQLite.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="scheduler">Runs the statements, which block.</param>
+    internal SqlDatabase(Func<DbConnection> connect, long? postgresLock, TimeProvider time, TaskScheduler scheduler) =>
+        (_connect, _postgresLock, _time, _tasks) = (connect, postgresLock, time, new(scheduler));
 
-    /// <summary>The limit of writes that wait for the next commit.</summary>
-    public int WaitingMax { get; set; } = new PaymentOptions().WritesWaitingMax;
+    /// <summary>Whether it is a cluster's database, which other nodes write to as well.</summary>
+    public bool IsPostgres => _postgresLock is not null;
 
-    public static PaymentDatabase InFile(string file, TimeProvider time) =>
-        new(() => ConnectTo(file), isPostgres: false, time, TaskScheduler.Default);
+    /// <summary>The clock, in milliseconds since the Unix epoch.</summary>
+    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public static PaymentDatabase InPostgres(DbDataSource source, TimeProvider time) =>
-        new(source.OpenConnection, isPostgres: true, time, TaskScheduler.Default);
+    /// <summary>An SQLite file. Its first use creates it, for this user only.</summary>
+    public static SqlDatabase InFile(string file, TimeProvider time) =>
+        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default);
 
-    public static DbConnection ConnectTo(string file)
+    /// <summary>Tables in a PostgreSQL database. Names with the same first eight letters share a write lock.</summary>
+    public static SqlDatabase InPostgres(DbDataSource source, string name, TimeProvider time)
     {
+        var key = BinaryPrimitives.ReadInt64BigEndian(Encoding.ASCII.GetBytes(name.ToUpperInvariant().PadRight(8)));
+        return new(source.OpenConnection, key, time, TaskScheduler.Default);
+    }
+
+    internal static DbConnection ConnectTo(string file)
+    {
+        PrivateFolder.Create(Path.GetDirectoryName(Path.GetFullPath(file))!);
         var isNew = !File.Exists(file);
         var settings = new SqliteConnectionStringBuilder
         {
@@ -64,15 +72,13 @@ internal sealed class PaymentDatabase(
         return connection;
     }
 
-    /// <summary>Creates the tables if they are missing.</summary>
-    public Task PrepareAsync() => WriteAsync(sql => Schema.Prepare(sql, isPostgres));
-
     /// <summary>Reads from one snapshot, beside the writes.</summary>
+    /// <exception cref="DbException">The database has failed.</exception>
     /// <exception cref="TimeoutException">Too many reads wait.</exception>
     public async Task<T> ReadAsync<T>(Func<Sql, T> read)
     {
         if (!await _readers.WaitAsync(ReadWaitMs))
-            throw new TimeoutException("Too many reads of the ledger wait.");
+            throw new TimeoutException("Too many reads wait for the database.");
         try
         {
             T result = default!;
@@ -104,8 +110,8 @@ internal sealed class PaymentDatabase(
         var waiting = new Write(write);
         lock (_gate)
         {
-            if (_waiting.Count >= WaitingMax)
-                throw new TimeoutException("Payments:WritesWaitingMax writes wait for the ledger.");
+            if (_waiting.Count >= WritesWaitingMax)
+                throw new TimeoutException("Too many writes wait for the database.");
             _waiting.Add(waiting);
             if (_isWriting)
                 return waiting.Task;
@@ -115,10 +121,11 @@ internal sealed class PaymentDatabase(
         return waiting.Task;
     }
 
+    /// <inheritdoc/>
     public void Dispose()
     {
         while (_idleReaders.TryPop(out var sql) || _idleWriter.TryPop(out sql))
-            sql.Dispose();
+            sql.Close();
         _readers.Dispose();
     }
 
@@ -151,7 +158,7 @@ internal sealed class PaymentDatabase(
     private void Transact(bool writes, Action<Sql> run)
     {
         var idle = writes ? _idleWriter : _idleReaders;
-        var sql = idle.TryPop(out var open) ? open : new Sql(connect());
+        var sql = idle.TryPop(out var open) ? open : new Sql(_connect());
         try
         {
             Begin(sql, writes);
@@ -166,20 +173,20 @@ internal sealed class PaymentDatabase(
         }
 
         // The cluster has its own pool.
-        if (isPostgres)
-            sql.Dispose();
+        if (IsPostgres)
+            sql.Close();
         else
             idle.Push(sql);
     }
 
     private void Begin(Sql sql, bool writes) =>
         sql.RunScript(
-            (isPostgres, writes) switch
+            (IsPostgres, writes) switch
             {
                 // A frozen node must not keep the lock.
                 (true, true) =>
                     "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = 10000; "
-                        + $"SET LOCAL synchronous_commit = on; SELECT pg_advisory_xact_lock({WriteLock})",
+                        + $"SET LOCAL synchronous_commit = on; SELECT pg_advisory_xact_lock({_postgresLock})",
                 (true, false) => "BEGIN ISOLATION LEVEL REPEATABLE READ",
                 (false, true) => "BEGIN IMMEDIATE",
                 (false, false) => "BEGIN",
@@ -197,7 +204,7 @@ internal sealed class PaymentDatabase(
         {
             // The transaction or the connection has ended already.
         }
-        sql.Dispose();
+        sql.Close();
     }
 
     private sealed class Write(Action<Sql> write)

@@ -1,0 +1,67 @@
+using Egregore.Authority.Sessions;
+using Egregore.Cluster.Storage;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Egregore.Cluster.Players;
+
+/// <summary>
+/// Exchanges sanctions and reputation with the other nodes, as a log of records in the database. A node's failure
+/// therefore loses nothing that it has shared. One caller at a time.
+/// </summary>
+internal sealed partial class ReputationSharer(IReputationLog own, NpgsqlDataSource data, ILogger<ReputationSharer> log)
+{
+    /// <summary>After this many records, one record of the whole state replaces the log.</summary>
+    private const int RowsMax = 64;
+
+    /// <summary>Serializes appends, so that a reader never sees a number before a lower one is committed.</summary>
+    private const long AppendLock = 0x434f_4e44_5543_5400;
+
+    private const string Append =
+        "INSERT INTO conduct (bytes) SELECT @bytes FROM pg_advisory_xact_lock(@AppendLock) RETURNING number";
+
+    private long _read;
+    private byte[]? _unsent;
+
+    /// <summary>Reads the other nodes' records, and appends this node's changes.</summary>
+    /// <param name="all">False: appends only if a sanction has changed.</param>
+    /// <param name="cancel">Cancels it.</param>
+    /// <exception cref="NpgsqlException">The database does not answer. The next call repeats what is left.</exception>
+    public async Task ShareAsync(bool all, CancellationToken cancel)
+    {
+        await ReadAsync(cancel);
+        _unsent ??= own.TakeNews(all);
+        if (_unsent is null)
+            return;
+        var row = await data.QueryAsync<long>(Append, new { bytes = _unsent, AppendLock }, cancel);
+        _unsent = null;
+        if (row[0] % RowsMax != 0)
+            return;
+        await ReadAsync(cancel);
+        const string Replace = $"WITH old AS (DELETE FROM conduct WHERE number <= @read) {Append}";
+        await data.ExecuteAsync(
+            Replace,
+            new
+            {
+                read = _read,
+                bytes = own.Export(),
+                AppendLock,
+            },
+            cancel
+        );
+    }
+
+    private async Task ReadAsync(CancellationToken cancel)
+    {
+        const string Sql = "SELECT number, bytes FROM conduct WHERE number > @read ORDER BY 1";
+        foreach (var (number, bytes) in await data.QueryAsync<(long, byte[])>(Sql, new { read = _read }, cancel))
+        {
+            if (own.Import(bytes) is { } problem)
+                LogUnreadable(log, problem);
+            _read = number;
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "another node's reputation record cannot be read: {Why}")]
+    private static partial void LogUnreadable(ILogger log, string why);
+}
