@@ -78,7 +78,7 @@ public sealed class HostedWorlds
             call
         );
 
-    /// <summary>Players of each world in which somebody is.</summary>
+    /// <summary>The number of players in each world that has any.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>
         _main.World?.Sessions.Peers is { Length: > 0 } players
             ? [(Main, players), .. _rooms.Players()]
@@ -90,9 +90,7 @@ public sealed class HostedWorlds
     /// <summary>Whether this node ends: other nodes go on with its worlds.</summary>
     public bool IsStopping => _lifetime.ApplicationStopping.IsCancellationRequested;
 
-    /// <summary>
-    /// Ends a world: its players are told, and its journal takes what is left. The main one ends with its node only.
-    /// </summary>
+    /// <summary>Stops a world gracefully. The main world stops only with its node.</summary>
     public void Stop(string world)
     {
         if (world != Main)

@@ -6,6 +6,6 @@ namespace Egregore.Modules;
 /// </summary>
 public interface IAccountRules
 {
-    /// <summary>Why a player may not join, as a sentence for that player; null if it may.</summary>
+    /// <summary>The message for a player who may not join; null if it may.</summary>
     string? Refusal(PlayerAccount account, long nowMs);
 }
