@@ -81,9 +81,7 @@ public sealed class EgregoreAccounts
             if (!Proof.IsRole(role))
                 throw new ArgumentException("A role has 1 to 64 letters, digits and the signs _ . : -");
             if (!AccountStore.IsLive(sql, player))
-                throw new ArgumentException(
-                    $"{player} has no account. A player must sign in before it can have roles."
-                );
+                throw new ArgumentException($"{player} has no account. It must sign in before it can have roles.");
             sql.Run($"DELETE FROM account_role WHERE player = {player} AND role = {role}");
             if (isGranted)
             {

@@ -54,7 +54,7 @@ internal sealed partial class CrashDetector(
             LogEnded(log, node.Name);
     }
 
-    private async Task<bool> RefusesAsync(SiloAddress node)
+    private static async Task<bool> RefusesAsync(SiloAddress node)
     {
         using var limit = new CancellationTokenSource(ClusterNodes.CallMs);
         using var socket = new Socket(node.Endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
