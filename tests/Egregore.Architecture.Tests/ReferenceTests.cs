@@ -212,6 +212,7 @@ public sealed class ReferenceTests
             "Egregore.Authority",
             "Egregore.Testing",
             "Egregore.Server",
+            "Egregore.Storage.Sqlite",
             "Egregore.Payments",
             "Egregore.Payments.Server",
             "Egregore.Wire",

@@ -53,10 +53,10 @@ public abstract class Module
     protected virtual void Register(WorldBuilder world) { }
 
     /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
-    internal virtual bool PaysAuthors => false;
+    public virtual bool PaysAuthors => false;
 
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
-    internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
+    public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>Whether a player is not a person, but run by this module.</summary>
     public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
@@ -95,6 +95,8 @@ public abstract class Module
     internal void Define(WorldBuilder world)
     {
         world.Owner = $"the module {Name}";
+        if (this is IAccountRules)
+            StoredAccounts.Register(world);
         Register(world);
     }
 

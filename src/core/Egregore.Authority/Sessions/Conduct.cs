@@ -10,7 +10,7 @@ namespace Egregore.Authority.Sessions;
 /// The immune system's records for all worlds of a server: reputations, votes, penalties, appeals, and the incidents
 /// that the dashboard shows. Thread-safe.
 /// </summary>
-internal sealed partial class Conduct
+internal sealed partial class Conduct : IReputationLog
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;
