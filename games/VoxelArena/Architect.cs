@@ -11,8 +11,8 @@ internal static class Architect
     /// <param name="bytes">A map that truth has checked.</param>
     public static Floorplan Of(ReadOnlyMemory<byte> bytes)
     {
-        _ = Creation.TryRead(bytes.Span, out var creation);
-        var map = (Map)creation!.Thing.Value;
+        _ = Asset.TryRead(bytes.Span, out var creation);
+        var map = (Map)creation!.Data.Value;
         var wall = (byte)(
             creation.Theme switch
             {

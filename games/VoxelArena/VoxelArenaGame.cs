@@ -1,7 +1,6 @@
 using Egregore;
 using Egregore.Accounts;
 using Egregore.Content;
-using Egregore.Content.Sharing;
 using Egregore.Judges;
 using Egregore.Npcs;
 using Egregore.Photos;
@@ -33,7 +32,9 @@ public partial class VoxelArenaGame : Game
             new PhysicsModule(),
             new PhotosModule(Photos),
             new SceneryModule(new ArenaScenery(Photos)),
-            new ContentModule(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }),
+            new ContentModule(
+                new ContentOptions { Kernels = [(ModRole.Generator, Spoon), (ModRole.Validator, ShortNames)] }
+            ),
             new JudgesModule(),
             new NpcsModule(
                 new Smith(),

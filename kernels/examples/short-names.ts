@@ -1,7 +1,7 @@
 // A validator: names of characters that fit over a head. It shows how a game or a player adds one
 // (docs/content-kernels.md).
-import { CHARACTER, field, follow, get, letters, NOTHING, root, wrong } from '../lib/thing';
-export { alloc } from '../lib/thing';
+import { CHARACTER, field, follow, get, letters, NOTHING, root, wrong } from '../lib/asset';
+export { alloc } from '../lib/asset';
 
 const LETTERS_MAX = 40;
 

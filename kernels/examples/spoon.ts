@@ -1,6 +1,6 @@
 // A generator: spoons. It shows how a game or a player adds one (docs/content-kernels.md).
-import { get, ITEM, made, make, NOTHING, root, set, setText } from '../lib/thing';
-export { alloc } from '../lib/thing';
+import { get, ITEM, made, make, NOTHING, root, set, setText } from '../lib/asset';
+export { alloc } from '../lib/asset';
 
 const TOOL: u8 = 9;
 

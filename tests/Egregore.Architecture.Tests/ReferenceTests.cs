@@ -27,7 +27,6 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore",
-            "Egregore.Immunity",
             "Egregore.Language",
         ],
         ["Egregore.Voxels"] = ["Egregore.Wire", "Egregore.World", "Egregore"],

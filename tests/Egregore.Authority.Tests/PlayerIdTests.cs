@@ -115,7 +115,7 @@ public sealed partial class PlayerIdTests
         var world = new TestWorld<Skirmish>();
         for (var id = Content.Sharing.Voters.CountMax + 1; id > 0; id--)
             world.Call(Content.ContentModule.Calls.SetVoterWeight(new PeerId((ulong)id, 0), 1));
-        var voters = new Content.Sharing.Voters(Content.Store.AssetStore.RosterOf(world.Server!.Shared!.Db));
+        var voters = new Content.Sharing.Voters(Content.ContentModule.ReadRoster(world.Server!.Shared!.Db));
         Assert.Equal((false, true), (voters.Has(new PeerId(1, 0)), voters.Has(new PeerId(2, 0))));
     }
 

@@ -35,7 +35,7 @@ public sealed class ContestTests
         foreach (var player in players)
         {
             player.Ask(
-                Request.EnterContest(new() { Contest = key, Creation = Armoury.Weapons.Encode(new(player.Name, 1)) })
+                Request.EnterContest(new() { Contest = key, Asset = Armoury.Weapons.Encode(new(player.Name, 1)) })
             );
         }
         world.Advance(seconds: 4);
@@ -152,7 +152,7 @@ public sealed class ContestTests
             VotesUntil = 30,
         };
         var contest = book.Add(Sign(0, 0, 10, ContestPart.Announcement(rules)))!.Key;
-        var entry = ContestPart.Submission(new() { Creation = Armoury.Weapons.Encode(new("Club", 1)) });
+        var entry = ContestPart.Submission(new() { Asset = Armoury.Weapons.Encode(new("Club", 1)) });
         return (book, contest, [.. Enumerable.Range(0, 4).Select(i => book.Add(Sign(i, contest, 15, entry))!.Key)]);
     }
 

@@ -5,17 +5,17 @@ namespace Egregore.Content.Tests;
 
 public sealed class GeneratorTests
 {
-    private const int Things = 2_000;
+    private const int Assets = 2_000;
 
-    public static TheoryData<ThingType> Kinds =>
-        [ThingType.Character, ThingType.Item, ThingType.Quest, ThingType.Map, ThingType.Dialog];
+    public static TheoryData<AssetDataType> Kinds =>
+        [AssetDataType.Character, AssetDataType.Item, AssetDataType.Quest, AssetDataType.Map, AssetDataType.Dialog];
 
     [Theory]
-    [InlineData(ThingType.Character, "F21B1060510139F0")]
-    [InlineData(ThingType.Item, "F35AC2BBB7A43F47")]
-    [InlineData(ThingType.Quest, "16CE77B93B48B4B3")]
-    [InlineData(ThingType.Dialog, "7000E2625F832E05")]
-    public void A_recipe_gives_the_same_bytes_everywhere(ThingType kind, string hash)
+    [InlineData(AssetDataType.Character, "F21B1060510139F0")]
+    [InlineData(AssetDataType.Item, "F35AC2BBB7A43F47")]
+    [InlineData(AssetDataType.Quest, "16CE77B93B48B4B3")]
+    [InlineData(AssetDataType.Dialog, "7000E2625F832E05")]
+    public void A_recipe_gives_the_same_bytes_everywhere(AssetDataType kind, string hash)
     {
         using var all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         for (var seed = 0; seed < 60; seed++)
@@ -25,10 +25,10 @@ public sealed class GeneratorTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void What_is_made_is_accepted(ThingType kind)
+    public void Generated_assets_are_valid(AssetDataType kind)
     {
         // MapTests make more maps.
-        for (var seed = 0; seed < (kind == ThingType.Map ? Things / 10 : Things); seed++)
+        for (var seed = 0; seed < (kind == AssetDataType.Map ? Assets / 10 : Assets); seed++)
         {
             var made = ContentGenerator.Make(Recipe(kind, seed));
             Assert.Null(ContentValidator.Check(made.ToArray(), out var read));
@@ -37,26 +37,26 @@ public sealed class GeneratorTests
     }
 
     [Theory]
-    [InlineData(ThingType.Character)]
-    [InlineData(ThingType.Item)]
-    [InlineData(ThingType.Quest)]
-    [InlineData(ThingType.Dialog)]
-    public void Players_seldom_read_the_same_thing_twice(ThingType kind)
+    [InlineData(AssetDataType.Character)]
+    [InlineData(AssetDataType.Item)]
+    [InlineData(AssetDataType.Quest)]
+    [InlineData(AssetDataType.Dialog)]
+    public void Players_seldom_read_the_same_asset_twice(AssetDataType kind)
     {
         var read = Enumerable
-            .Range(0, Things)
+            .Range(0, Assets)
             .Select(seed => ContentTexts.Of(ContentGenerator.Make(Recipe(kind, seed))))
             .Select(texts => string.Join('\n', texts.Select(text => text.Text)));
-        Assert.InRange(read.Distinct().Count(), Things * 95 / 100, Things);
+        Assert.InRange(read.Distinct().Count(), Assets * 95 / 100, Assets);
     }
 
     [Theory]
-    [InlineData(ThingType.Character, "class:mage", "trait:kind", "theme:sea")]
-    [InlineData(ThingType.Item, "item:bow", "rarity:legendary", "affix:frost")]
-    [InlineData(ThingType.Item, "affix:luck", "theme:city")]
-    [InlineData(ThingType.Quest, "goal:rescue", "difficulty:heroic", "theme:desert")]
-    [InlineData(ThingType.Dialog, "topic:riddle", "theme:mountains")]
-    public void Wishes_are_followed(ThingType kind, params string[] wanted)
+    [InlineData(AssetDataType.Character, "class:mage", "trait:kind", "theme:sea")]
+    [InlineData(AssetDataType.Item, "item:bow", "rarity:legendary", "affix:frost")]
+    [InlineData(AssetDataType.Item, "affix:luck", "theme:city")]
+    [InlineData(AssetDataType.Quest, "goal:rescue", "difficulty:heroic", "theme:desert")]
+    [InlineData(AssetDataType.Dialog, "topic:riddle", "theme:mountains")]
+    public void Wanted_tags_are_followed(AssetDataType kind, params string[] wanted)
     {
         for (ulong seed = 0; seed < 50; seed++)
         {
@@ -67,9 +67,9 @@ public sealed class GeneratorTests
     }
 
     [Fact]
-    public void Wishes_that_nobody_can_follow_change_nothing()
+    public void Unknown_and_conflicting_tags_are_ignored()
     {
-        var recipe = Recipe(ThingType.Character, 1);
+        var recipe = Recipe(AssetDataType.Character, 1);
         var made = ContentGenerator.Make(recipe with { Wanted = ["class:dragon", "", ":", "class", "rarity:rare"] });
         Assert.Equal(ContentGenerator.Make(recipe), made);
 
@@ -78,7 +78,7 @@ public sealed class GeneratorTests
         Assert.DoesNotContain("trait:timid", ContentTags.Of(torn));
     }
 
-    internal static Recipe Recipe(ThingType kind, int seed) =>
+    internal static Recipe Recipe(AssetDataType kind, int seed) =>
         new(kind, (ulong)seed)
         {
             Theme = ContentGenerator.Themes[seed % ContentGenerator.Themes.Length],

@@ -7,21 +7,49 @@ namespace Egregore.Content.Tests;
 public sealed class LearningTests
 {
     [Theory]
-    [InlineData(ThingType.Map, "98835D42AF3BC904")]
-    [InlineData(ThingType.Character, "23D51CFD37445206")]
-    public void A_learned_model_gives_the_same_bytes_everywhere(ThingType type, string hash)
+    [InlineData(AssetDataType.Map, "98835D42AF3BC904")]
+    [InlineData(AssetDataType.Character, "23D51CFD37445206")]
+    public void A_learned_model_gives_the_same_bytes_everywhere(AssetDataType type, string hash)
     {
-        var (studio, kind) = (
-            new Studio(new(StandardContent.All, new())),
-            StandardContent.All.Single(one => one.Type == type)
-        );
         var examples = Enumerable.Range(0, 8).Select(i => ContentGenerator.Make(new(type, (ulong)i))).ToArray();
-        Assert.Contains("at least 3", studio.Train(kind.Kind, examples[..2]).Text);
-        while (studio.Train(kind.Kind, examples).Total < 100) { }
+        var model = StandardContent.All.Single(one => one.Type == type).Learn!(examples);
+        while (model.Percent < 100)
+            model.Train(300);
 
-        var made = studio.Generate(kind, new Recipe(type, 1) { Theme = "forest" }, out _)!;
+        var made = model.Make(new Recipe(type, new DeterministicRandom(1).NextUInt64()) { Theme = "forest" });
+        Assert.Null(ContentValidator.Check(made.ToArray(), out _));
         Assert.NotEqual(ContentGenerator.Make(new(type, made.Seed)).ToArray(), made.ToArray());
         Assert.Equal(hash, $"{ContentId.Of(made.ToArray()).A:X16}");
+    }
+
+    [Fact]
+    public void The_studio_learns_from_three_well_rated_assets()
+    {
+        var mesh = new Sharing.TestMesh();
+        var (ada, train) = (mesh.AddVoters(4)[0], Request.Train(new() { Kind = "character" }));
+        for (ulong seed = 0; seed < 3; seed++)
+        {
+            Assert.Contains("at least 3", ada.Ask(train).Text);
+            var asset = ContentGenerator.Make(new(AssetDataType.Character, seed)).ToArray();
+            ada.Client.Share(asset);
+            mesh.Run(200);
+            Assert.True(ada.Rate(ContentId.Of(asset), 5));
+        }
+        Assert.InRange(ada.Ask(train).Total, 1u, 99u);
+        Assert.Equal(100u, ada.Ask(train).Total);
+        Assert.Equal(
+            4,
+            ada.Ask(
+                Request.Generate(
+                    new()
+                    {
+                        Kind = "character",
+                        Count = 4,
+                        IsLearned = true,
+                    }
+                )
+            ).Assets.Length
+        );
     }
 
     [Fact]
@@ -33,14 +61,16 @@ public sealed class LearningTests
 
         static string NameWith(string words) =>
             ContentTexts.NameOf(
-                ContentGenerator.Make(new(ThingType.Character, 1) { Words = Vocabulary.English.With("common", words) })
+                ContentGenerator.Make(
+                    new(AssetDataType.Character, 1) { Words = Vocabulary.English.With("common", words) }
+                )
             );
     }
 
     [Fact]
     public void A_character_talks_about_its_class_and_its_story()
     {
-        var made = (Character)ContentGenerator.Make(new(ThingType.Character, 1)).Thing.Value;
+        var made = (Character)ContentGenerator.Make(new(AssetDataType.Character, 1)).Data.Value;
         var smith = made with { Class = CharacterClass.Smith, Backstory = "She once shod a dragon. It limps." };
         var script = PlainContent.Script(StandardContent.Characters.Encode(smith), smith.Name);
         Assert.Contains("She once shod a dragon", script);

@@ -7,9 +7,9 @@ namespace Egregore.Content.Tests;
 
 public sealed class MapTests
 {
-    private static readonly string[] _s_sizes = ["size:small", "", "size:large"];
+    private static readonly string[] Sizes = ["size:small", "", "size:large"];
 
-    private static readonly string[] _s_good =
+    private static readonly string[] Good =
     [
         "############",
         "#<...#.....#",
@@ -34,7 +34,7 @@ public sealed class MapTests
     {
         using var all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         for (ulong seed = 0; seed < 20; seed++)
-            all.AppendData(MapGenerator.Make(new Recipe(ThingType.Map, seed) { Theme = theme }).ToArray());
+            all.AppendData(ContentGenerator.Make(new Recipe(AssetDataType.Map, seed) { Theme = theme }).ToArray());
         Assert.Equal(hash, Convert.ToHexString(all.GetHashAndReset())[..16]);
     }
 
@@ -43,14 +43,14 @@ public sealed class MapTests
     {
         for (ulong seed = 0; seed < 1_000; seed++)
         {
-            var recipe = new Recipe(ThingType.Map, seed)
+            var recipe = new Recipe(AssetDataType.Map, seed)
             {
                 Theme = ContentGenerator.Themes[(int)(seed % 6)],
-                Wanted = [_s_sizes[seed % 5 % 3]],
+                Wanted = [Sizes[seed % 5 % 3]],
             };
-            var creation = MapGenerator.Make(recipe);
-            Assert.Equal(recipe.Theme, creation.Theme);
-            var map = Assert.IsType<Map>(creation.Thing!.Value);
+            var asset = ContentGenerator.Make(recipe);
+            Assert.Equal(recipe.Theme, asset.Theme);
+            var map = Assert.IsType<Map>(asset.Data.Value);
             Assert.Null(MapRules.Check(map));
             Assert.Contains((byte)Tile.Treasure, map.Tiles.ToArray());
             var ground = map.Tiles.ToArray().Count(tile => MapRules.IsWalkable((Tile)tile));
@@ -59,7 +59,7 @@ public sealed class MapTests
     }
 
     [Fact]
-    public void A_good_map_has_nothing_wrong_with_it() => Assert.Null(MapRules.Check(Read(_s_good)));
+    public void A_good_map_has_nothing_wrong_with_it() => Assert.Null(MapRules.Check(Read(Good)));
 
     [Theory]
     [InlineData(1, 1, '.', "A map has one entry and one exit.")]
@@ -71,9 +71,9 @@ public sealed class MapTests
     [InlineData(2, 2, '?', "The map has a tile of an unknown kind.")]
     [InlineData(5, 6, '#', "Not all of the map's ground can be reached.")]
     [InlineData(9, 10, '#', null)]
-    public void One_bad_tile_is_told_in_a_sentence(int x, int y, char tile, string? sentence)
+    public void Each_bad_tile_has_a_sentence(int x, int y, char tile, string? sentence)
     {
-        var rows = _s_good.ToArray();
+        var rows = Good.ToArray();
         rows[y] = rows[y][..x] + tile + rows[y][(x + 1)..];
         if (tile == '$')
             rows[1] = "#<$..#.....#";
@@ -81,14 +81,14 @@ public sealed class MapTests
     }
 
     [Fact]
-    public void Closed_rooms_and_wrong_sizes_are_told_too()
+    public void Closed_rooms_and_wrong_sizes_are_refused()
     {
-        var closed = _s_good.Select(row => row.Replace("+", "#").Replace("#..........#", "#....#.....#")).ToArray();
+        var closed = Good.Select(row => row.Replace("+", "#").Replace("#..........#", "#....#.....#")).ToArray();
         Assert.Equal("Not all of the map's ground can be reached.", MapRules.Check(Read(closed)));
         Assert.Equal("A map is 12 to 64 tiles wide and high.", MapRules.Check(new Map()));
         Assert.Equal(
             "The map's tiles do not fill its width and height.",
-            MapRules.Check(Read(_s_good) with { Width = 13 })
+            MapRules.Check(Read(Good) with { Width = 13 })
         );
     }
 
@@ -96,13 +96,13 @@ public sealed class MapTests
     public void Damaged_maps_never_throw()
     {
         var random = new DeterministicRandom(1);
-        var bytes = MapGenerator.Make(new Recipe(ThingType.Map, 1)).ToArray();
+        var bytes = ContentGenerator.Make(new Recipe(AssetDataType.Map, 1)).ToArray();
         for (var i = 0; i < 20_000; i++)
         {
             var damaged = bytes.ToArray();
             for (var changes = random.Next(1, 8); changes > 0; changes--)
                 damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
-            if (Creation.TryRead(damaged, out var read) == VerifyError.None && read?.Thing?.Value is Map map)
+            if (Asset.TryRead(damaged, out var read) == VerifyError.None && read?.Data?.Value is Map map)
                 _ = MapRules.Check(map);
         }
     }

@@ -1,4 +1,5 @@
 using Egregore.Content.Sharing;
+using Egregore.Content.Studio;
 using Egregore.Testing;
 using Egregore.Wire;
 
@@ -61,8 +62,8 @@ public sealed class OwnKindTests
         var id = ada.Share(Sword);
         _world.AdvanceUntil(() => bob.Browse().Length == 1);
         var asset = bob.Browse()[0];
-        bob.Ask(Request.Review(new Review { Creation = asset.Id, Stars = 1 }));
-        bob.Ask(Request.Complaint(new Complaint { Creation = asset.Id, Reason = "Stolen." }));
+        bob.Ask(Request.AssetRating(new AssetRating { AssetId = asset.Id, Stars = 1 }));
+        bob.Ask(Request.AssetReport(new AssetReport { AssetId = asset.Id, Reason = "Stolen." }));
         _world.Advance(seconds: 1);
         Assert.Equal("Stolen.", Assert.Single(_world.Rows<ContentModule.ContentReport>()).Reason);
         Assert.Single(_world.Rows<ContentModule.ContentRating>());
@@ -73,7 +74,7 @@ public sealed class OwnKindTests
         Assert.Empty(ada.Browse().Concat(bob.Browse()));
         Assert.Empty(_world.Rows<ContentModule.ContentReport>());
         Assert.Equal(0, bob.Call(Armoury.Calls.Wield(id)));
-        Assert.Throws<ReducerRejectedException>(() => _world.Call(ContentModule.Calls.AddAsset(asset.Creation)));
+        Assert.Throws<ReducerRejectedException>(() => _world.Call(ContentModule.Calls.AddAsset(asset.Asset)));
     }
 
     [Fact]
@@ -93,9 +94,11 @@ public sealed class OwnKindTests
     public void The_server_stores_nothing_that_is_invalid_or_signed_by_another()
     {
         using var key = EcdsaP256.Create();
-        var stolen = new Proposal { Creation = Armoury.Weapons.Encode(Sword), Author = (Member)key.Peer };
+        var stolen = new Proposal { Asset = Armoury.Weapons.Encode(Sword), Author = (Member)key.Peer };
         Assert.True(
-            _world.Join("Eve").SendToModule("content", Word.Proposal(Sharing.Town.Authored(stolen, key)).Pack())
+            _world
+                .Join("Eve")
+                .SendToModule("content", MessageBody.Proposal(Sharing.TestMesh.Authored(stolen, key)).Pack())
         );
         var tooStrong = ContentModule.Calls.AddAsset(Armoury.Weapons.Encode(Sword with { Damage = 41 }));
         Assert.Contains("Power is 51", Assert.Throws<ReducerRejectedException>(() => _world.Call(tooStrong)).Message);
@@ -122,7 +125,7 @@ public sealed class OwnKindTests
     {
         var (before, after) = (new Content<Plain>(), new Content<Reordered> { Kind = "plain" });
         Assert.Empty(Check(after, before.Encode(new("Axe", 3)), out var old));
-        Assert.Equal(new Reordered(3, "Axe", 7), after.Unwrap(old.Thing));
+        Assert.Equal(new Reordered(3, "Axe", 7), after.Unwrap(old.Data));
         Assert.Contains(
             "does not fit this version",
             Assert.Single(Check(before, after.Encode(new(3, "Axe")), out _)).Message
@@ -139,30 +142,30 @@ public sealed class OwnKindTests
     [Fact]
     public void Generated_drafts_have_passed_the_validator()
     {
-        var drafts = _world.Join("Ada").Ask(Request.Make(new Make { Kind = "weapon", Count = 4 })).Listed;
+        var drafts = _world.Join("Ada").Ask(Request.Generate(new Generate { Kind = "weapon", Count = 4 })).Assets;
         Assert.Equal(4, drafts.Length);
-        Assert.All(drafts, draft => Assert.Empty(Check(Armoury.Weapons, draft.Creation.ToArray(), out _)));
+        Assert.All(drafts, draft => Assert.Empty(Check(Armoury.Weapons, draft.Asset.ToArray(), out _)));
     }
 
     [Fact]
     public void The_editor_gives_back_the_bytes_of_each_standard_kind()
     {
-        var studio = new Studio(new(StandardContent.All, new()));
+        var catalog = new ContentCatalog(StandardContent.All, new());
         foreach (var kind in StandardContent.All.Where(kind => kind.CanGenerate))
         {
             var bytes = ContentGenerator.Make(new(kind.Type, Seed: 5)).ToArray();
-            var edited = studio.Edit(
+            var edited = catalog.Edit(
                 new Edit
                 {
                     Kind = kind.Kind,
-                    Fields = studio.Open(bytes).Fields,
+                    Fields = catalog.Open(bytes).Fields,
                     Theme = "forest",
                     Level = 1,
                     Seed = 5,
                 }
             );
             Assert.Equal("", edited.Text);
-            Assert.Equal(bytes, edited.Listed[0].Creation.ToArray());
+            Assert.Equal(bytes, edited.Assets[0].Asset.ToArray());
         }
     }
 
@@ -177,6 +180,6 @@ public sealed class OwnKindTests
         Assert.Equal("Guest", eve.Call(Armoury.Calls.WhoAmI()));
     }
 
-    private static List<ContentProblem> Check(ContentKind kind, byte[] bytes, out Creation creation) =>
-        new ContentCatalog([kind], new()).Check(bytes, out creation).Problems;
+    private static List<Problem> Check(ContentKind kind, byte[] bytes, out Asset asset) =>
+        new ContentCatalog([kind], new()).Check(bytes, out asset).Problems;
 }

@@ -38,7 +38,7 @@ public sealed class SharedDialogTests
     [InlineData("-> Buy. <<if gold() > 3>>", "nothing to choose")]
     [InlineData("<<if dice(6) > 6>>\n<<jump B>>\n<<endif>>" + SecondNode, "No way leads to the node B")]
     [InlineData("<<set $a to \"shit\">>", "The text A")]
-    [InlineData("<<set $a to \"sh\">>\nOh {$a}it.", "puts together")]
+    [InlineData("<<set $a to \"sh\">>\nOh {$a}it.", "A computed text")]
     [InlineData("<<set $a to $a + $a + \"a\">>\n<<jump A>>", "more than 1000 characters")]
     [InlineData("<<set $n to $n + 1>>\n-> Again.\n    <<jump A>>\n-> Bye.", "bound counters")]
     [InlineData("<<call int(random() + random() + random() + random() + random())>>", "20000 steps")]

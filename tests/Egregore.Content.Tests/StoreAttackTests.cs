@@ -35,7 +35,7 @@ public sealed class StoreAttackTests
         players.ForEach(player => player.Call(Bazaar.Calls.Win()));
         world.Advance(seconds: 10);
         var (ada, eve, axe) = (players[0], players[1], new Weapon("Axe", 3));
-        var enter = Request.EnterContest(new() { Contest = 1, Creation = Armoury.Weapons.Encode(axe) });
+        var enter = Request.EnterContest(new() { Contest = 1, Asset = Armoury.Weapons.Encode(axe) });
         world.StopServer();
         ada.Share(axe);
         world.Advance(seconds: 15);
@@ -117,12 +117,14 @@ public sealed class StoreAttackTests
 
     private string AddAsset(int damage) => _world.Call(Calls.AddAsset(Armoury.Weapons.Encode(new("Pike", damage))));
 
-    /// <summary>Returns what the player's page is told.</summary>
+    /// <summary>Returns the text that the player's page gets.</summary>
     private string Report(TestPlayer player, string id)
     {
-        var told = player.Ask(Request.Complaint(new() { Creation = Convert.FromHexString(id), Reason = "Ugly." })).Text;
-        player.ModuleEmitted += (_, answer) => told += ContentRules.Read<Answer>(answer).Text;
+        var shown = player
+            .Ask(Request.AssetReport(new() { AssetId = Convert.FromHexString(id), Reason = "Ugly." }))
+            .Text;
+        player.ModuleEmitted += (_, answer) => shown += ContentRules.Read<StudioResponse>(answer).Text;
         _world.Advance(seconds: 1);
-        return told;
+        return shown;
     }
 }

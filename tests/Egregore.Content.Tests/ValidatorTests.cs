@@ -6,7 +6,7 @@ namespace Egregore.Content.Tests;
 
 public sealed class ValidatorTests
 {
-    private static readonly Character _s_mira = new()
+    private static readonly Character Mira = new()
     {
         Name = "Mira",
         Class = CharacterClass.Ranger,
@@ -15,14 +15,14 @@ public sealed class ValidatorTests
         Backstory = "She walks.",
     };
 
-    private static readonly Item _s_sword = new()
+    private static readonly Item Sword = new()
     {
         Name = "Sword",
         Stats = new ItemStats(20, 0, 0, 0),
         Lore = "It cuts.",
     };
 
-    private static readonly Quest _s_quest = new()
+    private static readonly Quest Errand = new()
     {
         Name = "Bread",
         Summary = "Somebody is hungry.",
@@ -52,55 +52,46 @@ public sealed class ValidatorTests
         Reward = new Reward(10, 10),
     };
 
-    public static TheoryData<Thing, string> Broken =>
+    public static TheoryData<AssetData, string> Broken =>
         new()
         {
-            { Of(_s_mira with { Name = "" }), "The text name has 0 characters; it may have 1 to 80." },
+            { Of(Mira with { Name = "" }), "The text name has 0 characters; it may have 1 to 80." },
             {
-                Of(_s_mira with { Backstory = "Hello\u202E" }),
-                "The text backstory has the character U+202E; letters, digits, spaces and punctuation are allowed."
+                Of(Mira with { Backstory = "Hello\u202E" }),
+                "The text backstory has the character U+202E; use letters, digits and punctuation."
             },
-            { Of(_s_mira with { Class = (CharacterClass)8 }), "The character's class is 8; the last one is 7." },
+            { Of(Mira with { Class = (CharacterClass)8 }), "The character's class is unknown." },
             {
-                Of(_s_mira with { Attributes = new Attributes(10, 3, 3, 3, 3, 3) }),
-                "The character's strength is 10; at level 3 it may be 1 to 9."
-            },
-            {
-                Of(_s_mira with { Attributes = new Attributes(9, 9, 9, 3, 3, 3) }),
-                "The character's attributes add up to 36; at level 3 they may add up to 30."
-            },
-            { Of(_s_mira with { Traits = [] }), "The character has 0 traits; it may have 1 to 3." },
-            {
-                Of(_s_mira with { Traits = [Trait.Sly, Trait.Honest] }),
-                "The character is sly and honest; nobody can be both."
+                Of(Mira with { Attributes = new Attributes(10, 3, 3, 3, 3, 3) }),
+                "At level 3, each attribute may be 1 to 9."
             },
             {
-                Of(_s_sword with { Stats = new ItemStats(90, 0, 0, 0) }),
-                "The sword's attack is 90; a common item of level 3 may have 24."
+                Of(Mira with { Attributes = new Attributes(9, 9, 9, 3, 3, 3) }),
+                "Attributes is 36; it may be at most 30."
+            },
+            { Of(Mira with { Traits = [] }), "A character has 1 to 3 different traits, and no opposite ones." },
+            {
+                Of(Mira with { Traits = [Trait.Sly, Trait.Honest] }),
+                "A character has 1 to 3 different traits, and no opposite ones."
+            },
+            { Of(Sword with { Stats = new ItemStats(90, 0, 0, 0) }), "Stats is 90; it may be at most 24." },
+            { Of(Sword with { Stats = new ItemStats(20, 0, 20, 0) }), "Stats is 40; it may be at most 24." },
+            {
+                Of(Sword with { Stats = new ItemStats(1, 1, 0, 0) }),
+                "The sword needs attack or magic, and can have no other stat."
             },
             {
-                Of(_s_sword with { Stats = new ItemStats(20, 0, 20, 0) }),
-                "The sword's stats add up to 40; a common item of level 3 may have 24."
+                Of(Sword with { Affixes = [new Affix(AffixKind.Luck, 5)] }),
+                "An item of this rarity may have 0 different affixes, of up to 0 %."
             },
             {
-                Of(_s_sword with { Stats = new ItemStats(1, 1, 0, 0) }),
-                "The sword's defence is 1; such an item has none."
+                Of(Sword with { Rarity = Rarity.Uncommon, Affixes = [new Affix(AffixKind.Luck, 50)] }),
+                "An item of this rarity may have 1 different affixes, of up to 5 %."
             },
+            { Of(Errand with { Reward = new Reward(900, 0) }), "Gold is 900; it may be at most 50." },
             {
-                Of(_s_sword with { Affixes = [new Affix(AffixKind.Luck, 5)] }),
-                "The sword has 1 affixes; a common item may have 0."
-            },
-            {
-                Of(_s_sword with { Rarity = Rarity.Uncommon, Affixes = [new Affix(AffixKind.Luck, 50)] }),
-                "The sword's affix of luck gives 50 %; an uncommon item may have 1 to 5 %."
-            },
-            {
-                Of(_s_quest with { Reward = new Reward(900, 0) }),
-                "The quest's reward is 900 gold; an easy quest of level 3 may give 50."
-            },
-            {
-                Of(_s_quest with { Difficulty = Difficulty.Heroic }),
-                "The quest can be finished in 4 steps; a heroic quest takes at least 7."
+                Of(Errand with { Difficulty = Difficulty.Heroic }),
+                "The quest can be finished in 4 steps; with this difficulty, it takes at least 7."
             },
             { With(1, step => step with { Place = 1 }), "Step 2 of the quest names place 2; the quest has 1." },
             { With(0, step => step with { Person = null }), "Step 1 of the quest needs a person, and names none." },
@@ -149,16 +140,16 @@ public sealed class ValidatorTests
 
     [Theory]
     [MemberData(nameof(Broken))]
-    public void What_is_wrong_is_said_in_a_sentence(Thing thing, string sentence) =>
-        Assert.Equal(sentence, Check(Creation(thing)));
+    public void Each_problem_has_a_sentence(AssetData data, string sentence) =>
+        Assert.Equal(sentence, Check(Wrap(data)));
 
     [Fact]
-    public void What_follows_the_rules_is_accepted()
+    public void Valid_assets_are_accepted()
     {
-        Assert.Null(Check(Creation(Of(_s_mira))));
-        Assert.Null(Check(Creation(Of(_s_sword))));
-        Assert.Null(Check(Creation(Of(_s_quest))));
-        Assert.Null(Check(Creation(Talk("title: A\n---\nOsk: Hi.\n===\n"))));
+        Assert.Null(Check(Wrap(Of(Mira))));
+        Assert.Null(Check(Wrap(Of(Sword))));
+        Assert.Null(Check(Wrap(Of(Errand))));
+        Assert.Null(Check(Wrap(Talk("title: A\n---\nOsk: Hi.\n===\n"))));
     }
 
     [Theory]
@@ -170,45 +161,42 @@ public sealed class ValidatorTests
     [InlineData("\u0E49", false)]
     [InlineData("น\u0E49\u0E49\u0E49\u0E49", false)]
     public void Other_languages_have_their_vowels_and_punctuation(string lore, bool isAllowed) =>
-        Assert.Equal(isAllowed, Check(Creation(Of(_s_sword with { Lore = lore }))) is null);
+        Assert.Equal(isAllowed, Check(Wrap(Of(Sword with { Lore = lore }))) is null);
 
     [Theory]
     [InlineData(",x", "Bread", "Bread")]
     [InlineData("Q", "Q1t", "Q1t")]
     [InlineData("Q", "Bread for Q", "Bread for Sh")]
-    public void A_givers_name_breaks_no_valid_quest(string person, string name, string told)
+    public void A_givers_name_breaks_no_valid_quest(string person, string name, string shown)
     {
-        var quest = Creation(Of(_s_quest with { People = [person], Name = name }));
+        var quest = Wrap(Of(Errand with { People = [person], Name = name }));
         Assert.Null(Check(quest));
-        Assert.Equal(told, PlainContent.Texts(quest.ToArray(), "Sh")[0]);
+        Assert.Equal(shown, PlainContent.Texts(quest.ToArray(), "Sh")[0]);
     }
 
     [Fact]
-    public void A_valid_thing_that_fits_no_message_is_called_too_large()
+    public void A_valid_asset_that_fits_no_message_is_called_too_large()
     {
-        var town = new Sharing.Town();
-        var (ada, _) = (town.Add("Ada"), town.Add("Bob"));
+        var mesh = new Sharing.TestMesh();
+        var (ada, _) = (mesh.Add("Ada"), mesh.Add("Bob"));
         var lines = string.Concat(Enumerable.Repeat(new string('剣', 267) + "\n", 20));
-        var dialog = Creation(Talk($"title: A\n---\n{lines}===\n"));
+        var dialog = Wrap(Talk($"title: A\n---\n{lines}===\n"));
         Assert.Null(Check(dialog));
-        Assert.Contains("bytes too large", ada.Part.Share(dialog.ToArray()));
+        Assert.Contains("bytes too large", ada.Client.Share(dialog.ToArray()));
     }
 
     [Fact]
-    public void A_creation_itself_has_bounds()
+    public void An_asset_itself_has_bounds()
     {
-        var creation = Creation(Of(_s_sword));
-        Assert.Equal("The level is 21; it may be 1 to 20.", Check(creation with { Level = 21 }));
-        Assert.Equal("The theme is not one that such a thing can have.", Check(creation with { Theme = "space" }));
+        var asset = Wrap(Of(Sword));
+        Assert.Equal("The level is 21; it may be 1 to 20.", Check(asset with { Level = 21 }));
+        Assert.Equal("The theme is unknown.", Check(asset with { Theme = "space" }));
         Assert.Equal(
-            "The creation has 20000 bytes; it may have 16384.",
+            "The bytes are not an asset of up to 16384 bytes.",
             ContentValidator.Check(new byte[20_000], out _)
         );
-        byte[] longer = [.. creation.ToArray(), 1, 2, 3, 4];
-        Assert.Equal(
-            "The creation holds bytes that belong to no field; it may have none.",
-            ContentValidator.Check(longer, out _)
-        );
+        byte[] longer = [.. asset.ToArray(), 1, 2, 3, 4];
+        Assert.Equal("The asset has bytes that belong to no field.", ContentValidator.Check(longer, out _));
     }
 
     [Fact]
@@ -225,7 +213,7 @@ public sealed class ValidatorTests
         }
         Assert.Equal(
             "The dialog takes more than 20000 steps to play in every way; look for a loop, or use fewer variables.",
-            Check(Creation(Talk(yarn.Append("===\n").ToString())))
+            Check(Wrap(Talk(yarn.Append("===\n").ToString())))
         );
     }
 
@@ -233,14 +221,14 @@ public sealed class ValidatorTests
     public void Damaged_bytes_never_throw()
     {
         var random = new DeterministicRandom(7);
-        var things = Enumerable
+        var assets = Enumerable
             .Range(0, 50)
-            .Select(i => ContentGenerator.Make(GeneratorTests.Recipe((ThingType)(1 + (i % 5)), i)))
+            .Select(i => ContentGenerator.Make(GeneratorTests.Recipe((AssetDataType)(1 + (i % 5)), i)))
             .ToArray();
         var refused = 0;
         for (var i = 0; i < 20_000; i++)
         {
-            var bytes = things[i % things.Length].ToArray();
+            var bytes = assets[i % assets.Length].ToArray();
             for (var damages = random.Next(1, 6); damages > 0; damages--)
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             refused += ContentValidator.Check(bytes.AsSpan(0, bytes.Length - random.Next(2)), out _) is null ? 0 : 1;
@@ -248,26 +236,26 @@ public sealed class ValidatorTests
         Assert.InRange(refused, 10_000, 20_000);
     }
 
-    private static string? Check(Creation creation) => ContentValidator.Check(creation.ToArray(), out _);
+    private static string? Check(Asset asset) => ContentValidator.Check(asset.ToArray(), out _);
 
-    private static Creation Creation(Thing thing) =>
+    private static Asset Wrap(AssetData data) =>
         new()
         {
-            Thing = thing,
+            Data = data,
             Theme = "forest",
             Level = 3,
         };
 
-    private static Thing Of(Character character) => Thing.Character(character);
+    private static AssetData Of(Character character) => AssetData.Character(character);
 
-    private static Thing Of(Item item) => Thing.Item(item);
+    private static AssetData Of(Item item) => AssetData.Item(item);
 
-    private static Thing Of(Quest quest) => Thing.Quest(quest);
+    private static AssetData Of(Quest quest) => AssetData.Quest(quest);
 
-    private static Thing Talk(string yarn) => Thing.Dialog(new Dialog { Name = "Talk", Yarn = yarn });
+    private static AssetData Talk(string yarn) => AssetData.Dialog(new Dialog { Name = "Talk", Yarn = yarn });
 
-    private static Thing With(int index, Func<QuestStep, QuestStep> change) =>
-        Of(_s_quest with { Steps = _s_quest.Steps.SetItem(index, change(_s_quest.Steps[index])) });
+    private static AssetData With(int index, Func<QuestStep, QuestStep> change) =>
+        Of(Errand with { Steps = Errand.Steps.SetItem(index, change(Errand.Steps[index])) });
 
     private static QuestStep Step(StepKind kind, byte? next = null) =>
         new()

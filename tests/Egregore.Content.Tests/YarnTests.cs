@@ -79,8 +79,8 @@ public sealed class YarnTests
     {
         for (var seed = 0; seed < 500; seed++)
         {
-            var made = ContentGenerator.Make(GeneratorTests.Recipe(ThingType.Dialog, seed));
-            var yarn = Assert.IsType<Dialog>(made.Thing.Value).Yarn;
+            var made = ContentGenerator.Make(GeneratorTests.Recipe(AssetDataType.Dialog, seed));
+            var yarn = Assert.IsType<Dialog>(made.Data.Value).Yarn;
             Assert.Null(YarnFile.Parse(yarn, out var file));
             Assert.Equal(yarn, file.Write());
         }
@@ -91,7 +91,7 @@ public sealed class YarnTests
     {
         var files = Enumerable
             .Range(0, 60)
-            .Select(seed => ContentGenerator.Make(GeneratorTests.Recipe(ThingType.Dialog, seed)).Thing.Value)
+            .Select(seed => ContentGenerator.Make(GeneratorTests.Recipe(AssetDataType.Dialog, seed)).Data.Value)
             .Select(dialog => ((Dialog)dialog).Yarn);
         var start = new ProcessStartInfo("node", ["play.mjs"])
         {

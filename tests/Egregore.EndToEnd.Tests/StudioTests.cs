@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Players make things in the studio, judge them and spread them, also while no server is there.</summary>
+/// <summary>Players make, vote on and share assets in the studio, also while no server is there.</summary>
 [Trait("Suite", "Full")]
 public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -54,21 +54,21 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(bob.Page.Locator("#library .state")).ToContainTextAsync("You may like it.");
         await bob.Page.Locator("#order").SelectOptionAsync("Newest first");
 
-        await TakesHisTasteAlongAsync(bob, ada);
+        await MovesProfileAsync(bob, ada);
 
-        // Eve minds the last thing. Neither she nor Ada, who made it, decides.
+        // Eve objects to the last asset. Neither she nor Ada, who made it, decides.
         var last = eve.Page.Locator("#library li").First;
         await last.GetByRole(AriaRole.Button, new() { Name = "Object" }).ClickAsync();
         const string Markup = "<img src=x onerror=alert(1)><script>alert(2)</script>";
         await last.GetByLabel("What is wrong with it?").FillAsync(Markup);
-        await last.GetByText("Ask the others").ClickAsync();
-        var asked = bob.Page.Locator("#asks li");
-        await Expect(asked.Locator(".state")).ToHaveTextAsync($"A player says: “{Markup}”");
-        await PressAsync(asked, "Take it out");
-        await PressAsync(dan.Page.Locator("#asks"), "Take it out");
+        await last.GetByText("Start a vote").ClickAsync();
+        var asked = bob.Page.Locator("#appeals li");
+        await Expect(asked.Locator(".state")).ToHaveTextAsync($"A player objects: “{Markup}”");
+        await PressAsync(asked, "Remove it");
+        await PressAsync(dan.Page.Locator("#appeals"), "Remove it");
         foreach (var player in (Player[])[ada, bob, eve])
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
-        await Expect(ada.Page.Locator("#asks .state")).ToContainTextAsync("Players took out what you made");
+        await Expect(ada.Page.Locator("#appeals .state")).ToContainTextAsync("Players have removed your asset");
 
         // What any game's page has for this: a map that all share, and words for all other pages.
         const string World = "(await import('/egregore.js')).join()";
@@ -121,7 +121,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await EditsOnASmallScreenAsync(ada, bob);
         await SendsWhatIsTooStrongAsync(bob);
 
-        // Sixty clicks as quickly as the page takes them, since three seconds are worth one thing.
+        // Sixty clicks as quickly as the page takes them, since three seconds are worth one asset.
         await ada.Page.EvaluateAsync(
             """
             () => {
@@ -152,7 +152,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             """
         );
         await ada.Page.GotoAsync(server.Address + "/studio");
-        await Expect(ada.Page.Locator("#notice")).ToContainTextAsync("The library that this browser kept is");
+        await Expect(ada.Page.Locator("#notice")).ToContainTextAsync("The library that this browser stored is");
         await MakesAsync(ada);
         Assert.Equal(self, await ada.Page.EvaluateAsync<string>(Self));
         Assert.Empty(ada.Errors);
@@ -173,8 +173,8 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await drafts.Nth(i).GetByLabel("5 stars").PressAsync("Enter");
         await Expect(drafts.Last.GetByLabel("5 stars")).ToBeFocusedAsync();
         await Expect(drafts.Locator(".stars [aria-pressed=true]")).ToHaveCountAsync(20);
-        await page.Locator("#taste summary").ClickAsync();
-        await Expect(page.Locator("#taste-text")).ToContainTextAsync("You seem to like sea");
+        await page.Locator("#preferences summary").ClickAsync();
+        await Expect(page.Locator("#preferences-text")).ToContainTextAsync("You seem to like sea");
         await ada.PictureAsync("studio-rated-draft", "#drafts li:first-child");
 
         await page.Locator("#theme").SelectOptionAsync("");
@@ -207,24 +207,24 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await Expect(tab.Page.Locator(OwnStars)).ToHaveCountAsync(stars);
         }
 
-        // The second one forgets its taste, after the first one has kept its own: that is every five seconds.
-        var taste = await TasteAsync(first);
+        // The second one erases its profile after the first one has saved its own, which it does every five seconds.
+        var profile = await ProfileAsync(first);
         await Task.Delay(8_000);
-        await second.Page.Locator("#taste summary").ClickAsync();
-        await second.Page.GetByText("Forget it", new() { Exact = true }).ClickAsync();
+        await second.Page.Locator("#preferences summary").ClickAsync();
+        await second.Page.GetByText("Erase", new() { Exact = true }).ClickAsync();
         await first.Page.CloseAsync();
         await second.UntilAsync("!(await navigator.locks.query()).held.some((lock) => lock.name.endsWith('tab:1'))");
 
         var again = await Player.PlayAsync(context, second.Page.Url);
         await Expect(again.Page.Locator(OwnStars)).ToHaveCountAsync(5);
         Assert.Equal(self, await again.Page.EvaluateAsync<string>(Self));
-        Assert.Equal(taste, await TasteAsync(again));
+        Assert.Equal(profile, await ProfileAsync(again));
     }
 
-    /// <summary>The file with the player's taste.</summary>
-    private static async Task<byte[]> TasteAsync(Player player)
+    /// <summary>The file with the player's profile.</summary>
+    private static async Task<byte[]> ProfileAsync(Player player)
     {
-        await player.Page.Locator("#taste summary").ClickAsync();
+        await player.Page.Locator("#preferences summary").ClickAsync();
         var saved = await player.Page.RunAndWaitForDownloadAsync(() =>
             player.Page.GetByText("Save to a file").ClickAsync()
         );
@@ -261,16 +261,16 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         }
     }
 
-    private static async Task TakesHisTasteAlongAsync(Player player, Player otherDevice)
+    private static async Task MovesProfileAsync(Player player, Player otherDevice)
     {
-        await otherDevice.Page.Locator("#taste summary").ClickAsync();
+        await otherDevice.Page.Locator("#preferences summary").ClickAsync();
         await AddAsync(new byte[3 << 20]);
-        await Expect(otherDevice.Page.Locator("#taste-text")).ToContainTextAsync("too large");
-        await AddAsync(await TasteAsync(player));
-        await Expect(otherDevice.Page.Locator("#taste-text")).Not.ToContainTextAsync("too large");
+        await Expect(otherDevice.Page.Locator("#preferences-text")).ToContainTextAsync("too large");
+        await AddAsync(await ProfileAsync(player));
+        await Expect(otherDevice.Page.Locator("#preferences-text")).Not.ToContainTextAsync("too large");
         await otherDevice.Page.Locator("#order").SelectOptionAsync("Best first");
         await Expect(otherDevice.Page.Locator("#library")).ToContainTextAsync("You may like it.");
-        await otherDevice.Page.GetByText("Forget it", new() { Exact = true }).ClickAsync();
+        await otherDevice.Page.GetByText("Erase", new() { Exact = true }).ClickAsync();
         await otherDevice.Page.Locator("#order").SelectOptionAsync("Newest first");
         await Expect(otherDevice.Page.Locator("#library")).Not.ToContainTextAsync("You may like it.");
 
@@ -315,12 +315,12 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         }
     }
 
-    /// <summary>No button makes such a thing: a script in the page sends it, ten times.</summary>
+    /// <summary>No button makes such an asset: a script in the page sends it, ten times.</summary>
     private static async Task SendsWhatIsTooStrongAsync(Player player)
     {
-        var made = ContentGenerator.Make(new Recipe(ThingType.Item, 1) { Wanted = ["item:sword"] });
-        var sword = made with { Thing = Thing.Item((Item)made.Thing.Value! with { Stats = new(9_000, 0, 0, 0) }) };
-        var question = new Question { Request = Request.Share(new Share { Creation = sword.ToArray() }) }.ToArray();
+        var made = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1) { Wanted = ["item:sword"] });
+        var sword = made with { Data = AssetData.Item((Item)made.Data.Value! with { Stats = new(9_000, 0, 0, 0) }) };
+        var question = new StudioRequest { Request = Request.Share(new Share { Asset = sword.ToArray() }) }.ToArray();
         var answers = await player.Page.EvaluateAsync<string[]>(
             """
             async (bytes) => {
@@ -354,7 +354,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
 
         await AddAsync("Add a generator", "spoon.ts");
-        await Expect(ada.Page.Locator("#own-text")).ToHaveTextAsync("This is no WebAssembly module.");
+        await Expect(ada.Page.Locator("#own-text")).ToHaveTextAsync("This is not a WebAssembly module.");
         await AddAsync("Add a generator", "spoon.wasm");
         await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(1);
         await ada.Page.GetByText("Make four").ClickAsync();
@@ -364,7 +364,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         // This server has a language model. What it writes is no more than a draft.
         await ada.Page.Locator("#kinds").GetByText("Character").ClickAsync();
         await ada.Page.GetByText("Make four").ClickAsync();
-        await drafts.First.GetByText("Better words").ClickAsync();
+        await drafts.First.GetByText("Rewrite the text").ClickAsync();
         await Expect(drafts.First.Locator("h3")).ToHaveTextAsync("Somebody Else");
         // As a form on somebody else's page could send it.
         await ada.UntilAsync("fetch('/api/prose', { method: 'POST', body: 'x' }).then(({ status }) => status === 415)");
@@ -376,13 +376,13 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await PressAsync(ada.Page.Locator("#editor"), "Share");
         await Expect(ada.Page.Locator("#editor .state")).ToContainTextAsync("more than 40 letters");
         await PressAsync(ada.Page.Locator("#editor"), "Close");
-        await UploadAsync(ada, "Add a rule", Kernel(isEndless: false));
+        await UploadAsync(ada, "Add a validator", Kernel(isEndless: false));
         await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
         await MakesAsync(ada);
         await Expect(drafts).ToHaveCountAsync(0);
         await PressAsync(ada.Page.Locator("#own-list li").Last, "Remove");
         await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(1);
-        await AddAsync("Add a rule", "short-names.wasm");
+        await AddAsync("Add a validator", "short-names.wasm");
         await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
 
         // The next visit finds no server, and all the rest.
@@ -537,7 +537,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var endless = await ShareModAsync(
             "Endless",
             Kernel(isEndless: true),
-            await spoons.GetAttributeAsync("data-thing")
+            await spoons.GetAttributeAsync("data-asset")
         );
         await PressAsync(endless, "Install");
         await Expect(installed).ToHaveCountAsync(2);

@@ -2,9 +2,7 @@ using Egregore.Content;
 using Egregore.Content.Contests;
 using Egregore.Content.Server;
 using Egregore.Content.Sharing;
-using Egregore.Content.Store;
 using Egregore.Server;
-using Egregore.Server.Hosting;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Content.ContentModule;
@@ -42,7 +40,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
         var original = await Worlds.CallAsync(Calls.AddAsset(Maze(1)));
-        var remix = ContentRules.Read<Creation>(Maze(2)) with { Original = Convert.FromHexString(original) };
+        var remix = ContentRules.Read<Asset>(Maze(2)) with { Original = Convert.FromHexString(original) };
         var id = await Worlds.CallAsync(Calls.AddAsset(remix.ToArray()));
         Assert.Equal(original, catalog.Find(id)!.Original);
         Assert.Contains("<path fill='#3b82f6' d='M1 1h1v1h-1z'/>", catalog.Find(id)!.Preview);
@@ -59,9 +57,9 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
         var contest = await AnnounceAsync();
-        var loser = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
-        var winner = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(2) }));
-        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(3) }));
+        var loser = await FileAsync(contest, 2, ContestPart.Submission(new() { Asset = Maze(1) }));
+        var winner = await FileAsync(contest, 2, ContestPart.Submission(new() { Asset = Maze(2) }));
+        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Asset = Maze(3) }));
         foreach (var (seed, author) in new[] { (1ul, loser.Author), (2ul, winner.Author), (3ul, loser.Author) })
             await ShareAsync(_server, author, Maze(seed));
         await FileAsync(contest, 15_000, ContestPart.VoteSheet(new() { Votes = [new(thief.Key, winner.Key)] }));
@@ -76,8 +74,8 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
         var contest = await AnnounceAsync();
-        var author = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
-        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
+        var author = await FileAsync(contest, 2, ContestPart.Submission(new() { Asset = Maze(1) }));
+        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Asset = Maze(1) }));
         var original = await ShareAsync(_server, author.Author, Maze(1));
 
         var copy = Assert.Single(await ModerationApi.ListAsync(Worlds), one => one.Author == $"{thief.Author}");
@@ -88,7 +86,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
 
         var book = new ContestBook(new(Kinds: [Labyrinth.Mazes], new()))
         {
-            Voters = new(_server.Services.GetRequiredService<SharedHost>().Read(AssetStore.RosterOf)),
+            Voters = new(Worlds.ReadShared(ReadRoster)),
         };
         foreach (var row in (await Worlds.RowsAsync<ContentContest>()).OrderByDescending(one => one.IsAnnouncement))
             book.Add(ContentRules.Read<ContestRecord>(row.Record));

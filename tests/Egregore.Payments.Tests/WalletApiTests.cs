@@ -174,7 +174,7 @@ public sealed class WalletApiTests : IDisposable
             cleo = new(old.Address);
         WorldBackup.Copy($"{_folder}/old", $"{_folder}/new");
         var original = Convert.FromHexString(await Mazes.ShareAsync(old, cleo.Id, Mazes.Maze(1)));
-        var remix = (ContentRules.Read<Creation>(Mazes.Maze(2)) with { Original = original }).ToArray();
+        var remix = (ContentRules.Read<Asset>(Mazes.Maze(2)) with { Original = original }).ToArray();
         var offer = new
         {
             id = "a",

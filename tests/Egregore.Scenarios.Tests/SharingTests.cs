@@ -8,7 +8,7 @@ public sealed class SharingTests
     private static readonly SharingSettings Village = new()
     {
         Peers = 40,
-        Things = 8,
+        Assets = 8,
         WarmupMs = 8_000,
     };
 
@@ -25,7 +25,7 @@ public sealed class SharingTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void A_third_of_liars_lets_nothing_in_and_keeps_nothing_out() => RunWithLiars(runs: 1);
+    public void A_third_of_liars_gets_nothing_accepted_and_blocks_nothing() => RunWithLiars(runs: 1);
 
     [Fact]
     [Trait("Suite", "Full")]
@@ -33,9 +33,9 @@ public sealed class SharingTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Players_find_things_that_their_libraries_have_forgotten()
+    public void Players_find_assets_that_their_libraries_have_evicted()
     {
-        var report = Run(Village with { Things = 1, Old = 40, Room = 10, Seeks = 10, ChurnMs = 2_000 }, runs: 1);
+        var report = Run(Village with { Assets = 1, Old = 40, Room = 10, Seeks = 10, ChurnMs = 2_000 }, runs: 1);
         Assert.True(report.Passed, report.ToString());
         Assert.InRange(report.Seeks, 5, 10);
         Assert.Equal(report.Seeks, report.Found);
@@ -44,7 +44,7 @@ public sealed class SharingTests
     [Fact]
     public void The_same_seed_gives_the_same_report()
     {
-        var settings = Village with { Peers = 12, Malicious = 0.3, Things = 3 };
+        var settings = Village with { Peers = 12, Malicious = 0.3, Assets = 3 };
         Assert.Equal(Run(settings, runs: 1).ToJsonLine(), Run(settings, runs: 1).ToJsonLine());
     }
 
@@ -63,7 +63,7 @@ public sealed class SharingTests
 
     private static (SharingRole Peer, SharingRole SuperPeer) RunWithRoles(int peers, int seeks, double specialists)
     {
-        var settings = Village with { Peers = peers, Things = 5, IntervalMs = 100, Old = 30, Room = 3, Seeks = seeks };
+        var settings = Village with { Peers = peers, Assets = 5, IntervalMs = 100, Old = 30, Room = 3, Seeks = seeks };
         var report = Run(settings with { SuperPeers = 0.05, Specialists = specialists }, runs: 1);
         Assert.True(report.Passed && report.Found == seeks, report.ToString());
         var (peer, specialist, superPeer) = (report.Roles[0], report.Roles[1], report.Roles[2]);
@@ -76,7 +76,7 @@ public sealed class SharingTests
     {
         var report = Run(Village with { Malicious = 0.33, Loss = 0.02 }, runs);
         Assert.True(report.Passed, report.ToString());
-        Assert.Equal((8 * runs, 8 * runs), (report.Things, report.Attacks));
+        Assert.Equal((8 * runs, 8 * runs), (report.Assets, report.Attacks));
     }
 
     [Fact]

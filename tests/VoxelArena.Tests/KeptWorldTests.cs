@@ -95,7 +95,7 @@ public sealed class KeptWorldTests : ITransactorOutput, IDisposable
     {
         var isOld = true;
         var world = new TestWorld(() => isOld ? new ArenaWithoutVillage() : new VoxelArenaGame());
-        var (ada, bard) = (new PeerId(1, 2), ContentGenerator.Make(new Recipe(ThingType.Character, 3)).ToArray());
+        var (ada, bard) = (new PeerId(1, 2), ContentGenerator.Make(new Recipe(AssetDataType.Character, 3)).ToArray());
         world.Call(ArenaWithoutVillage.Calls.Play(ada, bard));
         isOld = false;
         world.Restart();

@@ -48,8 +48,8 @@ public sealed class QuestTests(ITestOutputHelper output)
 
         bool HasVote()
         {
-            var question = new Question { Request = Request.ListContests(new()) };
-            Answer.TryRead(world.Ada.RequestModule("content", question.ToArray()), out var answer);
+            var question = new StudioRequest { Request = Request.ListContests(new()) };
+            StudioResponse.TryRead(world.Ada.RequestModule("content", question.ToArray()), out var answer);
             return answer!.IsEstablished;
         }
     }
@@ -149,17 +149,17 @@ public sealed class QuestTests(ITestOutputHelper output)
     {
         var world = new VillageWorld(hasVillage: false);
         Assert.Empty(world.Rows<Block>());
-        Bring(ThingType.Character, "class:bard");
+        Bring(AssetDataType.Character, "class:bard");
         var (character, npc) = (world.Rows<VoxelArenaGame.Thing>()[0], Assert.Single(world.Ada.Rows<Npc>()));
         Assert.Equal("settler", npc.Kind);
         world.Say(npc.Name);
         Assert.Contains(character.Name.Split(' ')[0], world.Talk.Speakers);
         var own = world.Talk.Lines;
-        Bring(ThingType.Dialog, "topic:riddle");
+        Bring(AssetDataType.Dialog, "topic:riddle");
         world.Say(npc.Name);
         Assert.NotEqual<string>(own, world.Talk.Lines);
 
-        Bring(ThingType.Quest, "difficulty:heroic");
+        Bring(AssetDataType.Quest, "difficulty:heroic");
         world.Say(npc.Name, Accept);
         for (var steps = 0; steps < 24 && world.Goal.Npc != npc.Id; steps++)
             Do(world);
@@ -171,7 +171,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         Assert.DoesNotContain(Accept[0], world.Talk.Options);
 
         for (var i = 1; i < InhabitantsPerPlayerMax; i++)
-            Bring(ThingType.Character, "class:warrior");
+            Bring(AssetDataType.Character, "class:warrior");
         Assert.Equal(3, world.Rows<Npc>().Count(one => one.Kind == "guard"));
         Assert.StartsWith(
             "You have brought 4",
@@ -183,7 +183,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         Assert.Equal((3, 3), (world.Rows<Npc>().Count, world.Rows<VoxelArenaGame.Thing>().Count));
         world.AssertSound();
 
-        void Bring(ThingType kind, string tag)
+        void Bring(AssetDataType kind, string tag)
         {
             world.Ada.Call(Calls.PutThing(ContentGenerator.Make(new Recipe(kind, 3) { Wanted = [tag] }).ToArray()));
             world.Advance(seconds: 0.5);

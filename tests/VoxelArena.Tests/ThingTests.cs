@@ -22,7 +22,7 @@ public sealed class ThingTests : IDisposable
     [Fact]
     public void An_item_lies_on_the_ground_and_only_one_player_gets_it()
     {
-        var bow = Make(ThingType.Item);
+        var bow = Make(AssetDataType.Item);
         Assert.Equal("", Put(bow));
         var thing = Assert.Single(Things.Rows);
         Assert.Equal((ThingKind.Item, BodyWorld.Ann), (thing.Kind, thing.Maker));
@@ -43,11 +43,11 @@ public sealed class ThingTests : IDisposable
     [Fact]
     public void Nobody_takes_what_is_far_away_or_somebody_or_more_than_a_bag_holds()
     {
-        Assert.Equal("", Put(Make(ThingType.Character)));
+        Assert.Equal("", Put(Make(AssetDataType.Character)));
         Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
         for (ulong seed = 0; seed <= BagMax; seed++)
         {
-            Assert.Equal("", Put(Make(ThingType.Item, seed)));
+            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
             var item = Things.Rows.Last().Id;
             Stand(Bob, MoveState.AtBlock(30, 21, 0));
             Assert.Equal("That is too far away.", Run(Calls.TakeThing(item), Bob));
@@ -62,12 +62,12 @@ public sealed class ThingTests : IDisposable
         var before = _world.Transactor.Db.StateHash();
         Assert.StartsWith("The bytes are not a creation", Put([1, 2, 3]), StringComparison.Ordinal);
         Assert.StartsWith("The bytes are not a creation", Put([]), StringComparison.Ordinal);
-        var strong = ContentGenerator.Make(new Recipe(ThingType.Item, 1));
-        var item = (Item)strong.Thing.Value! with { Stats = new ItemStats(60_000, 0, 0, 0) };
-        Assert.Contains("attack", Put((strong with { Thing = Egregore.Content.Thing.Item(item) }).ToArray()));
-        item = (Item)strong.Thing.Value! with { Name = "<img src=x onerror=alert(1)>" };
-        Assert.Contains("name", Put((strong with { Thing = Egregore.Content.Thing.Item(item) }).ToArray()));
-        Assert.Equal("Stand beside a character who is to tell it.", Put(Make(ThingType.Dialog)));
+        var strong = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1));
+        var item = (Item)strong.Data.Value! with { Kind = ItemKind.Sword, Stats = new ItemStats(60_000, 0, 0, 0) };
+        Assert.Contains("Stats is 60000", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
+        item = (Item)strong.Data.Value! with { Name = "<img src=x onerror=alert(1)>" };
+        Assert.Contains("name", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
+        Assert.Equal("Stand beside a character who is to tell it.", Put(Make(AssetDataType.Dialog)));
         Assert.Equal(before, _world.Transactor.Db.StateHash());
     }
 
@@ -76,29 +76,29 @@ public sealed class ThingTests : IDisposable
     {
         for (var i = 0; i < 4; i++)
             Assert.NotEqual("Not so fast.", Run(Calls.PutThing(new byte[] { 1 })));
-        Assert.Equal("Not so fast.", Run(Calls.PutThing(Make(ThingType.Item))));
-        Assert.Equal("", Run(Calls.PutThing(Make(ThingType.Item)), Bob));
+        Assert.Equal("Not so fast.", Run(Calls.PutThing(Make(AssetDataType.Item))));
+        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item)), Bob));
         _world.Now += 500;
-        Assert.Equal("", Run(Calls.PutThing(Make(ThingType.Item))));
+        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item))));
     }
 
     [Fact]
     public void Each_player_has_room_for_some_things_and_makes_room_by_taking_them_back()
     {
         for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
-            Assert.Equal("", Put(Make(ThingType.Item, seed)));
-        Assert.StartsWith("You have put 16 things", Put(Make(ThingType.Item)), StringComparison.Ordinal);
+            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
+        Assert.StartsWith("You have put 16 things", Put(Make(AssetDataType.Item)), StringComparison.Ordinal);
         var first = Things.Rows.First().Id;
         Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
         Assert.Equal("", Run(Calls.RemoveThing(first)));
         Assert.Equal("It is gone already.", Run(Calls.RemoveThing(first)));
-        Assert.Equal("", Put(Make(ThingType.Item)));
+        Assert.Equal("", Put(Make(AssetDataType.Item)));
     }
 
     [Fact]
     public void A_map_becomes_a_building_on_free_ground_and_nowhere_else()
     {
-        var map = new Recipe(ThingType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
+        var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
         var bytes = ContentGenerator.Make(map).ToArray();
         Assert.Equal("The plaza stays free. Go a little farther away.", Put(bytes));
 
@@ -120,14 +120,14 @@ public sealed class ThingTests : IDisposable
     [Fact]
     public void Nobody_is_walled_in()
     {
-        var map = new Recipe(ThingType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
+        var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
         var bytes = ContentGenerator.Make(map).ToArray();
         var place = FlatGround();
         Stand(BodyWorld.Ann, place);
         Stand(Bob, place with { X = place.X + 4096 });
         Assert.Equal("Somebody stands there.", Put(bytes));
         Stand(Bob, _world.Feet);
-        Assert.Equal("", Put(Make(ThingType.Character)));
+        Assert.Equal("", Put(Make(AssetDataType.Character)));
         Assert.Equal($"{Things.Rows.First().Name} is in the way.", Put(bytes));
         Assert.Equal("", Run(Calls.RemoveThing(Things.Rows.First().Id)));
         Assert.Equal("", _world.Stack(new BlockAt((place.X >> 12) + 1, place.Y >> 12, (place.Z >> 12) + 1)));
@@ -151,7 +151,7 @@ public sealed class ThingTests : IDisposable
         bool IsFlat(int ground) => Math.Abs(ground - land.GroundAt(x, 0)) <= SlopeMax && ground > 17;
     }
 
-    private static byte[] Make(ThingType kind, ulong seed = 1) =>
+    private static byte[] Make(AssetDataType kind, ulong seed = 1) =>
         ContentGenerator.Make(new Recipe(kind, seed)).ToArray();
 
     private string Put(byte[] creation)

@@ -1,26 +1,22 @@
 import { createHash } from 'node:crypto';
-import { Builder, ByteBuffer } from 'flatbuffers';
+import { Builder } from 'flatbuffers';
 import { beforeEach, expect, it, vi } from 'vitest';
 import {
   Affix,
   Attributes,
   Character,
-  Creation,
+  Asset,
   Dialog,
   Item,
   ItemStats,
   Map as TileMap,
   Quest,
   Reward,
-  Thing,
+  AssetData,
 } from '../src/modules/content/content_generated';
-import { draw, PICTURES_MAX } from '../src/modules/content/draw';
-
-/** How many pictures were made, and not taken from the cache. */
-let made = 0;
+import { draw } from '../src/modules/content/picture';
 
 beforeEach(() => {
-  made = 0;
   vi.stubGlobal(
     'ImageData',
     class {
@@ -31,7 +27,6 @@ beforeEach(() => {
         if (!(width > 0 && height > 0)) throw new RangeError('A browser refuses this size.');
         [this.width, this.height] = [width, height];
         this.data = new Uint8ClampedArray(width * height * 4);
-        made++;
       }
     },
   );
@@ -39,11 +34,11 @@ beforeEach(() => {
 
 const hashOf = (data: string | Uint8ClampedArray) => new Uint8Array(createHash('sha256').update(data).digest());
 
-/** Draws a thing, and gives a hash of the pixels. */
-function pixelsOf(id: Uint8Array, creation: Creation): string {
+/** Draws an asset, and gives a hash of the pixels. */
+function pixelsOf(id: Uint8Array, bytes: Uint8Array): string {
   let image: ImageData | undefined;
   const canvas = { width: 0, height: 0, getContext: () => ({ putImageData: (data: ImageData) => (image = data) }) };
-  draw(canvas as unknown as HTMLCanvasElement, id, creation);
+  draw(canvas as unknown as HTMLCanvasElement, id, bytes);
   expect([canvas.width, canvas.height]).toEqual([image!.width, image!.height]);
   return hashOf(image!.data).join();
 }
@@ -51,17 +46,17 @@ function pixelsOf(id: Uint8Array, creation: Creation): string {
 let ids = 0;
 const nextId = () => hashOf(String(ids++));
 
-function creationOf(type: Thing, theme: string, write: (builder: Builder) => number): Creation {
+function assetOf(type: AssetData, theme: string, write: (builder: Builder) => number): Uint8Array {
   const builder = new Builder();
-  const thing = write(builder);
-  builder.finish(Creation.createCreation(builder, type, thing, builder.createString(theme), 1, 7n, 0));
-  return Creation.getRootAsCreation(new ByteBuffer(builder.asUint8Array()));
+  const asset = write(builder);
+  builder.finish(Asset.createAsset(builder, type, asset, builder.createString(theme), 1, 7n, 0));
+  return builder.asUint8Array();
 }
 
 /** One of each kind, where every enum has the value. */
-function thingsOf(value: number, theme: string): Creation[] {
+function assetsOf(value: number, theme: string): Uint8Array[] {
   return [
-    creationOf(Thing.Character, theme, (builder) => {
+    assetOf(AssetData.Character, theme, (builder) => {
       const traits = Character.createTraitsVector(builder, [value, value]);
       Character.startCharacter(builder);
       Character.addClass(builder, value);
@@ -69,7 +64,7 @@ function thingsOf(value: number, theme: string): Creation[] {
       Character.addTraits(builder, traits);
       return Character.endCharacter(builder);
     }),
-    creationOf(Thing.Item, theme, (builder) => {
+    assetOf(AssetData.Item, theme, (builder) => {
       Item.startAffixesVector(builder, 1);
       Affix.createAffix(builder, value, 5);
       const affixes = builder.endVector();
@@ -80,73 +75,46 @@ function thingsOf(value: number, theme: string): Creation[] {
       Item.addAffixes(builder, affixes);
       return Item.endItem(builder);
     }),
-    creationOf(Thing.Quest, theme, (builder) => {
+    assetOf(AssetData.Quest, theme, (builder) => {
       Quest.startQuest(builder);
       Quest.addGoal(builder, value);
       Quest.addDifficulty(builder, value);
       Quest.addReward(builder, Reward.createReward(builder, 1, 1));
       return Quest.endQuest(builder);
     }),
-    creationOf(Thing.Dialog, theme, (builder) => Dialog.createDialog(builder, 0, 0, value)),
-    creationOf(Thing.Map, theme, (builder) =>
+    assetOf(AssetData.Dialog, theme, (builder) => Dialog.createDialog(builder, 0, 0, value)),
+    assetOf(AssetData.Map, theme, (builder) =>
       TileMap.createMap(builder, 12, 12, TileMap.createTilesVector(builder, Array(144).fill(value)), 0),
     ),
   ];
 }
 
 const mapOf = (width: number, height: number, tiles: number[]) =>
-  creationOf(Thing.Map, 'cave', (builder) =>
+  assetOf(AssetData.Map, 'cave', (builder) =>
     TileMap.createMap(builder, width, height, TileMap.createTilesVector(builder, tiles), 0),
   );
 
 it('gives the same bytes the same picture, and others another', () => {
-  const things = [...thingsOf(2, 'sea'), ...thingsOf(2, 'forest')].map((thing) => [nextId(), thing] as const);
-  const pictures = things.map((thing) => pixelsOf(...thing));
+  const assets = [...assetsOf(2, 'sea'), ...assetsOf(2, 'forest')].map((asset) => [nextId(), asset] as const);
+  const pictures = assets.map((asset) => pixelsOf(...asset));
   expect(new Set(pictures).size).toBe(pictures.length);
-  for (let n = 0; n < PICTURES_MAX; n++) pixelsOf(nextId(), mapOf(0, 0, []));
-  made = 0;
-  expect(things.map((thing) => pixelsOf(...thing))).toEqual(pictures);
-  expect(made).toBe(things.length);
+  expect(assets.map((asset) => pixelsOf(...asset))).toEqual(pictures);
 });
 
-it('cuts out who or what is to stand in a game', () => {
-  for (const thing of thingsOf(1, 'sea').slice(0, 2)) {
+it('cuts out characters and items', () => {
+  for (const asset of assetsOf(1, 'sea').slice(0, 2)) {
     let image: ImageData | undefined;
     const canvas = { getContext: () => ({ putImageData: (data: ImageData) => (image = data) }) };
-    draw(canvas as unknown as HTMLCanvasElement, nextId(), thing, true);
+    draw(canvas as unknown as HTMLCanvasElement, nextId(), asset, true);
     const { data, width } = image!;
     expect(data[3]).toBe(0);
     expect(data[(width * (width / 2) + width / 2) * 4 + 3]).toBe(255);
   }
 });
 
-it('keeps the most recently used pictures, and no more than its bound', () => {
-  const thing = mapOf(0, 0, []);
-  const all = Array.from({ length: PICTURES_MAX }, nextId);
-  for (const id of all) pixelsOf(id, thing);
-  expect(made).toBe(PICTURES_MAX);
-  pixelsOf(all[0]!, thing);
-  expect(made).toBe(PICTURES_MAX);
-  pixelsOf(nextId(), thing);
-  pixelsOf(all[0]!, thing);
-  expect(made).toBe(PICTURES_MAX + 1);
-  pixelsOf(all[1]!, thing);
-  expect(made).toBe(PICTURES_MAX + 2);
-});
-
-it('keeps fewer large maps', { timeout: 60_000 }, () => {
-  const map = mapOf(64, 64, []);
-  const all = Array.from({ length: 60 }, nextId);
-  for (const id of all) pixelsOf(id, map);
-  pixelsOf(all.at(-1)!, map);
-  expect(made).toBe(all.length);
-  pixelsOf(all[0]!, map);
-  expect(made).toBe(all.length + 1);
-});
-
-it('draws values that nobody knows, and maps of any size', () => {
-  const things = [11, 99, 255].flatMap((value) => [...thingsOf(value, 'nowhere'), ...thingsOf(value, 'constructor')]);
-  for (const thing of things) pixelsOf(nextId(), thing);
+it('draws unknown values, and maps of any size', () => {
+  const assets = [11, 99, 255].flatMap((value) => [...assetsOf(value, 'nowhere'), ...assetsOf(value, 'constructor')]);
+  for (const asset of assets) pixelsOf(nextId(), asset);
   for (const [width, height] of [
     [0, 0],
     [0, 255],
@@ -156,16 +124,16 @@ it('draws values that nobody knows, and maps of any size', () => {
     pixelsOf(nextId(), mapOf(width, height, [1]));
   pixelsOf(
     new Uint8Array(),
-    creationOf(99 as Thing, '', (builder) => Dialog.createDialog(builder, 0, 0, 0)),
+    assetOf(99 as AssetData, '', (builder) => Dialog.createDialog(builder, 0, 0, 0)),
   );
 });
 
-it('draws whatever bytes say', () => {
-  const things = thingsOf(2, 'forest').map((thing) => thing.bb!.bytes());
+it('draws damaged bytes', () => {
+  const assets = assetsOf(2, 'forest');
   for (let n = 0; n < 400; n++) {
-    const bytes = Uint8Array.from(things[n % things.length]!);
+    const bytes = Uint8Array.from(assets[n % assets.length]!);
     const noise = nextId();
     for (let i = 0; i < 6; i += 2) bytes[(noise[i]! * 256 + noise[i + 1]!) % bytes.length] = noise[i + 6]!;
-    pixelsOf(noise, Creation.getRootAsCreation(new ByteBuffer(bytes)));
+    pixelsOf(noise, bytes);
   }
 });

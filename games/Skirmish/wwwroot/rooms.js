@@ -19,11 +19,11 @@ export function offerRooms(world, name) {
   addEventListener('keydown', ({ code }) => code === 'KeyN' && button.click());
   button.onclick = async () => {
     dialog.showModal();
-    const [{ newestThings }, content] = await Promise.all([import('./content.js'), world.module('content').load()]);
+    const [{ newestAssets }, content] = await Promise.all([import('./content.js'), world.module('content').load()]);
     while (dialog.open) {
       for (const [field, kind] of Object.entries(KINDS)) {
         const listed = [...elements[field].options].map((option) => option.value);
-        const added = newestThings(content, 50, kind).filter(({ id }) => !listed.includes(id));
+        const added = newestAssets(content, 50, kind).filter(({ id }) => !listed.includes(id));
         elements[field].append(...added.map((asset) => new Option(asset.name, asset.id)));
       }
       await new Promise((resolve) => setTimeout(resolve, 1000));

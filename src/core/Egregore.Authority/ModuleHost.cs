@@ -121,6 +121,11 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
 
     public void Wake() => world.Loop.Wake();
 
+    public T ReadShared<T>(Func<Database, T> read) =>
+        Transactor.Db.Shared is { } shared ? shared.Read(read) : read(Transactor.Db);
+
+    public IServerKey ServerKey => this;
+
     ReadOnlyMemory<byte> IServerKey.PublicKey => services.Trust.PublicKey;
 
     byte[] IServerKey.Sign(ReadOnlySpan<byte> bytes) => services.Trust.Sign(bytes);

@@ -89,7 +89,7 @@ public sealed class WorldDefinition
     internal StepBudget Budget { get; init; } = new();
 
     /// <summary>The instances of the game's modules whose reducers these are.</summary>
-    internal IReadOnlyList<object> Modules { get; init; } = [];
+    public IReadOnlyList<object> Modules { get; internal init; } = [];
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
 

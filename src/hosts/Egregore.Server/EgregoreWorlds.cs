@@ -133,4 +133,12 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
         await _calls.Find(room, writes: false).ReadAsync(transactor => read(transactor.Db));
+
+    /// <summary>Runs a short function on all rows of the shared tables, between transactions. Any thread.</summary>
+    /// <param name="read">Must write nothing. It may return rows, but not tables or lazy queries.</param>
+    /// <exception cref="InvalidOperationException">The game has no shared tables.</exception>
+    public T ReadShared<T>(Func<Database, T> read) =>
+        _shared.Data is null
+            ? throw new InvalidOperationException("The game has no shared tables.")
+            : _shared.Read(read);
 }

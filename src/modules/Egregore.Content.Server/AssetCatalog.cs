@@ -1,20 +1,17 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
-using Egregore.Content.Contests;
 using Egregore.Content.Sharing;
-using Egregore.Content.Store;
 using Egregore.Server;
-using Egregore.Server.Hosting;
 using Egregore.Server.Seams;
+using Egregore.Wire;
+using Egregore.World;
 using static Egregore.Content.ContentModule;
 
 namespace Egregore.Content.Server;
 
 /// <summary>Reads the module's shared tables for the marketplace, on any node.</summary>
-internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog catalog, Func<ReducerCall, Task> call)
-    : IAssetCatalog
+internal sealed partial class AssetCatalog(Lazy<EgregoreWorlds> worlds, ContentCatalog catalog) : IAssetCatalog
 {
     private const int CachedMax = 2_000;
 
@@ -23,15 +20,13 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
 
     /// <summary>Null if the game has no content.</summary>
     public static AssetCatalog? Create(IServiceProvider services) =>
-        services.GetRequiredService<Game>().ActiveModules.OfType<ContentModule>().FirstOrDefault() is { } module
-            ? new(services.GetRequiredService<SharedHost>(), module.Catalog, call =>
-                services.GetRequiredService<EgregoreWorlds>().CallAsync(call)
-            )
+        services.GetRequiredService<WorldDefinition>().Modules.OfType<ContentModule>().FirstOrDefault() is { } module
+            ? new(new(services.GetRequiredService<EgregoreWorlds>), module.Catalog)
             : null;
 
     public CatalogAsset? Find(string id)
     {
-        if (!ContentId.TryParse(id, out var wanted) || shared.Read(db => Assets(db).Find(wanted.A)) is not { } row)
+        if (!ContentId.TryParse(id, out var wanted) || RowOf(wanted) is not { } row)
             return null;
         lock (_described)
         {
@@ -43,26 +38,20 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
         }
     }
 
-    public IReadOnlyList<string> MadeBy(PeerId author) =>
-        [
-            .. shared
-                .Read(db => Assets(db).Where("author", author).ToArray())
-                .OrderByDescending(row => row.AtMs)
-                .Select(row => $"{ContentId.Of(BytesOf(row).Span)}"),
-        ];
+    public IReadOnlyList<string> MadeBy(PeerId author)
+    {
+        var rows = worlds.Value.ReadShared(db => db.Table<ContentAsset, ulong>().Where("author", author).ToArray());
+        return [.. rows.OrderByDescending(row => row.AtMs).Select(row => $"{ContentId.Of(row.ReadBytes().Span)}")];
+    }
 
     public IReadOnlyList<string> TakenDown() =>
-        [
-            .. shared
-                .Read(db => db.Rows<ContentTakedown>())
-                .Select(row => $"{BinaryPrimitives.ReverseEndianness(row.Key):x16}"),
-        ];
+        [.. worlds.Value.ReadShared(db => db.Rows<ContentTakedown>()).Select(row => ModerationApi.ShortIdOf(row.Key))];
 
     public async Task RestoreAsync(ReadOnlyMemory<byte> upload)
     {
         try
         {
-            await call(Calls.RestoreSignedAsset(upload));
+            await worlds.Value.CallAsync(Calls.RestoreSignedAsset(upload));
         }
         catch (ReducerRejectedException)
         {
@@ -72,31 +61,18 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
 
     public IReadOnlyList<ContestResult> ContestsEndedBy(long timeMs)
     {
-        var (roster, records) = shared.Read(db => (AssetStore.RosterOf(db), db.Rows<ContentContest>()));
-        var book = new ContestBook(catalog) { Voters = new(roster) };
+        var (roster, rows) = worlds.Value.ReadShared(db => (ReadRoster(db), db.Rows<ContentContest>()));
         lock (_described)
         {
-            foreach (var row in records.OrderByDescending(row => row.IsAnnouncement))
-                book.Add(ContentRules.Read<ContestRecord>(row.Record));
+            return
+            [
+                .. from contest in catalog.RankContests(roster, rows, timeMs)
+                let own = contest.Entries.Where(entry => RowOf(entry.Asset)?.Author == entry.Author).ToArray()
+                where own is [{ Wins: > 0 }, ..]
+                select new ContestResult(contest.Key, contest.Theme, own.Length, own[0].Author),
+            ];
         }
-        return
-        [
-            .. from contest in book.Contests
-            where contest.PhaseAt(timeMs) == ContestPhase.Ended
-            from best in contest.Rank(book.Voters).Where(one => IsOwn(one.Entry)).Take(1)
-            where best.Wins > 0
-            select new ContestResult(
-                contest.Announced.Key,
-                contest.Rules.Theme,
-                contest.Entries.Count(IsOwn),
-                best.Entry.Author
-            ),
-        ];
     }
-
-    private static Table<ContentAsset, ulong> Assets(Database db) => db.Table<ContentAsset, ulong>();
-
-    private static ReadOnlyMemory<byte> BytesOf(ContentAsset row) => ContentRules.Read<Proposal>(row.Proposal).Creation;
 
     /// <summary>Draws an asset's first grid; empty if it has none.</summary>
     private static string DrawGrid(FieldForm record, FieldValue value)
@@ -119,24 +95,24 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
     [GeneratedRegex(@"\w+\(.*?\)|\S+")]
     private static partial Regex Colour();
 
-    private bool IsOwn(Filed entry) =>
-        entry.Record.Part.Value is Submission { Creation: var bytes }
-        && shared.Read(db => Assets(db).Find(ContentId.Of(bytes.Span).A))?.Author == entry.Author;
+    private ContentAsset? RowOf(ContentId id) =>
+        worlds.Value.ReadShared(db => db.Table<ContentAsset, ulong>().Find(id.A));
 
     private CatalogAsset? Describe(ContentAsset row)
     {
-        var bytes = BytesOf(row);
-        if (catalog.Check(bytes.Span, out var creation).Problems is not [])
+        if (catalog.Describe(row.ReadBytes().Span) is not { } info)
             return null;
-        var (id, kind) = ($"{ContentId.Of(bytes.Span)}", catalog.KindOf(creation));
-        var preview = kind.Draw(creation.Thing);
-        return new(id, row.Author, kind.Kind, ContentTexts.NameOf(creation))
+        var (id, kind) = (Convert.ToHexStringLower(info.Id.Span), catalog.Find(info.Kind)!);
+        var custom =
+            Asset.TryRead(info.Asset.Span, out var asset) == VerifyError.None ? asset!.Data.Value as Custom : null;
+        var name = info.Texts.FirstOrDefault("");
+        return new(id, row.Author, kind.Kind, name[..Math.Min(name.Length, ContentTexts.NameLengthMax)])
         {
-            Original = Convert.ToHexStringLower(creation.Original.Span),
-            Tags = string.Join(' ', ContentTags.Of(creation)),
+            Original = Convert.ToHexStringLower(info.Original.Span),
+            Tags = string.Join(' ', info.Tags),
             PlayUrl = kind.PlayUrl.Replace("{id}", id, StringComparison.Ordinal),
-            Preview = preview is "" && creation.Thing.Value is Custom own ? DrawGrid(kind.Form, own.Record) : preview,
-            Bytes = kind.Type == ThingType.Custom ? default : bytes,
+            Preview = info.Preview is "" && custom is not null ? DrawGrid(kind.Form, custom.Record) : info.Preview,
+            Bytes = custom is null ? info.Asset : default,
         };
     }
 }

@@ -27,8 +27,8 @@ public sealed class ContentServer : ServerModule
     public override void ConfigureServices(IServiceCollection services) =>
         services
             .AddSingleton<Egregore.Server.Seams.IAssetCatalog>(s => AssetCatalog.Create(s)!)
-            .AddModuleOptions<ProseOptions>("Prose")
-            .AddSingleton(s => s.GetRequiredService<ProseOptions>().CreateClient())
+            .AddModuleOptions<LlmTextOptions>("Prose")
+            .AddSingleton(s => s.GetRequiredService<LlmTextOptions>().CreateClient())
             .AddSingleton(s => new LlmTextWriter(s.GetRequiredService<OpenAiChatClient>()))
             .AddSingleton<LlmTextApi>();
 
@@ -37,7 +37,7 @@ public sealed class ContentServer : ServerModule
     {
         if (routes.ServiceProvider.GetRequiredService<Game>().Modules.Any(one => one is ContentModule or ContentKind))
             ModerationApi.Map(routes);
-        var hasModel = routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0;
+        var hasModel = routes.ServiceProvider.GetRequiredService<LlmTextOptions>().Url.Length > 0;
         routes.MapGet("/api/prose", () => hasModel);
         if (hasModel)
         {

@@ -10,18 +10,9 @@ using Egregore.Work;
 
 namespace Egregore.Content.Server;
 
-/// <summary><c>egregore content try</c>: runs a generator or a validator of somebody's own.</summary>
+/// <summary><c>egregore content try</c>: runs a generator or a validator kernel.</summary>
 internal sealed class ContentTryCommand : Command
 {
-    private static readonly ThingType[] Kinds =
-    [
-        ThingType.Character,
-        ThingType.Item,
-        ThingType.Quest,
-        ThingType.Map,
-        ThingType.Dialog,
-    ];
-
     private readonly Argument<string> _file = new("file") { Description = "The module (.wasm), metered or not" };
     private readonly Option<bool> _isRule = new("--rule")
     {
@@ -34,7 +25,7 @@ internal sealed class ContentTryCommand : Command
     };
 
     public ContentTryCommand()
-        : base("try", "Run a generator or a validator that you wrote, and see what it says")
+        : base("try", "Run a generator or a validator kernel, and print its results")
     {
         Add(_file);
         Add(_isRule);
@@ -80,8 +71,8 @@ internal sealed class ContentTryCommand : Command
             throw new EgregoreEnvironmentException($"{result.GetValue(_file)}: {e.Message}", e);
         }
 
-        var isWrong = false;
-        foreach (var kind in Kinds)
+        var hasFailed = false;
+        for (var kind = AssetDataType.Character; kind <= AssetDataType.Dialog; kind++)
         {
             for (var i = 0; i < result.GetValue(_count); i++)
             {
@@ -94,17 +85,17 @@ internal sealed class ContentTryCommand : Command
                 var made = isRule ? ContentGenerator.Make(recipe) : null;
                 var input = made?.ToArray() ?? ContentKernel.InputOf(recipe);
                 var run = sandbox.Run(kernel, [], input, (ulong)ContentKernel.FuelMax, ContentKernel.OutputBytesMax);
-                var wrong =
+                var problem =
                     run.Fault != WorkFault.None ? $"it failed: {run.Text}"
                     : isRule ? ContentKernel.ReadVerdict(run.Output)
                     : run.Output.Length == 0 ? null
-                    : ContentKernel.TryTake(input, run.Output, out made);
-                isWrong |= wrong is not null && !isRule;
+                    : ContentKernel.ReadAsset(new(StandardContent.All, new()), input, run.Output, out made);
+                hasFailed |= problem is not null && !isRule;
                 var name = made is null ? "nothing" : ContentTexts.Of(made).FirstOrDefault().Text ?? "a map";
-                Console.WriteLine($"{kind, -10} {name, -40} {run.Fuel, 10:N0} fuel  {wrong}");
+                Console.WriteLine($"{kind, -10} {name, -40} {run.Fuel, 10:N0} fuel  {problem}");
             }
         }
 
-        return isWrong ? ExitCodes.Failed : ExitCodes.Success;
+        return hasFailed ? ExitCodes.Failed : ExitCodes.Success;
     }
 }

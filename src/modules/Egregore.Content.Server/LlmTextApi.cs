@@ -4,8 +4,8 @@ using Egregore.Wire;
 namespace Egregore.Content.Server;
 
 /// <summary>
-/// <c>POST /api/prose</c> takes an asset and returns it in other words, or nothing (204). The language model costs its
-/// owner something, so few may ask at a time, and not too often.
+/// <c>POST /api/prose</c> returns an asset with rewritten texts, or nothing (204). Requests cost the operator money, so
+/// their rate and their concurrency are limited.
 /// </summary>
 internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
 {
@@ -15,14 +15,14 @@ internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
     private const int PerMinuteMax = 30;
     private const string Bytes = "application/octet-stream";
 
-    private readonly SemaphoreSlim _places = new(AtOnceMax);
+    private readonly ConcurrencyLimiter _slots = new(new() { PermitLimit = AtOnceMax });
     private readonly FixedWindowRateLimiter _rate = new(
         new() { PermitLimit = PerMinuteMax, Window = TimeSpan.FromMinutes(1) }
     );
 
     public void Dispose()
     {
-        _places.Dispose();
+        _slots.Dispose();
         _rate.Dispose();
     }
 
@@ -31,44 +31,32 @@ internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
         context.Response.StatusCode = StatusCodes.Status204NoContent;
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        // Pages of other servers cannot send this type without being asked.
+        // Other origins cannot send this type without a CORS preflight.
         if (context.Request.ContentType != Bytes)
         {
             context.Response.StatusCode = StatusCodes.Status415UnsupportedMediaType;
             return;
         }
 
-        using var turn = _rate.AttemptAcquire();
-        if (!turn.IsAcquired || !_places.Wait(0, CancellationToken.None))
+        using var permit = _rate.AttemptAcquire();
+        using var slot = _slots.AttemptAcquire();
+        if (!permit.IsAcquired || !slot.IsAcquired)
         {
             context.Response.StatusCode = StatusCodes.Status429TooManyRequests;
             return;
         }
 
-        try
+        // The server bounds the size of a request's body.
+        using var body = new MemoryStream();
+        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+        if (ContentValidator.Check(body.ToArray(), out var asset) is not null)
         {
-            // The server bounds what a request may hold.
-            using var body = new MemoryStream();
-            await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-            if (ContentValidator.Check(body.ToArray(), out var creation) is not null)
-            {
-                context.Response.StatusCode = StatusCodes.Status400BadRequest;
-                return;
-            }
-
-            if (await writer.WriteAsync(creation, context.RequestAborted) is not { } told)
-                return;
-            context.Response.StatusCode = StatusCodes.Status200OK;
-            context.Response.ContentType = Bytes;
-            await context.Response.Body.WriteAsync(told.ToArray(), context.RequestAborted);
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
         }
-        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
+        else if (await writer.WriteAsync(asset, context.RequestAborted) is { } rewritten)
         {
-            // Nobody waits for it any more.
-        }
-        finally
-        {
-            _places.Release();
+            (context.Response.StatusCode, context.Response.ContentType) = (StatusCodes.Status200OK, Bytes);
+            await context.Response.Body.WriteAsync(rewritten.ToArray(), context.RequestAborted);
         }
     }
 }

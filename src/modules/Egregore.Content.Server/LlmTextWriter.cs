@@ -5,34 +5,32 @@ using Microsoft.Extensions.AI;
 namespace Egregore.Content.Server;
 
 /// <summary>
-/// Has a language model write the name and the story of a thing anew. Whatever goes wrong there, the thing stays as it
-/// was: a model is a stranger like any other, and what it writes passes the same rules.
+/// Has a language model rewrite an asset's name and story. Its output is untrusted, and must pass the same rules.
 /// </summary>
-/// <param name="model">Any model.</param>
 internal sealed class LlmTextWriter(IChatClient model)
 {
     private const int TokensMax = 400;
-    private const string Task =
-        "You write for a fantasy game that children play, too. You get a thing with its name and its story. Answer "
+    private const string Prompt =
+        "You write for a fantasy game that children play, too. You get an asset with its name and its story. Answer "
         + "with a better name on the first line, at most six words, and a better story on the second, at most three "
         + "sentences. Keep to the facts. Plain text only.";
 
-    /// <summary>How long a model may take.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
+    /// <summary>The time that a request may take.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The same thing in other words; null: it stays as it is.</summary>
-    public async Task<Creation?> WriteAsync(Creation creation, CancellationToken cancel)
+    /// <summary>Returns the rewritten asset, or null if that has failed.</summary>
+    public async Task<Asset?> WriteAsync(Asset asset, CancellationToken cancel)
     {
-        if (ContentTexts.Of(creation) is not [var name, var story, ..] || Tell(creation, name.Text, story.Text) is null)
+        if (ContentTexts.Of(asset) is not [var name, var story, ..] || WithTexts(asset, name.Text, story.Text) is null)
             return null;
         string[] lines;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(Timeout);
         try
         {
-            var tags = string.Join(", ", ContentTags.Of(creation));
+            var tags = string.Join(", ", ContentTags.Of(asset));
             var answer = await model.GetResponseAsync(
-                [new(ChatRole.System, Task), new(ChatRole.User, $"{name.Text}\n{story.Text}\n({tags})")],
+                [new(ChatRole.System, Prompt), new(ChatRole.User, $"{name.Text}\n{story.Text}\n({tags})")],
                 new ChatOptions { MaxOutputTokens = TokensMax },
                 limit.Token
             );
@@ -46,22 +44,22 @@ internal sealed class LlmTextWriter(IChatClient model)
 
         return
             lines is [var newName, .. { Length: > 0 } rest]
-            && Tell(creation, newName.Trim('"', '*', '#', ' '), string.Join(' ', rest)) is { } told
-            && ContentValidator.Check(told.ToArray(), out _) is null
-            ? told
+            && WithTexts(asset, newName.Trim('"', '*', '#', ' '), string.Join(' ', rest)) is { } rewritten
+            && ContentValidator.Check(rewritten.ToArray(), out _) is null
+            ? rewritten
             : null;
     }
 
-    /// <summary>The thing by another name and story; null: it has none.</summary>
-    private static Creation? Tell(Creation creation, string name, string story)
+    /// <summary>Null for a kind without a story.</summary>
+    private static Asset? WithTexts(Asset asset, string name, string story)
     {
-        var told = creation.Thing.Value switch
+        var rewritten = asset.Data.Value switch
         {
-            Character character => Thing.Character(character with { Name = name, Backstory = story }),
-            Item item => Thing.Item(item with { Name = name, Lore = story }),
-            Quest quest => Thing.Quest(quest with { Name = name, Summary = story }),
-            _ => (Thing?)null,
+            Character character => AssetData.Character(character with { Name = name, Backstory = story }),
+            Item item => AssetData.Item(item with { Name = name, Lore = story }),
+            Quest quest => AssetData.Quest(quest with { Name = name, Summary = story }),
+            _ => (AssetData?)null,
         };
-        return told is { } thing ? creation with { Thing = thing } : null;
+        return rewritten is { } data ? asset with { Data = data } : null;
     }
 }

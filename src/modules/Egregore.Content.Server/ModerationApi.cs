@@ -27,6 +27,9 @@ internal static class ModerationApi
         routes.MapPost("/api/content/voters", SetWeightAsync).RequireApiKey(ApiRoles.Host);
     }
 
+    /// <summary>The first 16 digits of the id with a key.</summary>
+    public static string ShortIdOf(ulong key) => $"{BinaryPrimitives.ReverseEndianness(key):x16}";
+
     private static async Task<IResult> SetWeightAsync(EgregoreWorlds worlds, Voter voter) =>
         PeerId.TryParse(voter.Player ?? "", out var player) && voter.Weight is { } weight
             ? await CallAsync(worlds, Calls.SetVoterWeight(player, weight))
@@ -54,20 +57,15 @@ internal static class ModerationApi
         // Peers can share an asset that the server has never seen.
         Queued OfAsset(ulong key) =>
             assets.GetValueOrDefault(key) is { } asset
-                ? Of(
-                    key,
-                    asset.Kind,
-                    asset.Author,
-                    [.. PlainContent.Texts(ContentRules.Read<Proposal>(asset.Proposal).Creation)]
-                )
+                ? Of(key, asset.Kind, asset.Author, [.. PlainContent.Texts(asset.ReadBytes())])
                 : Of(key, "unknown", default, []);
 
         // An entry need not be in the store.
         Queued? OfRecord(ContentContest row)
         {
-            var record = ContentRules.Read<ContestRecord>(row.Record);
+            var record = row.ReadRecord();
             var author = PeerId.FromPublicKey(record.PublicKey.Span);
-            var asset = record.Part.Value is Submission sent ? ContentId.Of(sent.Creation.Span).A : row.Key;
+            var asset = record.Part.Value is Submission sent ? ContentId.Of(sent.Asset.Span).A : row.Key;
             // Taking a copied entry down must not remove the original, and so refund its buyers.
             var isCopy = assets.TryGetValue(asset, out var stored) && stored.Author != author;
             var (key, kind) = isCopy ? (row.Key, "copied contest entry") : (asset, "contest entry");
@@ -75,14 +73,14 @@ internal static class ModerationApi
             {
                 _ when removed.Overlaps([row.Key, asset, record.Contest]) => null,
                 Announcement rules => Of(key, "contest", author, [rules.Theme]),
-                Submission entry => Of(key, kind, author, [.. PlainContent.Texts(entry.Creation)]),
+                Submission entry => Of(key, kind, author, [.. PlainContent.Texts(entry.Asset)]),
                 _ => null,
             };
         }
 
         Queued Of(ulong key, string kind, PeerId author, string[] texts) =>
             new(
-                $"{BinaryPrimitives.ReverseEndianness(key):x16}",
+                ShortIdOf(key),
                 kind,
                 texts,
                 author == default ? null : $"{author}",

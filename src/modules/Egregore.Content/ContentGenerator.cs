@@ -3,39 +3,37 @@ using Egregore.Content.Words;
 
 namespace Egregore.Content;
 
-/// <summary>Makes characters, items, quests, maps and dialogs that <see cref="ContentValidator"/> accepts.</summary>
+/// <summary>Generates valid characters, items, quests, maps and dialogs.</summary>
 public static class ContentGenerator
 {
     /// <summary>The themes that assets of the standard kinds can have; the first is the default.</summary>
     public static ImmutableArray<string> Themes { get; } = ["forest", "ruins", "sea", "desert", "mountains", "city"];
 
-    /// <summary>Makes what a recipe asks for.</summary>
-    /// <exception cref="NotSupportedException">The recipe's kind is unknown.</exception>
-    public static Creation Make(Recipe recipe)
-    {
-        recipe = Completed(recipe);
-        var kind = StandardContent.All.FirstOrDefault(kind => kind.Type == recipe.Kind && kind.CanGenerate)
-            ?? throw new NotSupportedException($"Nothing makes a thing of kind {recipe.Kind}.");
-        return Wrap(kind.Make(recipe), recipe);
-    }
-
-    private static Recipe Completed(Recipe recipe)
+    /// <summary>Generates the asset of a recipe.</summary>
+    /// <exception cref="NotSupportedException">The recipe's kind has no standard generator.</exception>
+    public static Asset Make(Recipe recipe)
     {
         ArgumentNullException.ThrowIfNull(recipe);
-        var theme = recipe.Theme.Length > 0 ? recipe.Theme : new Wishes(recipe.Wanted).First("theme") ?? "";
-        return recipe with
+        var kind = StandardContent.All.FirstOrDefault(kind => kind.Type == recipe.Kind && kind.CanGenerate)
+            ?? throw new NotSupportedException($"There is no generator for the kind {recipe.Kind}.");
+        return Make(recipe, kind.Make);
+    }
+
+    /// <summary>Gives a generator a recipe with a valid theme and level, and wraps its result.</summary>
+    internal static Asset Make(Recipe recipe, Func<Recipe, AssetData> generate)
+    {
+        var theme = recipe.Theme is "" ? new WantedTags(recipe.Wanted).Of("theme").FirstOrDefault("") : recipe.Theme;
+        recipe = recipe with
         {
             Theme = Themes.Contains(theme) ? theme : Themes[0],
             Level = Math.Clamp(recipe.Level, 1, Recipe.LevelMax),
         };
-    }
-
-    private static Creation Wrap(Thing thing, Recipe recipe) =>
-        new()
+        return new()
         {
-            Thing = thing,
+            Data = generate(recipe),
             Theme = recipe.Theme,
             Level = (byte)recipe.Level,
             Seed = recipe.Seed,
         };
+    }
 }

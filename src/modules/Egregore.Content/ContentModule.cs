@@ -12,45 +12,58 @@ namespace Egregore.Content;
 #pragma warning disable EGGAME105 // The catalog is complete before the world opens.
 
 /// <summary>
-/// Lets players create, review and share assets. A game that lists a <see cref="Content{T}"/> has it already, and lists
+/// Lets players create, rate and share assets. A game that lists a <see cref="Content{T}"/> has it already, and lists
 /// it only to set options. Without any kind, it has <see cref="StandardContent.All"/>.
 /// </summary>
-/// <param name="options">Bounds; null for the defaults.</param>
+/// <param name="options">Null for the defaults.</param>
 public sealed partial class ContentModule(ContentOptions? options = null) : Module
 {
     /// <summary>A certified asset. Its key is the first 8 bytes of its id, and its words are for searches.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentAsset(
+    public sealed partial record ContentAsset(
         [Key] ulong Key,
         [Index] PeerId Author,
         string Kind,
         string Words,
         long AtMs,
         ReadOnlyMemory<byte> Proposal
-    );
+    )
+    {
+        /// <summary>The asset's bytes.</summary>
+        public ReadOnlyMemory<byte> ReadBytes() => ContentRules.Read<Proposal>(Proposal).Asset;
+    }
 
+    /// <summary>The weight of a player's votes, and when it was last set.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentVoter([Key] PeerId Player, int Weight, long SinceMs = 0);
+    public sealed partial record ContentVoter([Key] PeerId Player, int Weight, long SinceMs = 0);
 
+    /// <summary>The key of an asset or a contest that the operator has taken down.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentTakedown([Key] ulong Key, long AtMs);
+    public sealed partial record ContentTakedown([Key] ulong Key, long AtMs);
 
     [Table(Scope = Scope.Game, Private = true)]
     internal sealed partial record ContentRating([Key] string Id, [Index] ulong Asset, ReadOnlyMemory<byte> Review);
 
+    /// <summary>A player's report of an asset, in the operator's queue.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentReport(
+    public sealed partial record ContentReport(
         [Key] string Id,
         [Index] ulong Asset,
         [Index] PeerId Player,
         string Reason
     );
 
+    /// <summary>How often an asset has been played.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentPlay([Key] ulong Asset, int Count);
+    public sealed partial record ContentPlay([Key] ulong Asset, int Count);
 
+    /// <summary>A signed announcement, entry or vote sheet of a contest.</summary>
     [Table(Scope = Scope.Game, Private = true)]
-    internal sealed partial record ContentContest([Key] ulong Key, bool IsAnnouncement, ReadOnlyMemory<byte> Record);
+    public sealed partial record ContentContest([Key] ulong Key, bool IsAnnouncement, ReadOnlyMemory<byte> Record)
+    {
+        /// <summary>Parses the record.</summary>
+        public ContestRecord ReadRecord() => ContentRules.Read<ContestRecord>(Record);
+    }
 
     /// <summary>The only row has the id 0, and the time of the last change of voters or takedowns.</summary>
     [Table(Scope = Scope.Game, Private = true)]
@@ -62,7 +75,26 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     /// <summary>False where the simulator gives each player its own client part.</summary>
     internal bool HasClient { get; init; } = true;
 
-    internal ContentCatalog Catalog { get; private set; } = new(StandardContent.All, (options ?? new()).Validated());
+    /// <summary>The game's kinds and options. They are complete when the world opens.</summary>
+    public ContentCatalog Catalog { get; private set; } = new(StandardContent.All, (options ?? new()).Validated());
+
+    /// <summary>Reads the unsigned roster from the shared tables: the voters, and the latest takedowns.</summary>
+    public static Roster ReadRoster(Database db)
+    {
+        var voters = db.Table<ContentVoter, PeerId>()
+            .Rows.Where(one => one.Weight > 0)
+            .OrderBy(one => (-one.Weight, one.SinceMs));
+        var removed = db.Table<ContentTakedown, ulong>().Rows.OrderByDescending(one => one.AtMs);
+        return new()
+        {
+            Time = RevisionOf(db),
+            Voters = [.. voters.Take(Voters.CountMax).Select(one => new Elector((Member)one.Player, (uint)one.Weight))],
+            Removed = [.. removed.Take(Voters.RemovedMax).Select(one => one.Key)],
+        };
+    }
+
+    /// <summary>The time of the roster; never 0, which stands for none.</summary>
+    internal static long RevisionOf(Database db) => db.Table<ContentRevision, int>().Find(0)?.AtMs ?? 1;
 
     /// <inheritdoc/>
     /// <remarks>A client that was compiled ahead of time has no studio, and does not vote.</remarks>
@@ -80,7 +112,8 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
         return new ContentWorld(world, Catalog);
     }
 
-    internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
+    /// <inheritdoc/>
+    public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
     {
         if (modules.OfType<ContentKind>().ToArray() is [_, ..] kinds)
             Catalog = Catalog with { Kinds = kinds };
@@ -91,20 +124,20 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     /// <summary>Stores an asset of the game itself, from <see cref="Content{T}.Encode"/>, and returns its id.</summary>
     [Reducer(Internal = true)]
     private string AddAsset(ReducerContext ctx, ReadOnlyMemory<byte> asset) =>
-        Keep(ctx, new Proposal { Creation = asset, Author = default });
+        Insert(ctx, new Proposal { Asset = asset, Author = default });
 
     /// <summary>Stores a player's asset. The caller has verified the author's signature.</summary>
     [Reducer(Internal = true)]
     private void AddSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal) =>
-        Keep(ctx, ContentRules.Read<Proposal>(proposal));
+        Insert(ctx, ContentRules.Read<Proposal>(proposal));
 
     /// <summary>Stores an asset that a restore has lost, even if another player has uploaded it since.</summary>
     [Reducer(Internal = true)]
     private void RestoreSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal)
     {
         var signed = ContentRules.Read<Proposal>(proposal);
-        ContentAssets.Delete(ContentId.Of(signed.Creation.Span).A);
-        Keep(ctx, signed);
+        ContentAssets.Delete(signed.AssetId().A);
+        Insert(ctx, signed);
     }
 
     /// <summary>Sets the weight of a player's votes, 0 to 1,000. With 0, the player is a newcomer again.</summary>
@@ -160,20 +193,20 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
         ContentContests.Put(new(key, isAnnouncement, record));
     }
 
-    private string Keep(ReducerContext ctx, Proposal proposal)
+    private string Insert(ReducerContext ctx, Proposal proposal)
     {
-        var id = ContentId.Of(proposal.Creation.Span);
-        if (Catalog.Check(proposal.Creation.Span, out var creation).Problems is [var problem, ..])
-            throw ctx.Reject(problem.Message);
+        var id = proposal.AssetId();
+        if (Catalog.Check(proposal.Asset.Span, out var read).FirstMessage is { } problem)
+            throw ctx.Reject(problem);
         if (ContentTakedowns.Contains(id.A))
-            throw ctx.Reject(ContentClient.TakenDown);
+            throw ctx.Reject(ContentCatalog.TakenDown);
         if (Catalog.IsServerFirst && ContentAssets.Find(id.A) is { } first && first.Author != proposal.Author)
-            throw ctx.Reject("Somebody else has shared the same asset first, and can sell it. Change it.");
-        var words = $"{ContentTexts.NameOf(creation)}\n{string.Join(' ', ContentTags.Of(creation))}";
+            throw ctx.Reject("Another player has shared the same asset first, and can sell it. Change it.");
+        var words = $"{ContentTexts.NameOf(read)}\n{string.Join(' ', ContentTags.Of(read))}";
         if (!ContentAssets.Contains(id.A))
         {
             ContentAssets.Insert(
-                new(id.A, proposal.Author, Catalog.KindOf(creation).Kind, words, ctx.WorldTimeMs, proposal.ToArray())
+                new(id.A, proposal.Author, Catalog.KindOf(read).Kind, words, ctx.WorldTimeMs, proposal.ToArray())
             );
         }
         return id.ToString();

@@ -26,12 +26,12 @@ public static class ContentRules
         {
             return null;
         }
-        var bytes = Read<Proposal>(row.Proposal).Creation.Span;
+        var bytes = row.ReadBytes().Span;
         return
             ContentId.Of(bytes) == wanted
-            && catalog.Check(bytes, out var creation).Problems is []
-            && catalog.KindOf(creation) is Content<T> own
-            ? own.Unwrap(creation.Thing)
+            && catalog.Check(bytes, out var asset).FirstMessage is null
+            && catalog.KindOf(asset) is Content<T> own
+            ? own.Unwrap(asset.Data)
             : null;
     }
 
@@ -44,8 +44,8 @@ public static class ContentRules
     }
 
     /// <summary>
-    /// Gives a player a vote on assets and a part in contests. Call it for a deed that takes effort, never for time
-    /// online. It only raises a weight, and never one that the operator has set to 0.
+    /// Gives a player a vote on assets and a part in contests. Call it for an achievement that takes effort, never for
+    /// time online. It only raises a weight, and never one that the operator has set to 0.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="player">The player.</param>
@@ -62,11 +62,8 @@ public static class ContentRules
         Revise(ctx);
     }
 
-    internal static void Revise(ReducerContext ctx)
-    {
-        var revisions = ctx.Db.Table<ContentRevision, int>();
-        revisions.Put(new(0, Math.Max(ctx.WorldTimeMs, (revisions.Find(0)?.AtMs ?? 1) + 1)));
-    }
+    internal static void Revise(ReducerContext ctx) =>
+        ctx.Db.Table<ContentRevision, int>().Put(new(0, Math.Max(ctx.WorldTimeMs, RevisionOf(ctx.Db) + 1)));
 
     /// <summary>Reads bytes that the server has written itself.</summary>
     internal static T Read<T>(ReadOnlyMemory<byte> stored)

@@ -3,56 +3,47 @@ using Egregore.Content.Words;
 
 namespace Egregore.Content;
 
-/// <summary>Says in short words what a creation is, for search and taste.</summary>
+/// <summary>Derives an asset's tags, for searches and preferences.</summary>
 public static class ContentTags
 {
     private const int ChoicesMax = 8;
 
     /// <summary>
-    /// The creation's tags, such as <c>kind:item</c>, <c>theme:forest</c>, <c>item:bow</c>, <c>rarity:rare</c>. A
-    /// <see cref="Recipe"/> can want each of them but the first.
+    /// The tags of a valid asset, such as <c>kind:item</c>, <c>theme:forest</c>, <c>item:bow</c> and
+    /// <c>rarity:rare</c>. A <see cref="Recipe"/> can want each of them but the first.
     /// </summary>
-    /// <param name="creation">One that <see cref="ContentValidator"/> accepts.</param>
-    public static ImmutableArray<string> Of(Creation creation)
+    public static ImmutableArray<string> Of(Asset asset)
     {
-        ArgumentNullException.ThrowIfNull(creation);
-        if (creation.Thing.Value is Custom custom)
-            return ["kind:" + custom.Kind, .. OfChoices(custom.Record).Distinct().Take(ChoicesMax)];
-        return
-        [
-            "kind:" + Names.Kinds[(int)creation.Thing.Type],
-            "theme:" + creation.Theme,
-            .. creation.Thing.Value switch
-            {
-                Character character => OfCharacter(character),
-                Item item => OfItem(item),
-                Quest quest =>
-                [
-                    "goal:" + Names.Goals[(int)quest.Goal],
-                    "difficulty:" + Names.Difficulties[(int)quest.Difficulty],
-                ],
-                Dialog dialog => ["topic:" + Names.Topics[(int)dialog.Topic]],
-                _ => Enumerable.Empty<string>(),
-            },
-        ];
+        ArgumentNullException.ThrowIfNull(asset);
+        if (asset.Data.Value is Custom custom)
+        {
+            var choices =
+                from field in custom.Record.Flatten()
+                where field.Value.Kind == ValueKind.Choice
+                select $"{field.Path.Split('.')[0]}:{field.Value.Text}".ToLowerInvariant();
+            return ["kind:" + custom.Kind, .. choices.Distinct().Take(ChoicesMax)];
+        }
+        string[] own = asset.Data.Value switch
+        {
+            Character character =>
+            [
+                "class:" + Names.Classes[(int)character.Class],
+                .. character.Traits.Select(trait => "trait:" + Names.Traits[(int)trait]),
+            ],
+            Item item =>
+            [
+                "item:" + Names.Items[(int)item.Kind],
+                "rarity:" + Names.Rarities[(int)item.Rarity],
+                .. item.Affixes.Select(affix => "affix:" + Names.Affixes[(int)affix.Kind]),
+            ],
+            Quest quest =>
+            [
+                "goal:" + Names.Goals[(int)quest.Goal],
+                "difficulty:" + Names.Difficulties[(int)quest.Difficulty],
+            ],
+            Dialog dialog => ["topic:" + Names.Topics[(int)dialog.Topic]],
+            _ => [],
+        };
+        return ["kind:" + Names.Kinds[(int)asset.Data.Type], "theme:" + asset.Theme, .. own];
     }
-
-    private static IEnumerable<string> OfChoices(FieldValue record) =>
-        record
-            .Flatten()
-            .Where(field => field.Value.Kind == ValueKind.Choice)
-            .Select(field => $"{field.Path.Split('.')[0]}:{field.Value.Text}".ToLowerInvariant());
-
-    private static IEnumerable<string> OfCharacter(Character character) =>
-        [
-            "class:" + Names.Classes[(int)character.Class],
-            .. character.Traits.Select(trait => "trait:" + Names.Traits[(int)trait]),
-        ];
-
-    private static IEnumerable<string> OfItem(Item item) =>
-        [
-            "item:" + Names.Items[(int)item.Kind],
-            "rarity:" + Names.Rarities[(int)item.Rarity],
-            .. item.Affixes.Select(affix => "affix:" + Names.Affixes[(int)affix.Kind]),
-        ];
 }

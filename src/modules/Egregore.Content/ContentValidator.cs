@@ -4,113 +4,85 @@ using Egregore.Wire;
 
 namespace Egregore.Content;
 
-/// <summary>
-/// Judges creations that strangers send. It trusts no claim in them: all bounds are checked, and quests and dialogs are
-/// played through.
-/// </summary>
+/// <summary>Validates untrusted assets: it checks all bounds, and explores every path of a quest or a dialog.</summary>
 public static class ContentValidator
 {
-    /// <summary>The longest creation.</summary>
+    /// <summary>The longest asset.</summary>
     public const int SizeBytesMax = 16_384;
 
     private const int MarksMax = 3;
     private const string Punctuation = " .,;:!?'\"()-–—…‘’“”&%+¿¡„‚«»。、，！？：；「」『』・،؛؟।";
 
-    private static readonly Creation _s_nothing = new() { Thing = Thing.Item(new Item { Stats = default(ItemStats) }) };
+    /// <summary>Reads and validates an asset of a standard kind. Never throws.</summary>
+    /// <param name="bytes">As <c>Asset.ToArray</c> writes them.</param>
+    /// <param name="asset">Meaningful only if there is no problem.</param>
+    /// <returns>Null, or a sentence with the problem, its location and the bound.</returns>
+    public static string? Check(ReadOnlySpan<byte> bytes, out Asset asset) =>
+        Check(bytes, StandardContent.All, new(), out asset).FirstMessage;
 
-    /// <summary>Reads a creation and looks for mistakes. Takes any bytes, and never throws.</summary>
-    /// <param name="bytes">As <c>Creation.ToArray</c> writes them.</param>
-    /// <param name="creation">The creation; not to be used unless all is right.</param>
-    /// <returns>Null if all is right, else one plain sentence: what is wrong, where, and the bound.</returns>
-    /// <remarks>It knows the standard kinds.</remarks>
-    public static string? Check(ReadOnlySpan<byte> bytes, out Creation creation) =>
-        Check(bytes, StandardContent.All, new(), out creation).Problems.FirstOrDefault()?.Message;
-
-    /// <summary>The same for a game's kinds and options, with all problems and their places.</summary>
+    /// <summary>The same for a game's kinds and options, with all problems and their fields.</summary>
     internal static ContentCheck Check(
         ReadOnlySpan<byte> bytes,
         IReadOnlyList<ContentKind> kinds,
-        Sharing.ContentOptions options,
-        out Creation creation
+        ContentOptions options,
+        out Asset asset
     )
     {
-        var check = new ContentCheck { Options = options };
-        if (!check.Report(Read(bytes, out creation) ?? CheckEnvelope(creation)))
+        var check = new ContentCheck(options);
+        var read =
+            bytes.Length <= SizeBytesMax && Asset.TryRead(bytes, out var parsed) == VerifyError.None ? parsed : null;
+        asset = read ?? new() { Data = AssetData.Map(new()) };
+        var kind = read is null ? null : kinds.FirstOrDefault(one => one.Holds(read.Data));
+        var isCustom = asset.Data.Type == AssetDataType.Custom;
+        var problem =
+            read is null ? $"The bytes are not an asset of up to {SizeBytesMax} bytes."
+            : read.Level is 0 or > Recipe.LevelMax ? $"The level is {read.Level}; it may be 1 to {Recipe.LevelMax}."
+            : (isCustom ? read.Theme is not "" : !ContentGenerator.Themes.Contains(read.Theme))
+                ? "The theme is unknown."
+            : read.Original.Length is not (0 or Sharing.ContentId.SizeBytes) ? "The original's id is malformed."
+            : kind is null ? "The asset's kind is unknown."
+            : null;
+        if (!check.Report(problem))
             return check;
-        var thing = creation.Thing;
-        if (kinds.FirstOrDefault(kind => kind.Holds(thing)) is not { } kind)
-        {
-            check.Report("The creation is of a kind that is not known.");
-            return check;
-        }
 
-        check.Level = creation.Level;
+        check.Level = asset.Level;
         // The standard kinds' problems quote texts, while the texts of other kinds are named by untrusted field names.
-        if (kind.Type != ThingType.Custom)
-            CheckTexts(creation, options.Language, check);
-        kind.Check(thing, check);
-        if (kind.Type == ThingType.Custom && check.Problems.Count == 0)
-            CheckTexts(creation, options.Language, check);
+        if (!isCustom)
+            CheckTexts(asset, check);
+        kind!.Check(asset.Data, check);
+        if (isCustom && check.Problems.Count == 0)
+            CheckTexts(asset, check);
         // This also finds fields that this version does not know, and would not check.
         check.Require(
-            check.Problems.Count > 0 || creation.ToArray().AsSpan().SequenceEqual(bytes),
-            "The creation holds bytes that belong to no field; it may have none."
+            check.Problems.Count > 0 || asset.ToArray().AsSpan().SequenceEqual(bytes),
+            "The asset has bytes that belong to no field."
         );
         return check;
     }
 
-    private static string? Read(ReadOnlySpan<byte> bytes, out Creation creation)
-    {
-        creation = _s_nothing;
-        if (bytes.Length > SizeBytesMax)
-            return $"The creation has {bytes.Length} bytes; it may have {SizeBytesMax}.";
-        var error = Creation.TryRead(bytes, out var read);
-        creation = read ?? creation;
-        return error == VerifyError.None ? null : $"The bytes are not a creation ({error}).";
-    }
-
-    private static string? CheckEnvelope(Creation creation)
-    {
-        if (creation.Level is 0 or > Recipe.LevelMax)
-            return $"The level is {creation.Level}; it may be 1 to {Recipe.LevelMax}.";
-        if (
-            creation.Thing.Type == ThingType.Custom
-                ? creation.Theme is not ""
-                : !ContentGenerator.Themes.Contains(creation.Theme)
-        )
-        {
-            return "The theme is not one that such a thing can have.";
-        }
-        return creation.Original.Length is 0 or Sharing.ContentId.SizeBytes ? null : "The original's id is malformed.";
-    }
-
-    private static void CheckTexts(Creation creation, LanguageFilter? language, ContentCheck check)
-    {
-        foreach (var (field, text, lengthMax) in ContentTexts.Of(creation))
-        {
-            if (Complain(text, lengthMax, language) is not { } complaint)
-                continue;
-            var path =
-                creation.Thing.Value is Dialog && field != "name"
-                    ? "yarn"
-                    : field.Replace('[', '.').Replace("]", "", StringComparison.Ordinal);
-            check.Report($"The text {field} {complaint}", path);
-        }
-    }
-
-    internal static string? Complain(string text, int lengthMax, LanguageFilter? language)
+    /// <summary>Returns a sentence that begins with the subject and says what is wrong with a text, or null.</summary>
+    internal static string? CheckText(string subject, string text, int lengthMax, LanguageFilter? language)
     {
         if (text.Length == 0 || text.Length > lengthMax)
-            return $"has {text.Length} characters; it may have 1 to {lengthMax}.";
+            return $"{subject} has {text.Length} characters; it may have 1 to {lengthMax}.";
         for (var at = 0; at < text.Length; at++)
         {
             if (!IsAllowed(text[at]) && !IsMarkOnLetter(text, at))
-                return $"has the character U+{(int)text[at]:X4}; letters, digits, spaces and punctuation are allowed.";
+                return $"{subject} has the character U+{(int)text[at]:X4}; use letters, digits and punctuation.";
         }
         // The digits of an id can spell anything.
         return Sharing.ContentId.TryParse(text, out _)
             ? null
-            : LanguageFilter.Default.Complain(text) ?? language?.Complain(text);
+            : LanguageFilter.Default.Check(text, subject) ?? language?.Check(text, subject);
+    }
+
+    private static void CheckTexts(Asset asset, ContentCheck check)
+    {
+        foreach (var (field, text, lengthMax) in ContentTexts.Of(asset))
+        {
+            var path = asset.Data.Value is Dialog && field != "name" ? nameof(Dialog.Yarn) : field;
+            check.Report(CheckText($"The text {field}", text, lengthMax, check.Options.Language), path);
+        }
     }
 
     // No control characters, no direction marks, no markup, no slashes.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Quests;
+using Egregore.Content.Words;
 using Egregore.Language;
 using Egregore.Wire;
 
@@ -11,38 +12,36 @@ namespace Egregore.Content;
 /// </summary>
 public static class PlainContent
 {
-    private static readonly string[] Rarities = ["rarity:uncommon", "rarity:rare", "rarity:epic", "rarity:legendary"];
-
-    /// <summary>Judges bytes as <see cref="ContentValidator"/> does; null: all is right.</summary>
-    /// <param name="bytes">Any.</param>
-    /// <param name="kind">The number of its <see cref="ThingType"/>.</param>
+    /// <summary>Validates an asset as <see cref="ContentValidator"/> does. Returns the problem, or null.</summary>
+    /// <param name="bytes">Untrusted bytes.</param>
+    /// <param name="kind">The number of its <see cref="AssetDataType"/>.</param>
     /// <param name="name">Its name; a map may have none.</param>
     public static string? Check(ReadOnlySpan<byte> bytes, out byte kind, out string name)
     {
-        var wrong = ContentValidator.Check(bytes, out var creation);
-        kind = (byte)creation.Thing.Type;
-        name = wrong is null ? ContentTexts.Of(creation).FirstOrDefault().Text ?? "" : "";
-        return wrong;
+        var problem = ContentValidator.Check(bytes, out var asset);
+        kind = (byte)asset.Data.Type;
+        name = problem is null ? ContentTexts.Of(asset).FirstOrDefault().Text ?? "" : "";
+        return problem;
     }
 
-    /// <summary>All that players read of a thing, the name first.</summary>
-    /// <param name="bytes">The thing.</param>
-    /// <param name="giver">Who gives a quest here, whatever the name in it.</param>
+    /// <summary>An asset's texts, the name first.</summary>
+    /// <param name="bytes">The asset.</param>
+    /// <param name="giver">Its first word replaces the name of a quest's giver.</param>
     public static ImmutableArray<string> Texts(ReadOnlyMemory<byte> bytes, string giver = "")
     {
-        if (Read(bytes) is not { } creation)
+        if (Read(bytes) is not { } asset)
             return [];
-        var texts = ContentTexts.Of(creation).Select(text => text.Text);
-        return creation.Thing.Value is Quest quest ? Told(quest, texts, giver) : [.. texts];
+        var texts = ContentTexts.Of(asset).Select(text => text.Text);
+        return asset.Data.Value is Quest quest ? WithGiver(quest, texts, giver) : [.. texts];
     }
 
     /// <summary>A character's class in lower case, such as <c>ranger</c>; empty for any other asset.</summary>
     public static string Class(ReadOnlyMemory<byte> bytes) =>
-        Read(bytes)?.Thing.Value is Character character ? character.Class.ToString().ToLowerInvariant() : "";
+        Read(bytes)?.Data.Value is Character character ? character.Class.ToString().ToLowerInvariant() : "";
 
     /// <summary>An item's stats; zeros for any other asset.</summary>
     public static (int Attack, int Defence, int Magic, int Healing) Stats(ReadOnlyMemory<byte> bytes) =>
-        Read(bytes)?.Thing.Value is Item { Stats: var stats }
+        Read(bytes)?.Data.Value is Item { Stats: var stats }
             ? (stats.Attack, stats.Defence, stats.Magic, stats.Healing)
             : default;
 
@@ -53,47 +52,54 @@ public static class PlainContent
     /// </param>
     public static string Script(ReadOnlyMemory<byte> bytes, string speaker)
     {
-        var creation = Read(bytes)!;
-        var recipe = new Recipe(ThingType.Dialog, creation.Seed) { Theme = creation.Theme };
-        var dialog = creation.Thing.Value as Dialog ?? DialogOf(recipe, creation.Thing.Value as Character);
+        var asset = Read(bytes)!;
+        var recipe = new Recipe(AssetDataType.Dialog, asset.Seed) { Theme = asset.Theme };
+        var dialog = asset.Data.Value as Dialog ?? DialogOf(recipe, asset.Data.Value as Character);
         SharedYarn.Parse(dialog.Yarn, out var file);
         var lines = file.Nodes.SelectMany(node => node.Body).OfType<YarnLine>();
         var name = speaker.Split(' ')[0];
         var first = lines.FirstOrDefault(line => line.Speaker is not null);
         if (first?.Speaker is not YarnLiteral(string written) || !name.All(char.IsLetter))
             return dialog.Yarn;
-        var renamed = ContentTexts.Rename(dialog.Yarn, written, name);
+        var renamed = Rename(dialog.Yarn, written, name);
         return DialogRules.Check(dialog with { Yarn = renamed }, new()) is null ? renamed : dialog.Yarn;
     }
 
     /// <summary>The steps of one way through a valid quest, from the first to the last.</summary>
     /// <param name="bytes">The quest.</param>
     /// <param name="seed">Picks among the open paths.</param>
-    /// <param name="giver">Who gives the quest here, whatever the name in it.</param>
+    /// <param name="giver">Its first word replaces the name of the quest's giver.</param>
     /// <returns>
     /// Each step's text, and its kind: <c>talk</c>, <c>travel</c>, <c>find</c>, <c>give</c>, <c>use</c>, <c>act</c> or
     /// <c>decide</c>.
     /// </returns>
     public static ImmutableArray<(string Kind, string Text)> Steps(ReadOnlyMemory<byte> bytes, ulong seed, string giver)
     {
-        var (quest, random, items) = (ReadQuest(bytes), new DeterministicRandom(seed), 0);
+        var (quest, random, inventory) = (ReadQuest(bytes), new DeterministicRandom(seed), 0);
         List<QuestStep> way = [quest.Steps[0]];
         while (!way[^1].Next.IsEmpty)
         {
-            QuestSolver.TryDo(way[^1], ref items);
-            var open = way[^1].Next.Where(path => path.Needs is not { } needs || (items & (1 << needs)) != 0);
-            way.Add(quest.Steps[random.Pick(open).Step]);
+            inventory = QuestSolver.InventoryAfter(way[^1], inventory) ?? inventory;
+            way.Add(quest.Steps[random.Pick(QuestSolver.OpenPaths(way[^1], inventory)).Step]);
         }
 
         var kinds = way.Select(step => step.Kind.ToString().ToLowerInvariant());
-        return [.. kinds.Zip(Told(quest, way.Select(step => step.Text), giver))];
+        return [.. kinds.Zip(WithGiver(quest, way.Select(step => step.Text), giver))];
     }
 
-    /// <summary>What a finished quest brings: gold, experience, and an item that fits its difficulty.</summary>
+    /// <summary>The reward of a valid quest: gold, experience, and an item that fits its difficulty.</summary>
     public static (uint Gold, uint Experience, byte[] Item, string Name) Reward(ReadOnlyMemory<byte> bytes, ulong seed)
     {
-        var quest = ReadQuest(bytes);
-        var item = Make(bytes, ThingType.Item, seed, Rarities[Math.Min((int)quest.Difficulty, Rarities.Length - 1)]);
+        var (asset, quest) = (Read(bytes)!, ReadQuest(bytes));
+        var rarity = "rarity:" + Names.Rarities[(int)quest.Difficulty + 1];
+        var item = ContentGenerator.Make(
+            new(AssetDataType.Item, seed)
+            {
+                Theme = asset.Theme,
+                Level = asset.Level,
+                Wanted = [rarity],
+            }
+        );
         return (quest.Reward.Gold, quest.Reward.Experience, item.ToArray(), ContentTexts.Of(item)[0].Text);
     }
 
@@ -102,32 +108,33 @@ public static class PlainContent
     {
         var own = ContentGenerator.Make(recipe with { Speaker = speaker });
         return (Dialog)
-            (ContentValidator.Check(own.ToArray(), out _) is null ? own : ContentGenerator.Make(recipe)).Thing.Value;
+            (ContentValidator.Check(own.ToArray(), out _) is null ? own : ContentGenerator.Make(recipe)).Data.Value;
     }
 
-    private static ImmutableArray<string> Told(Quest quest, IEnumerable<string> texts, string giver)
+    private static ImmutableArray<string> WithGiver(Quest quest, IEnumerable<string> texts, string giver)
     {
         var written = quest.People[0].Split(',')[0];
         var name = giver.Length > 0 ? giver.Split(' ')[0] : written;
-        return [.. texts.Select(text => ContentTexts.Rename(text, written, name))];
+        return [.. texts.Select(text => Rename(text, written, name))];
     }
 
-    private static Creation Make(ReadOnlyMemory<byte> like, ThingType kind, ulong seed, params string[] wanted)
+    /// <summary>Replaces a name wherever it is a whole word, unless the result is offensive.</summary>
+    private static string Rename(string written, string from, string to)
     {
-        var creation = Read(like)!;
-        return ContentGenerator.Make(
-            new Recipe(kind, seed)
-            {
-                Theme = creation.Theme,
-                Level = creation.Level,
-                Wanted = [.. wanted],
-            }
-        );
+        var text = written;
+        for (var at = 0; from is not "" && (at = text.IndexOf(from, at, StringComparison.Ordinal)) >= 0; )
+        {
+            var end = at + from.Length;
+            var isWord = (at == 0 || !char.IsLetter(text[at - 1])) && (end == text.Length || !char.IsLetter(text[end]));
+            if (isWord)
+                text = text[..at] + to + text[end..];
+            at += isWord ? to.Length : from.Length;
+        }
+        return text == written || LanguageFilter.Default.Check(text) is null ? text : written;
     }
 
-    private static Quest ReadQuest(ReadOnlyMemory<byte> bytes) => (Quest)Read(bytes)!.Thing.Value;
+    private static Quest ReadQuest(ReadOnlyMemory<byte> bytes) => (Quest)Read(bytes)!.Data.Value;
 
-    /// <summary>Truth has checked the bytes when they came.</summary>
-    private static Creation? Read(ReadOnlyMemory<byte> bytes) =>
-        Creation.TryRead(bytes.Span, out var creation) == VerifyError.None ? creation : null;
+    private static Asset? Read(ReadOnlyMemory<byte> bytes) =>
+        Asset.TryRead(bytes.Span, out var asset) == VerifyError.None ? asset : null;
 }

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using Egregore.Content.Words;
 
 namespace Egregore.Content;
 
-/// <summary>What a generator is asked for. The same recipe gives the same bytes on every host.</summary>
-/// <param name="Kind">What to make.</param>
-/// <param name="Seed">The only source of chance.</param>
-public sealed record Recipe(ThingType Kind, ulong Seed)
+/// <summary>The input of a generator. The same recipe gives the same bytes on every host.</summary>
+/// <param name="Kind">What to generate.</param>
+/// <param name="Seed">The only source of randomness.</param>
+public sealed record Recipe(AssetDataType Kind, ulong Seed)
 {
     /// <summary>The highest level of a character, item, quest or map.</summary>
     public const int LevelMax = 20;
@@ -17,14 +18,17 @@ public sealed record Recipe(ThingType Kind, ulong Seed)
     public int Level { get; init; } = 1;
 
     /// <summary>
-    /// Tags that the creation should have, the most wanted first, such as <c>class:ranger</c>. A generator follows them
-    /// where the rules allow.
+    /// The tags that the asset should have, the most wanted first, such as <c>class:ranger</c>. A generator follows
+    /// them where the rules allow.
     /// </summary>
     public ImmutableArray<string> Wanted { get; init; } = [];
 
     /// <summary>The words to write with. Default <see cref="Vocabulary.English"/>.</summary>
     public Vocabulary Words { get; init; } = Vocabulary.English;
 
-    /// <summary>For a dialog: the valid character whose class, trait and story it is about. Default: anybody.</summary>
+    /// <summary>For a dialog: the valid character that it is about. Default: a random one.</summary>
     public Character? Speaker { get; init; }
+
+    /// <summary>The kind's name, which <see cref="Kind"/> does not give for a game's own kinds.</summary>
+    internal string KindName { get; init; } = Names.Kinds.ElementAtOrDefault((int)Kind) ?? "";
 }

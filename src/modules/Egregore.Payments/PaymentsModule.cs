@@ -66,14 +66,16 @@ public sealed partial class PaymentsModule : Module
     /// </summary>
     public Action<ReducerContext, Purchase>? OnRefund { get; init; }
 
-    internal override bool PaysAuthors => true;
+    /// <inheritdoc/>
+    public override bool PaysAuthors => true;
 
     internal bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) => SellsPlayTime ? new PlayMeter(world) : null;
 
-    internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
+    /// <inheritdoc/>
+    public override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(FreePlayMinutes);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(RoomsPerPlayMinute);

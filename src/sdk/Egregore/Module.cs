@@ -50,10 +50,10 @@ public abstract class Module
     protected virtual void Register(WorldBuilder world) { }
 
     /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
-    internal virtual bool PaysAuthors => false;
+    public virtual bool PaysAuthors => false;
 
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
-    internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
+    public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
     /// <summary>Whether a player is not a person, but run by this module.</summary>
     internal virtual bool Controls(ReducerContext ctx, PeerId player) => false;

@@ -3,50 +3,50 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Sharing;
 
-/// <summary>Ada's bow is in the library, and Bob minds it.</summary>
+/// <summary>Ada's bow is in the library, and Bob objects to it.</summary>
 public sealed class AppealTests
 {
     private const string Why = "It is a copy of mine.";
 
-    private static readonly byte[] Bow = ContentGenerator.Make(new Recipe(ThingType.Item, 7)).ToArray();
+    private static readonly byte[] Bow = ContentGenerator.Make(new Recipe(AssetDataType.Item, 7)).ToArray();
     private static readonly ContentId Id = ContentId.Of(Bow);
 
-    private readonly Town _town = new();
-    private readonly Villager _ada;
-    private readonly Villager _bob;
-    private readonly Villager[] _others;
+    private readonly TestMesh _mesh = new();
+    private readonly TestPeer _ada;
+    private readonly TestPeer _bob;
+    private readonly TestPeer[] _others;
 
     public AppealTests()
     {
-        (_ada, _bob) = (_town.Add("Ada"), _town.Add("Bob"));
-        _others = [_town.Add("Cid"), _town.Add("Dora"), _town.Add("Eve")];
-        Assert.Null(_ada.Part.Share(Bow));
-        _town.Run(500);
-        Assert.Equal(1, _bob.Part.Count);
+        (_ada, _bob) = (_mesh.Add("Ada"), _mesh.Add("Bob"));
+        _others = [_mesh.Add("Cid"), _mesh.Add("Dora"), _mesh.Add("Eve")];
+        Assert.Null(_ada.Client.Share(Bow));
+        _mesh.Run(500);
+        Assert.Equal(1, _bob.Client.Count);
     }
 
     [Fact]
-    public void Players_take_a_thing_out_and_whoever_comes_later_sees_that()
+    public void Players_vote_an_asset_out_also_for_late_joiners()
     {
-        Assert.Null(_bob.Part.Appeal(Id, Why));
-        _town.Run(200);
-        Assert.All(_others, other => Assert.Equal((Why, true), (Asked(other)!.Objection, Asked(other)!.IsAsked)));
+        Assert.Null(_bob.Appeal(Id, Why));
+        _mesh.Run(200);
+        Assert.All(_others, other => Assert.Equal((Why, true), (Asked(other)!.Objection, Asked(other)!.MayVote)));
         Assert.Null(Asked(_ada));
         Assert.Null(Asked(_bob));
-        Assert.Equal("You are not asked about it, or the others have decided.", _ada.Part.Decide(Id, false));
+        Assert.Equal("You are not an elector in this vote, or it has ended.", _ada.Decide(Id, false));
 
-        // Nobody's machine decides.
-        _town.Run(5_000);
-        Assert.Equal(1, _bob.Part.Count);
+        // No client votes automatically.
+        _mesh.Run(5_000);
+        Assert.Equal(1, _bob.Client.Count);
         Decide(yes: true, _others[0], _others[1]);
-        Assert.All(_town.Villagers, villager => Assert.Equal(0, villager.Part.Count));
-        Assert.Equal("Players have taken it out of the library.", _bob.Part.Share(Bow));
-        Assert.False(_bob.Part.Review(Id, 5));
+        Assert.All(_mesh.Peers, peer => Assert.Equal(0, peer.Client.Count));
+        Assert.Equal("Players have removed it from the library.", _bob.Client.Share(Bow));
+        Assert.False(_bob.Rate(Id, 5));
 
         _ada.IsAway = true;
-        var late = _town.Add("Late");
-        _town.Run(4_000);
-        Assert.Equal((0, _bob.Part.Digest), (late.Part.Count, late.Part.Digest));
+        var late = _mesh.Add("Late");
+        _mesh.Run(4_000);
+        Assert.Equal((0, _bob.Digest), (late.Client.Count, late.Digest));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class AppealTests
     [InlineData(Why, 3, false)]
     [InlineData("It is \u202Eenim.", 1, false)]
     [InlineData("It is\nmine.", 1, false)]
-    public void A_changed_program_can_neither_invent_weight_nor_show_control_characters(
+    public void A_modified_client_can_neither_invent_weight_nor_show_control_characters(
         string objection,
         uint weight,
         bool isShown
@@ -62,10 +62,10 @@ public sealed class AppealTests
     {
         var proposal = new Proposal
         {
-            Creation = Bow,
+            Asset = Bow,
             Author = (Member)_bob.Self,
-            Time = _town.NowMs,
-            Appeal = 1,
+            Time = _mesh.NowMs,
+            Stage = 1,
             Objection = objection,
             Electors =
             [
@@ -75,39 +75,39 @@ public sealed class AppealTests
                     .Select(id => new Elector((Member)id, id == _others[1].Self ? weight : 1)),
             ],
         };
-        _bob.Publish(new Letter { Word = Word.Proposal(proposal) }.ToArray());
-        _town.Run(200);
+        _bob.Publish(MessageBody.Proposal(proposal).Pack());
+        _mesh.Run(200);
         Assert.Equal(isShown, Asked(_others[0]) is not null);
     }
 
     [Fact]
-    public void Its_maker_can_ask_once_to_have_it_back()
+    public void The_author_can_appeal_once()
     {
-        _bob.Part.Appeal(Id, Why);
-        _town.Run(200);
+        _bob.Appeal(Id, Why);
+        _mesh.Run(200);
         Decide(yes: true, _others);
-        Assert.Equal("Only its maker can ask to have it back.", _bob.Part.Appeal(Id, Why));
-        Assert.Equal((Standing.TakenOut, Why), (Asked(_ada)!.Standing, Asked(_ada)!.Objection));
+        Assert.Equal("Only its author can appeal.", _bob.Appeal(Id, Why));
+        Assert.Equal((AssetStatus.Removed, Why), (Asked(_ada)!.Status, Asked(_ada)!.Objection));
 
-        Assert.Null(_ada.Part.Appeal(Id, "I made it first."));
-        _town.Run(200);
+        Assert.Null(_ada.Appeal(Id, "I made it first."));
+        _mesh.Run(200);
         Decide(yes: true, [.. _others, _bob]);
-        Assert.All(_town.Villagers, villager => Assert.Equal(1, villager.Part.Count));
-        Assert.Equal("Players have decided on it twice. That is final.", _bob.Part.Appeal(Id, Why));
-        Assert.Equal(_ada.Part.Digest, _bob.Part.Digest);
+        Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
+        Assert.Equal("Players have voted on it twice. That is final.", _bob.Appeal(Id, Why));
+        Assert.Equal(_ada.Digest, _bob.Digest);
     }
 
     [Fact]
-    public void Who_is_refused_cannot_ask_on_and_on()
+    public void A_failed_objection_cannot_be_repeated_at_once()
     {
-        _bob.Part.Appeal(Id, Why);
-        _town.Run(200);
+        _bob.Appeal(Id, Why);
+        _mesh.Run(200);
         Decide(yes: false, _others);
-        Assert.All(_town.Villagers, villager => Assert.Equal(1, villager.Part.Count));
-        Assert.Equal("The others have just decided. Ask again in an hour.", _bob.Part.Appeal(Id, Why));
-        // Not by a changed page either.
-        _bob.Publish(Question(_bob, 1, Why));
-        _town.Run(200);
+        Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
+        Assert.Equal("Such a vote has just failed. Try again in an hour.", _bob.Appeal(Id, Why));
+        // A modified client cannot repeat it either.
+        _bob.Publish(Objection(_bob, 1, Why));
+        _mesh.Run(200);
         Assert.All(_others, other => Assert.Null(Asked(other)));
     }
 
@@ -115,137 +115,132 @@ public sealed class AppealTests
     [InlineData(2, Why)]
     [InlineData(3, Why)]
     [InlineData(1, "You fucking thief")]
-    public void Nobody_is_asked_out_of_turn_or_in_bad_words(byte appeal, string why)
+    public void A_wrong_stage_or_an_offensive_reason_opens_no_vote(byte appeal, string why)
     {
-        _bob.Publish(Question(_bob, appeal, why));
-        _town.Run(200);
+        _bob.Publish(Objection(_bob, appeal, why));
+        _mesh.Run(200);
         Assert.All(_others, other => Assert.Null(Asked(other)));
-        Assert.NotNull(_bob.Part.Appeal(Id, "You fucking thief"));
+        Assert.NotNull(_bob.Appeal(Id, "You fucking thief"));
     }
 
     [Fact]
-    public void A_player_with_many_keys_takes_nothing_out()
+    public void A_player_with_many_keys_removes_nothing()
     {
-        // They meet elsewhere, let the same bow in, and take it out.
-        var gang = new Town();
+        // They meet elsewhere, accept the same bow, and remove it.
+        var gang = new TestMesh();
         var boss = gang.Add("Boss");
         var friends = Enumerable.Range(0, 5).Select(i => gang.Add($"{i}")).ToArray();
-        boss.Part.Share(Bow);
+        boss.Client.Share(Bow);
         gang.Run(500);
-        Assert.Null(friends[0].Part.Appeal(Id, Why));
+        Assert.Null(friends[0].Appeal(Id, Why));
         gang.Run(200);
         foreach (var friend in friends)
-            friend.Part.Decide(Id, yes: true);
+            friend.Decide(Id, yes: true);
         gang.Run(200);
         var late = gang.Add("Late");
         gang.Run(4_000);
-        Assert.Equal((0, friends[0].Part.Digest), (late.Part.Count, late.Part.Digest));
+        Assert.Equal((0, friends[0].Digest), (late.Client.Count, late.Digest));
 
-        foreach (var certificate in late.Letters.Select(word => word.Value).OfType<Certificate>())
+        foreach (var certificate in late.Received.Select(body => body.Value).OfType<Certificate>())
         {
-            var letter = new Letter { Word = Word.Certificate(certificate) }.ToArray();
-            Assert.True(_others[0].Part.Receive(_bob.Self, letter, isDirect: true));
-            _town.Run(200);
+            var message = MessageBody.Certificate(certificate).Pack();
+            Assert.True(_others[0].Client.Receive(_bob.Self, message, isDirect: true));
+            _mesh.Run(200);
         }
 
-        _town.Run(5_000);
-        Assert.All(_town.Villagers, villager => Assert.Equal(1, villager.Part.Count));
+        _mesh.Run(5_000);
+        Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
     }
 
     [Fact]
-    public void It_stays_out_for_newcomers_when_those_who_decided_have_left()
+    public void A_removal_reaches_late_joiners_after_its_voters_have_left()
     {
-        _bob.Part.Appeal(Id, Why);
-        _town.Run(200);
+        _bob.Appeal(Id, Why);
+        _mesh.Run(200);
         Decide(yes: true, _others);
-        var witnesses = Enumerable.Range(0, 3).Select(i => _town.Add($"{i}")).ToArray();
-        _town.Run(3_000);
-        Assert.All(witnesses, witness =>
-            Assert.Equal((0, _bob.Part.Digest), (witness.Part.Count, witness.Part.Digest))
-        );
+        var witnesses = Enumerable.Range(0, 3).Select(i => _mesh.Add($"{i}")).ToArray();
+        _mesh.Run(3_000);
+        Assert.All(witnesses, witness => Assert.Equal((0, _bob.Digest), (witness.Client.Count, witness.Digest)));
 
         foreach (var gone in _others.Append(_ada).Append(_bob))
             gone.IsAway = true;
-        var late = _town.Add("Late");
-        _town.Run(15_000);
-        Assert.Equal((0, witnesses[0].Part.Digest), (late.Part.Count, late.Part.Digest));
+        var late = _mesh.Add("Late");
+        _mesh.Run(15_000);
+        Assert.Equal((0, witnesses[0].Digest), (late.Client.Count, late.Digest));
     }
 
     [Fact]
-    public void What_a_few_say_was_taken_out_stays()
+    public void One_witness_cannot_confirm_a_removal()
     {
         // A gang's certificate, as above, and one neighbour who says the same.
-        var gang = new Town();
-        var members = Enumerable.Range(0, 4).Select(i => gang.Add($"{i}")).ToArray();
-        members[0].Part.Share(Bow);
+        var gang = new TestMesh();
+        var members = Enumerable.Range(0, 5).Select(i => gang.Add($"{i}")).ToArray();
+        members[0].Client.Share(Bow);
         gang.Run(500);
-        members[1].Part.Appeal(Id, Why);
+        members[1].Appeal(Id, Why);
         gang.Run(200);
         foreach (var member in members[2..])
-            member.Part.Decide(Id, yes: true);
+            member.Decide(Id, yes: true);
         gang.Run(200);
         var late = gang.Add("Late");
         gang.Run(4_000);
 
-        _town.Run(15_000);
+        _mesh.Run(15_000);
         var summary = new Summary
         {
             Digest = 1,
-            Creations = [Id.A, Id.A + 1],
-            Stars = [0, 0],
+            Keys = [Id.A, Id.A + 1],
+            RatingDigests = [0, 0],
             IsAnswer = true,
         };
-        foreach (var word in late.Letters.Where(word => word.Value is Certificate).Prepend(Word.Summary(summary)))
+        foreach (
+            var body in late.Received.Where(body => body.Value is Certificate).Prepend(MessageBody.Summary(summary))
+        )
         {
-            _others[0].Part.Receive(_bob.Self, new Letter { Word = word }.ToArray(), isDirect: true);
-            _town.Run(100);
+            _others[0].Client.Receive(_bob.Self, body.Pack(), isDirect: true);
+            _mesh.Run(100);
         }
 
-        Assert.Equal(1, _others[0].Part.Count);
+        Assert.Equal(1, _others[0].Client.Count);
     }
 
     [Fact]
-    public void What_was_decided_outlives_the_page()
+    public void A_removal_survives_a_reload()
     {
-        _bob.Part.Appeal(Id, Why);
-        _town.Run(200);
+        _bob.Appeal(Id, Why);
+        _mesh.Run(200);
         Decide(yes: true, _others);
-        _town.Run(6_000);
+        _mesh.Run(6_000);
 
-        var again = new Town().Add("Again");
-        again.Part.Restore(_others[0].Kept);
-        Assert.Equal((0, _bob.Part.Digest), (again.Part.Count, again.Part.Digest));
+        var again = new TestMesh().Add("Again");
+        again.Client.Restore(_others[0].Saved);
+        Assert.Equal((0, _bob.Digest), (again.Client.Count, again.Digest));
     }
 
-    private void Decide(bool yes, params Villager[] players)
+    private void Decide(bool yes, params TestPeer[] players)
     {
         foreach (var player in players)
-            player.Part.Decide(Id, yes);
-        _town.Run(200);
+            player.Decide(Id, yes);
+        _mesh.Run(200);
     }
 
-    /// <summary>What the player's page shows of the bow when it asks what the player has to decide.</summary>
-    private static Listed? Asked(Villager player)
-    {
-        var question = new Question { Request = Request.Appeals(new Appeals()) }.ToArray();
-        Assert.Equal(VerifyError.None, Answer.TryRead(player.Part.HandleRequest(question), out var answer));
-        return answer!.Listed.SingleOrDefault();
-    }
+    /// <summary>The bow, if the player's page lists it among the appeals.</summary>
+    private static AssetInfo? Asked(TestPeer player) => player.Ask(Request.ListAppeals(new())).Assets.SingleOrDefault();
 
-    private byte[] Question(Villager from, byte appeal, string why) =>
-        new Letter
+    private byte[] Objection(TestPeer from, byte appeal, string why) =>
+        new ContentMessage
         {
-            Word = Word.Proposal(
+            Body = MessageBody.Proposal(
                 new Proposal
                 {
-                    Creation = Bow,
+                    Asset = Bow,
                     Author = (Member)from.Self,
-                    Time = _town.NowMs,
+                    Time = _mesh.NowMs,
                     Electors =
                     [
                         .. _others.Select(other => other.Self).Order().Select(other => new Elector((Member)other, 1)),
                     ],
-                    Appeal = appeal,
+                    Stage = appeal,
                     Objection = why,
                 }
             ),

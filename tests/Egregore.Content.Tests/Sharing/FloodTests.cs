@@ -3,26 +3,26 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Sharing;
 
-/// <summary>Libraries, queues and places for votes are full. Ada has room for two things and two votes.</summary>
+/// <summary>Libraries, queues and open votes are full. Ada's library holds two assets.</summary>
 public sealed class FloodTests : IDisposable
 {
     private const string Why = "It is a copy of mine.";
 
-    private static readonly ContentOptions Small = new() { ThingsMax = 2, RoundsMax = 2 };
+    private static readonly ContentOptions Small = new() { LibraryMax = 2 };
 
     private readonly EcdsaP256 _stranger = EcdsaP256.Create();
     private readonly EcdsaP256 _trusted = EcdsaP256.Create();
-    private readonly Town _town = new();
-    private readonly Villager _ada;
-    private readonly Villager _bob;
-    private readonly Villager _cid;
-    private readonly Villager _eve;
+    private readonly TestMesh _mesh = new();
+    private readonly TestPeer _ada;
+    private readonly TestPeer _bob;
+    private readonly TestPeer _cid;
+    private readonly TestPeer _eve;
 
     public FloodTests()
     {
-        _ada = _town.Add("Ada", Small);
-        _town.Establish(_trusted.Peer, 200);
-        (_bob, _cid, _eve) = (_town.Add("Bob"), _town.Add("Cid"), _town.Add("Eve"));
+        _ada = _mesh.Add("Ada", Small);
+        _mesh.Establish(_trusted.Peer, 200);
+        (_bob, _cid, _eve) = (_mesh.Add("Bob"), _mesh.Add("Cid"), _mesh.Add("Eve"));
     }
 
     [Fact]
@@ -42,11 +42,11 @@ public sealed class FloodTests : IDisposable
     public void A_roster_that_arrives_before_the_stored_library_does_not_erase_it()
     {
         Share(0);
-        _town.Run(5_100);
-        var (slow, next) = (new Town().Add("Slow"), new Town().Add("Next"));
-        slow.Part.Restore(_ada.Kept);
-        slow.Town.Run(5_100);
-        next.Part.Restore(slow.Kept);
+        _mesh.Run(5_100);
+        var (slow, next) = (new TestMesh().Add("Slow"), new TestMesh().Add("Next"));
+        slow.Client.Restore(_ada.Saved);
+        slow.Mesh.Run(5_100);
+        next.Client.Restore(slow.Saved);
         Assert.Equal([0], Held(next));
     }
 
@@ -86,13 +86,13 @@ public sealed class FloodTests : IDisposable
         var certificate = Certify(_stranger, 0);
         Show(_ada, certificate with { Ballots = [certificate.Ballots[0] with { Reason = "padding" }] });
         Assert.Equal([0], Held(Restart()));
-        Assert.Equal(-1, _ada.Kept.AsSpan().IndexOf("padding"u8));
+        Assert.Equal(-1, _ada.Saved.AsSpan().IndexOf("padding"u8));
     }
 
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void Only_trusted_stars_decide_what_is_forgotten(bool isTrusted, int stays)
+    public void Only_established_players_ratings_decide_what_is_evicted(bool isTrusted, int stays)
     {
         Share(0, 1);
         Rate(isTrusted ? _trusted : _stranger, 1, stars: 1);
@@ -110,93 +110,99 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void A_thing_that_is_kept_for_others_is_taken_out_too()
+    public void A_removal_applies_to_the_hash_table_too()
     {
         Share(0, 1, 2);
-        var dora = _town.Add("Dora");
-        _town.Run(5_000);
-        var digest = _ada.Part.Digest;
-        Assert.Null(_eve.Part.Appeal(Id(0), Why));
-        _town.Run(100);
-        Assert.Null(_cid.Part.Decide(Id(0), yes: true));
-        Assert.Null(dora.Part.Decide(Id(0), yes: true));
-        _town.Run(100);
-        Assert.Equal(digest, _ada.Part.Digest);
-        foreach (var keeper in new[] { Restart(), _ada })
+        var dora = _mesh.Add("Dora");
+        _mesh.Run(5_000);
+        var digest = _ada.Digest;
+        Assert.Null(_eve.Appeal(Id(0), Why));
+        _mesh.Run(100);
+        Assert.Null(_cid.Decide(Id(0), yes: true));
+        Assert.Null(dora.Decide(Id(0), yes: true));
+        _mesh.Run(100);
+        Assert.Equal(digest, _ada.Digest);
+        foreach (var holder in new[] { Restart(), _ada })
         {
-            keeper.Part.Accepted += _ => Assert.Fail("It came back.");
-            keeper.Part.Seek(Id(0));
-            Assert.Equal("Players have taken it out of the library.", keeper.Part.Share(Thing(0)));
+            holder.Client.Accepted += _ => Assert.Fail("It came back.");
+            holder.Client.Search(Id(0));
+            Assert.Equal("Players have removed it from the library.", holder.Client.Share(Item(0)));
         }
     }
 
     [Fact]
-    public void Stars_for_a_thing_that_was_just_forgotten_leave_the_digest_alone()
+    public void A_rating_of_an_asset_that_was_just_evicted_leaves_the_digest_alone()
     {
         Share(0, 1);
         _ada.SlowMs = 1_000;
-        _ada.Part.Review(Id(0), 1);
+        _ada.Rate(Id(0), 1);
         Share(2);
-        var digest = _ada.Part.Digest;
-        _town.Run(1_000);
-        Assert.Equal(digest, _ada.Part.Digest);
+        var digest = _ada.Digest;
+        _mesh.Run(1_000);
+        Assert.Equal(digest, _ada.Digest);
     }
 
     [Fact]
-    public void The_same_objection_takes_one_place()
+    public void The_same_objection_opens_one_vote()
     {
+        var dora = _mesh.Add("Dora");
         Share(0);
-        _ada.Told.Clear();
-        var objection = Propose(_eve.Key, 0, _ada.Self, _cid.Self) with
-        {
-            Appeal = 1,
-            Objection = Why,
-            PublicKey = default,
-            Signature = default,
-        };
-        Hear(objection);
-        Hear(objection with { Time = objection.Time + 1 });
-        Assert.Single(_ada.Told);
+        _ada.Events.Clear();
+        var objection = ObjectTo(_eve.Key, 0, _ada, _cid, dora);
+        Gossip(objection);
+        Gossip(objection with { Time = objection.Time + 1 });
+        Assert.Single(_ada.Events);
     }
 
     [Fact]
-    public void A_player_has_eight_objections_open_and_is_told_so()
+    public void A_player_has_at_most_eight_open_objections_and_newcomers_block_none()
     {
+        var dora = _mesh.Add("Dora");
         Share([.. Enumerable.Range(0, 9)]);
         for (var i = 0; i < 8; i++)
-            Assert.Null(_eve.Part.Appeal(Id(i), Why));
-        Assert.Equal("Too many votes are open. Try again later.", _eve.Part.Appeal(Id(8), Why));
-        _town.Run(100);
+            Assert.Null(_eve.Appeal(Id(i), Why));
+        Assert.Equal("Too many votes are open. Try again later.", _eve.Appeal(Id(8), Why));
+        _mesh.Run(100);
+        for (var i = 0; i < 8; i++)
+        {
+            using var newcomer = EcdsaP256.Create();
+            for (var asset = 0; asset < 8; asset++)
+                Gossip(ObjectTo(newcomer, asset, _ada, _cid, _eve, dora));
+        }
+        Assert.Equal(64, _ada.Client.Node.Voting.Open.Count());
 
-        // Both of Ada's places are Eve's, who has to give one up.
-        Assert.Null(_cid.Part.Appeal(Id(8), Why));
-        _town.Run(100);
-        Assert.Null(_ada.Part.Decide(Id(8), yes: true));
+        Assert.Null(_cid.Appeal(Id(8), Why));
+        _mesh.Run(100);
+        Assert.Null(_ada.Decide(Id(8), yes: true));
+        Assert.Equal(64, _ada.Client.Node.Voting.Open.Count());
     }
 
     [Fact]
-    public void Votes_that_never_end_make_room_for_another_author()
+    public void Stuck_votes_make_room_for_an_established_author_but_not_for_a_newcomer()
     {
-        Hear(Propose(_eve.Key, 0, _ada.Self, _bob.Self, _cid.Self));
-        Hear(Propose(_cid.Key, 1, _ada.Self, _bob.Self, _eve.Self));
-        Assert.Null(_ada.Part.Share(Thing(2)));
-        // There is no place for this one, so it waits for the server.
-        Assert.Null(_ada.Part.Share(Thing(3)));
-        _town.Run(120);
+        _mesh.Add("Dora");
+        foreach (var (i, author) in _mesh.Peers.Skip(1).SelectMany(one => Enumerable.Repeat(one, 16)).Index())
+            Gossip(Propose(author.Key, 100 + i, [.. _mesh.Peers.Except([author]).Select(one => one.Self)]));
+        Gossip(Propose(_stranger, 3, [.. _mesh.Peers.Select(one => one.Self)]));
+        _mesh.Run(10);
+        Assert.Equal(64, _ada.Client.Node.Voting.Open.Count(round => round.AssetId != Id(3)));
+
+        Assert.Null(_ada.Client.Share(Item(2)));
+        _mesh.Run(120);
         Assert.Equal([2], Held(_ada));
     }
 
     [Fact]
     public void No_time_in_a_proposal_overflows() =>
-        Assert.False(Hear(Propose(_eve.Key, 0, _ada.Self) with { Time = long.MinValue + _town.NowMs }));
+        Assert.False(Gossip(Propose(_eve.Key, 0, _ada.Self) with { Time = long.MinValue + _mesh.NowMs }));
 
     [Fact]
-    public void Two_keys_that_take_turns_are_slowed_down_also_after_a_thousand_authors()
+    public void Two_alternating_keys_are_throttled_also_after_a_thousand_authors()
     {
         var proposal = Propose(_eve.Key, 0, _ada.Self);
         for (var i = 2; i < 1_026; i++)
-            Assert.True(Hear(By(i)));
-        Assert.Equal(40, Enumerable.Range(0, 60).Count(i => Hear(By(i % 2))));
+            Assert.True(Gossip(By(i)));
+        Assert.Equal(40, Enumerable.Range(0, 60).Count(i => Gossip(By(i % 2))));
 
         Proposal By(int number)
         {
@@ -206,12 +212,12 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void Answers_that_nobody_asked_for_do_not_stall_comparing()
+    public void Unrequested_answers_do_not_stall_synchronization()
     {
         for (var i = 0; i < 20; i++)
-            Send(_eve, _ada, Word.Summary(new Summary { Digest = 1, IsAnswer = true }));
+            Send(_eve, _ada, MessageBody.Summary(new Summary { Digest = 1, IsAnswer = true }));
         Show(_bob, Certify(_stranger, 0));
-        _town.Run(5_000);
+        _mesh.Run(5_000);
         Assert.Equal([0], Held(_ada));
     }
 
@@ -219,9 +225,9 @@ public sealed class FloodTests : IDisposable
     public void Junk_of_one_sender_leaves_room_for_the_certificates_of_others()
     {
         for (var i = 0; i < 600; i++)
-            Send(_eve, _ada, Word.Certificate(new Certificate { Proposal = new byte[8] }));
-        Send(_bob, _ada, Word.Certificate(Certify(_stranger, 0)));
-        _town.Run(1_000);
+            Send(_eve, _ada, MessageBody.Certificate(new Certificate { Proposal = new byte[8] }));
+        Send(_bob, _ada, MessageBody.Certificate(Certify(_stranger, 0)));
+        _mesh.Run(1_000);
         Assert.Equal([0], Held(_ada));
     }
 
@@ -231,74 +237,83 @@ public sealed class FloodTests : IDisposable
         _trusted.Dispose();
     }
 
-    private static byte[] Thing(int number) =>
-        ContentGenerator.Make(new Recipe(ThingType.Item, (ulong)number)).ToArray();
+    private static byte[] Item(int number) =>
+        ContentGenerator.Make(new Recipe(AssetDataType.Item, (ulong)number)).ToArray();
 
-    private static ContentId Id(int thing) => ContentId.Of(Thing(thing));
+    private static ContentId Id(int asset) => ContentId.Of(Item(asset));
 
-    private static int[] Held(Villager player) => [.. Enumerable.Range(0, 4).Where(i => player.Part.Has(Id(i)))];
+    private static int[] Held(TestPeer player) => [.. Enumerable.Range(0, 4).Where(i => player.Client.Has(Id(i)))];
 
-    private static void Send(Villager from, Villager to, Word word) =>
-        to.Part.Receive(from.Self, new Letter { Word = word }.ToArray(), isDirect: true);
+    private static void Send(TestPeer from, TestPeer to, MessageBody body) =>
+        to.Client.Receive(from.Self, body.Pack(), isDirect: true);
 
-    private bool Hear(Proposal proposal) =>
-        _ada.Part.Receive(proposal.Author, new Letter { Word = Word.Proposal(proposal) }.ToArray(), isDirect: false);
+    private bool Gossip(Proposal proposal) =>
+        _ada.Client.Receive(proposal.Author, MessageBody.Proposal(proposal).Pack(), isDirect: false);
 
-    private void Show(Villager to, Certificate certificate)
+    private void Show(TestPeer to, Certificate certificate)
     {
-        Send(_eve, to, Word.Certificate(certificate));
-        to.Town.Run(50);
+        Send(_eve, to, MessageBody.Certificate(certificate));
+        to.Mesh.Run(50);
     }
 
-    private void Share(params int[] things)
+    private void Share(params int[] assets)
     {
-        foreach (var thing in things)
+        foreach (var asset in assets)
         {
-            Assert.Null(_bob.Part.Share(Thing(thing)));
-            _town.Run(200);
+            Assert.Null(_bob.Client.Share(Item(asset)));
+            _mesh.Run(200);
         }
     }
 
-    /// <summary>A machine that is alone with what Ada has kept.</summary>
-    private Villager Restart()
+    /// <summary>A client without peers, with Ada's saved state.</summary>
+    private TestPeer Restart()
     {
-        _town.Run(5_100);
-        var again = new Town { Weight = 0 }.Add("Again", Small);
-        again.Part.Restore(_ada.Kept);
+        _mesh.Run(5_100);
+        var again = new TestMesh { Weight = 0 }.Add("Again", Small);
+        again.Client.Restore(_ada.Saved);
         return again;
     }
 
-    private void Rate(EcdsaP256 key, int thing, byte stars)
+    private void Rate(EcdsaP256 key, int asset, byte stars)
     {
-        var id = Id(thing).ToArray();
-        var review = new Review
+        var id = Id(asset).ToArray();
+        var rating = new AssetRating
         {
-            Creation = id,
+            AssetId = id,
             Stars = stars,
             PublicKey = key.PublicKey,
             Signature = key.Sign([.. "egregore/review/1"u8, .. id, stars, .. new byte[sizeof(long)]]),
         };
-        Send(_eve, _ada, Word.Reviews(new Reviews { All = [review] }));
-        _town.Run(50);
+        Send(_eve, _ada, MessageBody.Ratings(new Ratings { All = [rating] }));
+        _mesh.Run(50);
     }
 
-    private Proposal Propose(EcdsaP256 author, int thing, params PeerId[] electors) =>
-        Town.Authored(
+    private Proposal ObjectTo(EcdsaP256 proposer, int asset, params TestPeer[] electors) =>
+        Propose(proposer, asset, [.. electors.Select(one => one.Self)]) with
+        {
+            Stage = 1,
+            Objection = Why,
+            PublicKey = default,
+            Signature = default,
+        };
+
+    private Proposal Propose(EcdsaP256 author, int asset, params PeerId[] electors) =>
+        TestMesh.Authored(
             new()
             {
-                Creation = Thing(thing),
+                Asset = Item(asset),
                 Author = (Member)author.Peer,
-                Time = _town.NowMs,
+                Time = _mesh.NowMs,
                 Electors = [.. electors.Order().Select(elector => new Elector((Member)elector, 1))],
             },
             author
         );
 
     /// <summary>The only elector is the trusted key, unless another is given.</summary>
-    private Certificate Certify(EcdsaP256 key, int thing, Func<Proposal, byte[]>? write = null, EcdsaP256? voter = null)
+    private Certificate Certify(EcdsaP256 key, int asset, Func<Proposal, byte[]>? write = null, EcdsaP256? voter = null)
     {
         voter ??= _trusted;
-        var proposal = Propose(key, thing, voter.Peer);
+        var proposal = Propose(key, asset, voter.Peer);
         var bytes = write?.Invoke(proposal) ?? proposal.ToArray();
         var id = ContentId.Of(bytes).ToArray();
         var ballot = new Ballot

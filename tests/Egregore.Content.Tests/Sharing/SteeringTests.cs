@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Egregore.Content.Sharing;
-using Egregore.Wire;
 using Xunit.Abstractions;
 
 namespace Egregore.Content.Tests.Sharing;
@@ -41,7 +40,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
     public void Five_high_ratings_double_the_share_of_a_theme(string kind, int stars, int lowRatings)
     {
         foreach (var theme in ContentGenerator.Themes)
-            AssertSteered(new Town().Add("Ada"), kind, ["theme:" + theme], stars, lowRatings);
+            AssertSteered(new TestMesh().Add("Ada"), kind, ["theme:" + theme], stars, lowRatings);
     }
 
     [Theory]
@@ -50,7 +49,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
     [InlineData("item", "rarity:uncommon")]
     [InlineData("quest", "difficulty:hard")]
     public void A_tag_that_all_liked_drafts_have_does_not_take_over(string kind, string tag) =>
-        AssertSteered(new Town().Add("Ada"), kind, ["theme:sea", tag], stars: 5, lowRatings: 7);
+        AssertSteered(new TestMesh().Add("Ada"), kind, ["theme:sea", tag], stars: 5, lowRatings: 7);
 
     [Fact]
     public void Ratings_steer_the_generator_of_a_game()
@@ -59,29 +58,29 @@ public sealed class SteeringTests(ITestOutputHelper output)
         {
             Generate = random => new("Gem", (Shape)random.Next(6), (Element)random.Next(2), random.Next(1_000_000)),
         };
-        AssertSteered(new Town { Kinds = [gems] }.Add("Ada"), "gem", ["shape:ring"], stars: 5, lowRatings: 0);
+        AssertSteered(new TestMesh { Kinds = [gems] }.Add("Ada"), "gem", ["shape:ring"], stars: 5, lowRatings: 0);
     }
 
     [Fact]
     public void Ratings_of_drafts_are_private_and_outlive_the_page()
     {
-        var town = new Town();
-        var (ada, bob) = (town.Add("Ada"), town.Add("Bob"));
+        var mesh = new TestMesh();
+        var (ada, bob) = (mesh.Add("Ada"), mesh.Add("Bob"));
         foreach (var draft in Generate(ada, "map", 4, "sea").Concat(Generate(ada, "item", 4, "sea")))
             Assert.Equal("", Rate(ada, draft, 5));
-        town.Run(1_000);
-        Assert.Empty(Ask(bob, Request.MyTaste(new MyTaste())).Wishes);
+        mesh.Run(1_000);
+        Assert.Empty(bob.Ask(Request.EditProfile(new EditProfile())).LikedTags);
         Assert.NotEqual("", Rate(bob, Generate(ada, "map", 4)[0], 5));
         Assert.NotEqual("", Rate(ada, Generate(ada, "map", 4)[0], 6));
 
-        var reloaded = town.Add("Ada again");
-        reloaded.Part.Restore(ada.Kept);
+        var reloaded = mesh.Add("Ada again");
+        reloaded.Client.Restore(ada.Saved);
         Assert.InRange(Shares(Generate(reloaded, "quest", Drafts))["theme:sea"], 0.4, 0.6);
         Assert.All(Generate(reloaded, "quest", 12, "city"), draft => Assert.Contains("theme:city", draft.Tags));
     }
 
     /// <summary>Rates five drafts that have all of some tags, and checks how the shares of tags change.</summary>
-    private void AssertSteered(Villager player, string kind, string[] tags, int stars, int lowRatings)
+    private void AssertSteered(TestPeer player, string kind, string[] tags, int stars, int lowRatings)
     {
         var drafts = Generate(player, kind, Drafts * tags.Length);
         var liked = drafts.Where(draft => tags.All(draft.Tags.Contains)).TakeLast(5).ToArray();
@@ -102,16 +101,16 @@ public sealed class SteeringTests(ITestOutputHelper output)
         Assert.All(before.Where(share => share.Value > 0.1), share => Assert.Contains(share.Key, after.Keys));
     }
 
-    private static Dictionary<string, double> Shares(ImmutableArray<Listed> drafts) =>
+    private static Dictionary<string, double> Shares(ImmutableArray<AssetInfo> drafts) =>
         drafts
             .SelectMany(draft => draft.Tags.Skip(1))
             .CountBy(tag => tag)
             .ToDictionary(count => count.Key, count => count.Value / (double)drafts.Length);
 
     /// <summary>Four at a time, as the page asks.</summary>
-    private ImmutableArray<Listed> Generate(Villager player, string kind, int count, string theme = "")
+    private ImmutableArray<AssetInfo> Generate(TestPeer player, string kind, int count, string theme = "")
     {
-        var make = new Make
+        var make = new Generate
         {
             Kind = kind,
             Theme = theme,
@@ -122,13 +121,10 @@ public sealed class SteeringTests(ITestOutputHelper output)
         [
             .. Enumerable
                 .Range(0, count / 4)
-                .SelectMany(_ => Ask(player, Request.Make(make with { Seed = _seed += 4 })).Listed),
+                .SelectMany(_ => player.Ask(Request.Generate(make with { Seed = _seed += 4 })).Assets),
         ];
     }
 
-    private static string Rate(Villager player, Listed draft, int stars) =>
-        Ask(player, Request.Review(new Review { Creation = draft.Id, Stars = (byte)stars })).Text;
-
-    private static Answer Ask(Villager player, Request request) =>
-        ContentRules.Read<Answer>(player.Part.HandleRequest(new Question { Request = request }.ToArray()));
+    private static string Rate(TestPeer player, AssetInfo draft, int stars) =>
+        player.Ask(Request.AssetRating(new AssetRating { AssetId = draft.Id, Stars = (byte)stars })).Text;
 }

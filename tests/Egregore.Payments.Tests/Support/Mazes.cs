@@ -14,7 +14,7 @@ internal static class Mazes
     /// <summary>Stores an asset as the server does after it has verified an upload, and returns its id.</summary>
     public static async Task<string> ShareAsync(EgregoreServer server, PeerId author, byte[] asset)
     {
-        var upload = new Proposal { Creation = asset, Author = (Member)author }.ToArray();
+        var upload = new Proposal { Asset = asset, Author = (Member)author }.ToArray();
         await server
             .Services.GetRequiredService<EgregoreWorlds>()
             .CallAsync(ContentModule.Calls.AddSignedAsset(upload));

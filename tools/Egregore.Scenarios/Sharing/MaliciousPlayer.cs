@@ -6,7 +6,7 @@ using Egregore.Wire;
 namespace Egregore.Scenarios.Sharing;
 
 /// <summary>
-/// Works with all others of its kind against the honest: says no to what is valid, or nothing, and yes to what is not.
+/// Colludes with the other malicious players: it refuses or ignores valid assets, and accepts invalid ones.
 /// It writes its messages by hand, since a <see cref="ContentClient"/> would not send them.
 /// </summary>
 internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientModule
@@ -18,63 +18,52 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
     {
         if (
             !isDirect
-            && Letter.TryRead(message, out var letter) == VerifyError.None
-            && letter!.Word.Value is Proposal proposal
-            && proposal.Electors.Any(elector => elector.Member == key.Peer)
+            && Signed.Unpack(message) is Proposal proposal
+            && proposal.Electors.Any(one => one.Member == key.Peer)
         )
-        {
             Vote(proposal);
-        }
-
         return true;
     }
 
-    /// <summary>A peer that requests an asset gets no answer, or an invalid proof and useless leads.</summary>
+    /// <summary>A peer that requests an asset gets no answer, or an invalid proof and useless index entries.</summary>
     public override void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {
-        if (
-            Host.Random(2) == 0
-            || Letter.TryRead(message, out var letter) != VerifyError.None
-            || letter!.Word.Value is not Seek seek
-        )
-        {
+        if (Host.Random(2) == 0 || Signed.Unpack(message) is not Lookup lookup)
             return;
-        }
-
-        var found = new Found
+        var found = new LookupResult
         {
-            Number = seek.Number,
-            Certificates = [Certify(Propose(MakeThing().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
-            Leads =
+            Number = lookup.Number,
+            Certificates = [Certify(Propose(MakeAsset().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
+            Index =
             [
                 .. Enumerable
                     .Range(0, 8)
-                    .Select(_ => new Lead
+                    .Select(_ => new IndexEntry
                     {
-                        Creation = ContentId.Of(BitConverter.GetBytes(Host.Random(int.MaxValue))).ToArray(),
-                        Words = seek.Words,
+                        AssetId = ContentId.Of(BitConverter.GetBytes(Host.Random(int.MaxValue))).ToArray(),
+                        Words = lookup.Words,
                     }),
             ],
         };
-        Host.Route(from, Pack(Word.Found(found)));
+        Host.Route(from, MessageBody.LookupResult(found).Pack());
     }
 
-    /// <summary>Proposes something invalid to its friends, or shows others a proof that is none.</summary>
+    /// <summary>Proposes an invalid asset to its accomplices, or sends a forged certificate.</summary>
     public void Attack()
     {
         if (Host.Random(3) == 0)
         {
-            // Valid, but nobody was asked: the ballots are forged.
-            var thing = MakeThing().ToArray();
-            Show(Certify(Propose(thing, run.Draw(ElectorsMax, malicious: false)), Forge));
+            // The asset is valid, but the ballots are forged.
+            var asset = MakeAsset().ToArray();
+            Show(Certify(Propose(asset, run.Draw(ElectorsMax, malicious: false)), Forge));
             return;
         }
 
         var electors = run.Draw(Host.Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
         if (electors.Count < ElectorsMax)
             electors.AddRange(run.Draw(ElectorsMax - electors.Count, malicious: false));
-        var proposal = Propose(Spoil(MakeThing()), electors);
-        Host.Publish(Pack(Word.Proposal(proposal)));
+        var proposal = Propose(Spoil(MakeAsset()), electors);
+        Host.Publish(MessageBody.Proposal(proposal).Pack());
         run.Swarm.World.Clock.After(CertifyMs, () =>
             Show(
                 Certify(proposal, (id, voter) =>
@@ -89,7 +78,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         var id = ContentId.Of(proposal.ToArray());
         if (run.IsMalicious(proposal.Author))
         {
-            Host.Publish(Pack(Word.Ballot(run.Sign(id, key, true))));
+            Host.Publish(MessageBody.Ballot(run.Sign(id, key, true)).Pack());
             return;
         }
 
@@ -99,32 +88,32 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
                 break;
             case 1:
                 var victim = run.KeyOf(proposal.Electors[Host.Random(proposal.Electors.Length)].Member);
-                Host.Publish(Pack(Word.Ballot(Forge(id, victim) with { Yes = false })));
+                Host.Publish(MessageBody.Ballot(Forge(id, victim) with { Yes = false }).Pack());
                 break;
             default:
-                Host.Publish(Pack(Word.Ballot(run.Sign(id, key, false))));
+                Host.Publish(MessageBody.Ballot(run.Sign(id, key, false)).Pack());
                 break;
         }
     }
 
-    private Creation MakeThing() =>
-        ContentGenerator.Make(new Recipe((ThingType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
+    private Asset MakeAsset() =>
+        ContentGenerator.Make(new Recipe((AssetDataType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
 
     /// <summary>Bytes that break a rule.</summary>
-    private byte[] Spoil(Creation creation)
+    private byte[] Spoil(Asset asset)
     {
-        if (creation.Thing.Value is Item item)
-            return (creation with { Thing = Thing.Item(item with { Stats = new ItemStats(900, 0, 0, 0) }) }).ToArray();
-        var bytes = creation.ToArray();
+        if (asset.Data.Value is Item item)
+            return (asset with { Data = AssetData.Item(item with { Stats = new ItemStats(900, 0, 0, 0) }) }).ToArray();
+        var bytes = asset.ToArray();
         return Host.Random(2) == 0 ? [.. bytes, 0] : bytes[..(bytes.Length / 2)];
     }
 
-    /// <summary>Its friends' word weighs more than that of others, as it says.</summary>
-    private Proposal Propose(byte[] creation, List<EcdsaP256> electors) =>
+    /// <summary>It claims a high weight for its accomplices.</summary>
+    private Proposal Propose(byte[] asset, List<EcdsaP256> electors) =>
         run.SignAsAuthor(
             new()
             {
-                Creation = creation,
+                Asset = asset,
                 Author = (Member)key.Peer,
                 Time = Host.NowMs,
                 Electors =
@@ -152,7 +141,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
     private void Show(Certificate certificate)
     {
         foreach (var peer in Host.Linked)
-            Host.Send(peer, Pack(Word.Certificate(certificate)));
+            Host.Send(peer, MessageBody.Certificate(certificate).Pack());
     }
 
     private Ballot Forge(ContentId proposal, EcdsaP256 voter) =>
@@ -160,6 +149,4 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         {
             Signature = new byte[EnvelopeCodec.SignatureBytes],
         };
-
-    private static byte[] Pack(Word word) => new Letter { Word = word }.ToArray();
 }

@@ -4,11 +4,11 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios.Sharing;
 
-/// <summary>The figures of some runs of <c>simulate content</c>. Times are milliseconds.</summary>
+/// <summary>The metrics of some runs of <c>simulate content</c>. Times are milliseconds.</summary>
 public sealed record SharingReport
 {
     /// <summary>
-    /// From sharing a thing until a peer has it in its library: the median over all things and peers.
+    /// From sharing an asset until a peer has it in its library: the median over all assets and peers.
     /// </summary>
     public double ContentConsensusP50Ms { get; init; }
 
@@ -21,19 +21,19 @@ public sealed record SharingReport
     /// <summary>From a write until the last peer has it: the median over all writes.</summary>
     public double ContentStateAllP50Ms { get; init; }
 
-    /// <summary>Things in honest libraries that no honest player has shared: a number, over all peers.</summary>
+    /// <summary>Assets in honest libraries that no honest player has shared: a number, over all peers.</summary>
     public int ContentInvalidAccepted { get; init; }
 
-    /// <summary>Honest things that some honest follower of their kind still lacks at the end.</summary>
+    /// <summary>Honest assets that some honest follower of their kind still lacks at the end.</summary>
     public int ContentValidBlocked { get; init; }
 
-    /// <summary>Searches for things that the seeker's library had no room for.</summary>
+    /// <summary>Searches for assets that the seeker's library had no room for.</summary>
     public int Seeks { get; init; }
 
     /// <summary>Of these, the ones that found it within ten seconds.</summary>
     public int Found { get; init; }
 
-    /// <summary>From a search until the thing is in the library: the median.</summary>
+    /// <summary>From a search until the asset is in the library: the median.</summary>
     public double SeekP50Ms { get; init; }
 
     /// <summary>99th percentile of those that found it.</summary>
@@ -48,8 +48,8 @@ public sealed record SharingReport
     /// <summary>The load of ordinary peers, specialists and super-peers.</summary>
     public IReadOnlyList<SharingRole> Roles { get; init; } = [];
 
-    /// <summary>Honest things in all.</summary>
-    public int Things { get; init; }
+    /// <summary>Honest assets in all.</summary>
+    public int Assets { get; init; }
 
     /// <summary>Proposals by malicious players, and certificates that they sent.</summary>
     public int Attacks { get; init; }
@@ -69,7 +69,7 @@ public sealed record SharingReport
     /// <summary>The command of the first run.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>Nothing invalid let in, nothing valid kept out, no invariant broken.</summary>
+    /// <summary>No invalid asset was accepted, no valid one blocked, and no invariant broken.</summary>
     [JsonIgnore]
     public bool Passed =>
         ContentInvalidAccepted == 0 && ContentValidBlocked == 0 && ContestWinnersChanged == 0 && Failures.Count == 0;
@@ -82,10 +82,10 @@ public sealed record SharingReport
         string.Create(
             CultureInfo.InvariantCulture,
             $"""
-            content, {Runs} runs, {Things} things, {Attacks} attacks
+            content, {Runs} runs, {Assets} assets, {Attacks} attacks
               in the library  median {ContentConsensusP50Ms} ms, p99 {ContentConsensusP99Ms} ms
               shared state    median {ContentStateP50Ms} ms, everywhere {ContentStateAllP50Ms} ms
-              invalid things accepted {ContentInvalidAccepted}, valid things blocked {ContentValidBlocked}
+              invalid assets accepted {ContentInvalidAccepted}, valid assets blocked {ContentValidBlocked}
               {Command}
             """
         )

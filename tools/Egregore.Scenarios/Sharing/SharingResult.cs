@@ -32,7 +32,7 @@ public sealed class SharingResult
 
     internal int WinnersChanged { get; set; }
 
-    internal int Things { get; set; }
+    internal int Assets { get; set; }
 
     internal int Attacks { get; set; }
 
@@ -48,7 +48,7 @@ public sealed class SharingResult
             ContentStateAllP50Ms = Percentile(results.SelectMany(result => result.StateAllMs), 0.5),
             ContentInvalidAccepted = results.Sum(result => result.InvalidAccepted),
             ContentValidBlocked = results.Sum(result => result.ValidBlocked),
-            Things = results.Sum(result => result.Things),
+            Assets = results.Sum(result => result.Assets),
             Attacks = results.Sum(result => result.Attacks),
             ContestCorrelation = results.Average(result => result.Correlation),
             ContestWinnersChanged = results.Sum(result => result.WinnersChanged),

@@ -23,7 +23,7 @@ public sealed partial class SharingRun
     {
         if (_settings.Entries == 0)
             return;
-        var host = _honest[0].Content.Contests;
+        var host = _honest[0].Content.Node.Contests;
         Require(
             host.Start(
                 new StartContest
@@ -41,7 +41,7 @@ public sealed partial class SharingRun
         foreach (var (i, entrant) in _honest.Take(_settings.Entries).Index())
         {
             quality[entrant.Test.Id] = i;
-            Require(entrant.Content.Contests.Enter(new EnterContest { Contest = key, Creation = MakeItem(i) }));
+            Require(entrant.Content.Node.Contests.Enter(new EnterContest { Contest = key, Asset = MakeItem(i) }));
         }
 
         Watch(EntrySeconds * 600);
@@ -51,12 +51,15 @@ public sealed partial class SharingRun
         var errors = ranking.Select((entry, place) => quality[entry.Author] + place - (count - 1));
         _result.Correlation = 1 - (6.0 * errors.Sum(error => error * error) / (count * ((count * count) - 1)));
         AttackWithFreshKeys(key, new Preference(ranking[^1].Key, ranking[0].Key));
-        _result.WinnersChanged = _honest.Count(player => Ranking(player.Content.Contests)[0].Key != ranking[0].Key);
+        _result.WinnersChanged = _honest.Count(player =>
+            Ranking(player.Content.Node.Contests)[0].Key != ranking[0].Key
+        );
 
-        Filed[] Ranking(ContestClient of) => [.. of.Book.Find(key)!.Rank(of.Book.Voters).Select(one => one.Entry)];
+        SignedRecord[] Ranking(ContestClient of) =>
+            [.. of.Book.Find(key)!.Rank(of.Book.Voters).Select(one => one.Entry)];
     }
 
-    private void Judge(Contest contest, Func<Filed, int> qualityOf)
+    private void Judge(Contest contest, Func<SignedRecord, int> qualityOf)
     {
         for (var turn = 0; turn < _settings.Entries; turn++)
         {
@@ -75,7 +78,7 @@ public sealed partial class SharingRun
                     Winner = better.Key,
                     Loser = worse.Key,
                 };
-                Require(judge.Content.Contests.Vote(vote));
+                Require(judge.Content.Node.Contests.Vote(vote));
             }
             Watch(1_000);
         }
@@ -107,11 +110,13 @@ public sealed partial class SharingRun
                 }
             );
             Swarm.Require(
-                courier.Deliver(Word.ContestSync(new ContestSync { Records = [.. records] })) > 0,
+                courier.Deliver(MessageBody.ContestSync(new ContestSync { Records = [.. records] })) > 0,
                 "the attacker has no link"
             );
             courier.Deliver(
-                Word.Certificate(Certify(MakeItem(-1 - i), Swarm.World.NowMs, [.. keys.OrderBy(key => key.Peer)]))
+                MessageBody.Certificate(
+                    Certify(MakeItem(-1 - i), Swarm.World.NowMs, [.. keys.OrderBy(key => key.Peer)])
+                )
             );
             Array.ForEach(keys, key => key.Dispose());
             _result.Attacks++;
@@ -124,22 +129,22 @@ public sealed partial class SharingRun
     private void Watch(int ms)
     {
         foreach (var player in _honest)
-            player.Content.Contests.List(_ => new Listed());
+            player.Content.Node.Contests.List();
         Swarm.Advance(ms);
     }
 
     private void Require(string? problem) => Swarm.Require(problem is null, $"in the contest: {problem}");
 
     private static byte[] MakeItem(int number) =>
-        ContentGenerator.Make(new Recipe(ThingType.Item, (ulong)number)).ToArray();
+        ContentGenerator.Make(new Recipe(AssetDataType.Item, (ulong)number)).ToArray();
 
     private sealed class Courier : ClientModule
     {
         /// <summary>Sends to the server and to all linked peers, and returns how many those are.</summary>
-        public int Deliver(Word word)
+        public int Deliver(MessageBody body)
         {
-            Host.SendToServer(word.Pack());
-            return Host.Linked.Count(peer => Host.Send(peer, word.Pack()));
+            Host.SendToServer(body.Pack());
+            return Host.Linked.Count(peer => Host.Send(peer, body.Pack()));
         }
     }
 }

@@ -7,7 +7,6 @@ namespace Egregore.Scenarios.Sharing;
 public sealed partial class SharingRun
 {
     private const int KindCount = 5;
-    private const int SuperPeerKeptMax = 16_000;
 
     private int _honestJoins;
     private int _ordinaryJoins;
@@ -17,8 +16,8 @@ public sealed partial class SharingRun
 
     private ContentOptions NextOptions()
     {
-        var options = new ContentOptions { ThingsMax = _settings.Room, SuperPeerAfterMs = _settings.WarmupMs / 2 };
-        return Swarm.IsAmong(_honestJoins++, _settings.SuperPeers) ? options with { KeptMax = SuperPeerKeptMax }
+        var options = new ContentOptions { LibraryMax = _settings.Room };
+        return Swarm.IsAmong(_honestJoins++, _settings.SuperPeers) ? options with { Breadth = SuperPeers.BreadthMax }
             : Swarm.IsAmong(_ordinaryJoins++, _settings.Specialists)
                 ? options with
                 {
@@ -31,16 +30,16 @@ public sealed partial class SharingRun
 
     private SharingRole RoleOf(Player player)
     {
-        var accepted = _things.Values.Where(thing => thing.HasReached(player)).ToArray();
+        var accepted = _assets.Values.Where(asset => asset.HasReached(player)).ToArray();
         return new(
             player.Options!.Breadth > 1 ? "super-peer"
                 : player.Options.Kinds.IsEmpty ? "peer"
                 : "specialist",
             Players: 1,
             accepted.Length,
-            accepted.Count(thing => !player.Follows(thing.Kind!)),
-            player.Content.KeptCount,
-            player.Content.QueryCount
+            accepted.Count(asset => !player.Follows(asset.Kind!)),
+            player.Content.Node.Archive.Entries.Count,
+            player.Content.Node.HashTable.QueryCount
         );
     }
 }

@@ -6,7 +6,7 @@ using Egregore.Wire;
 
 namespace Egregore.Scenarios.Sharing;
 
-// Things that were let in long ago and that libraries have no room for: players look for them by id and by name, while
+// Old assets that libraries have evicted: players search for them by id and by name, while
 // others come and go.
 public sealed partial class SharingRun
 {
@@ -16,40 +16,40 @@ public sealed partial class SharingRun
     private readonly Dictionary<ContentId, (string Name, ContentKind Kind)> _old = [];
     private readonly List<Sought> _seeks = [];
 
-    /// <summary>One search: for a thing, or for any of a name.</summary>
-    private sealed record Sought(Player Player, ContentId Creation, string Name, double SinceMs)
+    /// <summary>One search: for an asset, or for any of a name.</summary>
+    private sealed record Sought(Player Player, ContentId Asset, string Name, double SinceMs)
     {
         public bool IsFound { get; set; }
     }
 
-    /// <summary>Every library has held all old things at some time, and has forgotten most of them since.</summary>
+    /// <summary>Every library has held all old assets at some time, and has evicted most of them since.</summary>
     private void MakeOld()
     {
         if (_settings.Old == 0)
             return;
         var electors = _honest.Take(ElectorsMax).Select(player => player.Key).OrderBy(key => key.Peer).ToArray();
-        var things = Enumerable.Range(0, _settings.Old).Select(i => Certify(i, electors)).ToImmutableArray();
-        var shelf = new Shelf { Things = things }.ToArray();
+        var assets = Enumerable.Range(0, _settings.Old).Select(i => Certify(i, electors)).ToImmutableArray();
+        var saved = new SavedState { Assets = assets }.ToArray();
         foreach (var player in _honest)
-            player.Test.ClientCore.Modules.Restore(ModuleName, shelf, player.Test.Client.NowMs);
+            player.Test.ClientCore.Modules.Restore(ModuleName, saved, player.Test.Client.NowMs);
     }
 
-    private KeptThing Certify(int number, EcdsaP256[] electors)
+    private SavedAsset Certify(int number, EcdsaP256[] electors)
     {
-        var creation = ContentGenerator.Make(
+        var asset = ContentGenerator.Make(
             new Recipe(KindAt(number).Type, SimulationRandom.Of(_settings.Seed, (ulong)number, 5))
         );
-        var bytes = creation.ToArray();
-        _old[ContentId.Of(bytes)] = (ContentTexts.NameOf(creation), KindAt(number));
+        var bytes = asset.ToArray();
+        _old[ContentId.Of(bytes)] = (ContentTexts.NameOf(asset), KindAt(number));
         var certificate = Certify(bytes, Swarm.World.NowMs - 3_600_000 + number, electors);
-        return new KeptThing { Certificate = certificate.ToArray() };
+        return new SavedAsset { Certificate = certificate.ToArray() };
     }
 
     private Certificate Certify(byte[] bytes, long timeMs, EcdsaP256[] electors)
     {
         var proposal = new Proposal
         {
-            Creation = bytes,
+            Asset = bytes,
             Author = default,
             Time = timeMs,
             Electors = [.. electors.Select(elector => new Elector((Member)elector.Peer, 1))],
@@ -63,7 +63,7 @@ public sealed partial class SharingRun
         };
     }
 
-    /// <summary>Players look for things, and every so often one is replaced.</summary>
+    /// <summary>Players look for assets, and every so often one is replaced.</summary>
     private void SeekOld()
     {
         if (_settings.Seeks == 0)
@@ -78,9 +78,9 @@ public sealed partial class SharingRun
             var id = Swarm.Pick(missing.FindAll(one => player.Follows(_old[one].Kind)) is [_, ..] own ? own : missing);
             _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id].Name, Swarm.NowMs));
             if (i % 2 == 0)
-                player.Content.Seek(id);
+                player.Content.Search(id);
             else
-                player.Content.Seek(_old[id].Name);
+                player.Content.Search(_old[id].Name);
             Swarm.Advance(_settings.IntervalMs);
         }
 
@@ -113,15 +113,15 @@ public sealed partial class SharingRun
         Join(isMalicious: _malicious.Remove(player));
     }
 
-    private bool TakeOld(Player player, ContentId creation)
+    private bool TakeOld(Player player, ContentId asset)
     {
-        if (!_old.TryGetValue(creation, out var old))
+        if (!_old.TryGetValue(asset, out var old))
             return false;
         foreach (var seek in _seeks)
         {
-            if (seek.Player != player || seek.IsFound || !(seek.Creation == creation || seek.Creation == default))
+            if (seek.Player != player || seek.IsFound || !(seek.Asset == asset || seek.Asset == default))
                 continue;
-            if (seek.Creation == default && seek.Name != old.Name)
+            if (seek.Asset == default && seek.Name != old.Name)
                 continue;
             seek.IsFound = true;
             _result.SeekMs.Add((float)(Swarm.NowMs - seek.SinceMs));

@@ -8,7 +8,7 @@ using Egregore.Wire;
 namespace Egregore.Scenarios.Sharing;
 
 /// <summary>
-/// Players who share things and write to the shared state, on the production server core and client cores.
+/// Players who share assets and write to the shared state, on the production server core and client cores.
 /// </summary>
 public sealed partial class SharingRun
 {
@@ -21,7 +21,7 @@ public sealed partial class SharingRun
     private readonly Dictionary<PeerId, Player> _byId = [];
     private readonly List<Player> _malicious = [];
     private readonly List<Player> _honest = [];
-    private readonly Dictionary<ContentId, Spread> _things = [];
+    private readonly Dictionary<ContentId, Spread> _assets = [];
     private readonly Dictionary<string, Spread> _writes = [];
 
     private SharingRun(SharingSettings settings, CancellationToken cancel)
@@ -58,7 +58,7 @@ public sealed partial class SharingRun
     {
         var run = new SharingRun(settings, cancel);
         run.MakeOld();
-        for (var i = 0; i < settings.Things; i++)
+        for (var i = 0; i < settings.Assets; i++)
         {
             run.Share((ulong)i);
             run.Write(i);
@@ -107,10 +107,10 @@ public sealed partial class SharingRun
         {
             Author = (Member)author.Peer,
             PublicKey = author.PublicKey,
-            Signature = Swarm.World.Signatures.Sign(author, Signed.Asset(ContentId.Of(proposal.Creation.Span))),
+            Signature = Swarm.World.Signatures.Sign(author, Signed.Asset(ContentId.Of(proposal.Asset.Span))),
         };
 
-    private bool IsEverywhere => _things.Values.Concat(_writes.Values).All(HasArrived);
+    private bool IsEverywhere => _assets.Values.Concat(_writes.Values).All(HasArrived);
 
     private bool HasArrived(Spread spread) =>
         (spread.Kind is { } kind ? FollowersOf(kind) : _honest).TrueForAll(spread.HasReached);
@@ -131,15 +131,15 @@ public sealed partial class SharingRun
             test.Client.Arriving = (_, message) => CountHops(test, message);
         if (isMalicious)
             return;
-        player.Content.Accepted += creation => OnAccepted(player, ContentId.Of(creation.ToArray()));
+        player.Content.Accepted += asset => OnAccepted(player, ContentId.Of(asset.ToArray()));
         test.ClientCore.SharedChanged += key => _writes[key].Reach(test.Id, Swarm.NowMs);
     }
 
-    private void OnAccepted(Player player, ContentId creation)
+    private void OnAccepted(Player player, ContentId id)
     {
-        if (_things.TryGetValue(creation, out var thing))
-            thing.Reach(player.Test.Id, Swarm.NowMs);
-        else if (!TakeOld(player, creation))
+        if (_assets.TryGetValue(id, out var asset))
+            asset.Reach(player.Test.Id, Swarm.NowMs);
+        else if (!TakeOld(player, id))
             _result.InvalidAccepted++;
     }
 
@@ -148,9 +148,9 @@ public sealed partial class SharingRun
         var kind = KindAt((int)number);
         var author = Swarm.Pick(FollowersOf(kind) is [_, ..] followers ? followers : _honest);
         var recipe = new Recipe(kind.Type, SimulationRandom.Of(_settings.Seed, number, 3));
-        var creation = ContentGenerator.Make(recipe).ToArray();
-        _things.Add(ContentId.Of(creation), new Spread(Swarm.NowMs) { Kind = kind });
-        var problem = author.Content.Share(creation);
+        var asset = ContentGenerator.Make(recipe).ToArray();
+        _assets.Add(ContentId.Of(asset), new Spread(Swarm.NowMs) { Kind = kind });
+        var problem = author.Content.Share(asset);
         Swarm.Require(problem is null, $"{author.Test.Name} could not share: {problem}");
     }
 
@@ -173,19 +173,19 @@ public sealed partial class SharingRun
     /// <returns>The assets that some players have missed, and that full libraries have evicted.</returns>
     private List<Missed> Finish()
     {
-        _result.Things = _things.Count;
+        _result.Assets = _assets.Count;
         List<Missed> evicted = [];
-        foreach (var (id, thing) in _things.Where(one => !HasArrived(one.Value)))
+        foreach (var (id, asset) in _assets.Where(one => !HasArrived(one.Value)))
         {
-            var (reached, holders) = (thing.TimesMs.Count, _honest.Count(player => player.Content.Has(id)));
+            var (reached, holders) = (asset.TimesMs.Count, _honest.Count(player => player.Content.Has(id)));
             // Synchronisation repairs a missed asset only from a library that has it. The author's always does.
             if (holders == 1 && reached > 1)
-                evicted.Add(new(id, FollowersOf(thing.Kind!).FindAll(player => !thing.HasReached(player))));
+                evicted.Add(new(id, FollowersOf(asset.Kind!).FindAll(player => !asset.HasReached(player))));
             else
                 Block($"an asset has reached only {reached} players; {holders} have kept it");
         }
 
-        _result.ConsensusMs.AddRange(_things.Values.SelectMany(thing => thing.TimesMs));
+        _result.ConsensusMs.AddRange(_assets.Values.SelectMany(asset => asset.TimesMs));
         foreach (var write in _writes.Values)
         {
             // The writer has it at once, which says nothing.
@@ -202,10 +202,10 @@ public sealed partial class SharingRun
         foreach (var (id, players) in evicted)
         {
             players.RemoveAll(player => !_honest.Contains(player));
-            players.ForEach(player => player.Content.Seek(id));
-            for (var ms = 0; ms < SeekMs && !players.TrueForAll(_things[id].HasReached); ms += StepMs)
+            players.ForEach(player => player.Content.Search(id));
+            for (var ms = 0; ms < SeekMs && !players.TrueForAll(_assets[id].HasReached); ms += StepMs)
                 Swarm.Advance(StepMs);
-            if (players.Count(player => !_things[id].HasReached(player)) is var lacking and > 0)
+            if (players.Count(player => !_assets[id].HasReached(player)) is var lacking and > 0)
                 Block($"{players.Count} players have missed an evicted asset, and {lacking} of them cannot find it");
         }
     }

@@ -25,8 +25,8 @@ public sealed record SharingSettings
     /// <summary>Most one-way latency between two peers, milliseconds. Default 80.</summary>
     public int LatencyMaxMs { get; init; } = 80;
 
-    /// <summary>Things that honest players share. Default 20.</summary>
-    public int Things { get; init; } = 20;
+    /// <summary>Assets that honest players share. Default 20.</summary>
+    public int Assets { get; init; } = 20;
 
     /// <summary>Time between two of them, milliseconds. Default 500.</summary>
     public int IntervalMs { get; init; } = 500;
@@ -36,19 +36,19 @@ public sealed record SharingSettings
     /// </summary>
     public int WarmupMs { get; init; } = 120_000;
 
-    /// <summary>Things that were let in long ago, and which libraries forget for lack of room. Default 0.</summary>
+    /// <summary>Assets that were accepted long ago, and which full libraries evict. Default 0.</summary>
     public int Old { get; init; }
 
-    /// <summary>Things that a library has room for. Default 2,000.</summary>
+    /// <summary>Assets that a library has room for. Default 2,000.</summary>
     public int Room { get; init; } = 2_000;
 
-    /// <summary>Searches for old things, one each interval, half of them by name. Default 0.</summary>
+    /// <summary>Searches for old assets, one each interval, half of them by name. Default 0.</summary>
     public int Seeks { get; init; }
 
     /// <summary>A player is replaced so often meanwhile, milliseconds. Default 0: never.</summary>
     public int ChurnMs { get; init; }
 
-    /// <summary>Share of honest players who store 16 times more, and announce it in the warm-up. Default 0.</summary>
+    /// <summary>Share of honest players who store 16 times more. Default 0.</summary>
     public double SuperPeers { get; init; }
 
     /// <summary>Share of the other honest players who follow only one of five kinds. Default 0.</summary>
@@ -83,11 +83,11 @@ public sealed record SharingSettings
         : LatencyMinMs < 1 || LatencyMaxMs < LatencyMinMs || LatencyMaxMs > 10_000
             ? "--latency-min and --latency-max must be 1 to 10000, the lower one first"
         : Old is < 0 or > 2_000 || Seeks is < 0 or > 10_000 || (Seeks > 0 && Old <= Room) || Room < 1 || ChurnMs < 0
-            ? "--seeks needs more --old things, at most 2000, than there is --room"
+            ? "--seeks needs more --old assets, at most 2000, than there is --room"
         : Entries is not (0 or (>= 3 and <= 32)) || Entries > Peers / 2
             ? "--entries must be 3 to 32, and at most half of --peers"
         : Fresh is < 0 or > 10_000 || (Fresh > 0 && Entries == 0) ? "--fresh must be 0 to 10000, and needs --entries"
-        : Things is < 1 or > 10_000 || IntervalMs is < 10 or > 60_000 || WarmupMs is < 2_000 or > 600_000
+        : Assets is < 1 or > 10_000 || IntervalMs is < 10 or > 60_000 || WarmupMs is < 2_000 or > 600_000
             ? "a value is out of range"
         : "";
 
@@ -99,7 +99,7 @@ public sealed record SharingSettings
         new("loss", s => s.Loss, (s, v) => s with { Loss = v }),
         new("latency-min", s => s.LatencyMinMs, (s, v) => s with { LatencyMinMs = (int)v }),
         new("latency-max", s => s.LatencyMaxMs, (s, v) => s with { LatencyMaxMs = (int)v }),
-        new("things", s => s.Things, (s, v) => s with { Things = (int)v }),
+        new("things", s => s.Assets, (s, v) => s with { Assets = (int)v }),
         new("warmup", s => s.WarmupMs, (s, v) => s with { WarmupMs = (int)v }),
         new("entries", s => s.Entries, (s, v) => s with { Entries = (int)v }),
         new("fresh", s => s.Fresh, (s, v) => s with { Fresh = (int)v }),

@@ -2,29 +2,26 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Content;
-using Egregore.Content.Agents;
 using Egregore.Content.Sharing;
-using Egregore.Content.Taste;
 using Egregore.Wire;
 
 namespace Egregore.Bench;
 
-/// <summary>What it costs to make a thing, and how good and how different ten thousand of them are.</summary>
+/// <summary>What it costs to make an asset, and how good and how different ten thousand of them are.</summary>
 public sealed class ContentArea : IBenchArea
 {
-    private const int Things = 10_000;
-    private const int Agents = 200;
-    private const int TabThings = 200;
+    private const int Assets = 10_000;
+    private const int TabAssets = 200;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(130);
 
-    private static readonly ThingType[] Kinds =
+    private static readonly AssetDataType[] Kinds =
     [
-        ThingType.Character,
-        ThingType.Item,
-        ThingType.Quest,
-        ThingType.Dialog,
-        ThingType.Map,
+        AssetDataType.Character,
+        AssetDataType.Item,
+        AssetDataType.Quest,
+        AssetDataType.Dialog,
+        AssetDataType.Map,
     ];
 
     private sealed record InTab(double[] MedianMs);
@@ -54,28 +51,21 @@ public sealed class ContentArea : IBenchArea
             var (made, times) = Make(kind);
             p50 = Math.Max(p50, times[times.Length / 2]);
             p99 = Math.Max(p99, times[times.Length * 99 / 100]);
-            invalid += made.Count(creation => ContentValidator.Check(creation.ToArray(), out _) is not null);
-            distinct = Math.Min(distinct, made.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Things);
+            invalid += made.Count(asset => ContentValidator.Check(asset.ToArray(), out _) is not null);
+            distinct = Math.Min(distinct, made.Select(Read).Distinct(StringComparer.Ordinal).Count() / (double)Assets);
             context.Log(
                 $"{kind}: p50 {times[times.Length / 2]:0.000} ms, p99 {times[times.Length * 99 / 100]:0.000} ms"
             );
         }
 
-        yield return Measure.Alone("content.p50_ms", "ms", p50, "to make a thing of the slowest kind");
-        yield return Measure.Alone("content.p99_ms", "ms", p99, "to make a thing of the slowest kind");
-        yield return Measure.Alone("content.invalid", "things", invalid, $"refused, of {Things} of each kind");
+        yield return Measure.Alone("content.p50_ms", "ms", p50, "to make an asset of the slowest kind");
+        yield return Measure.Alone("content.p99_ms", "ms", p99, "to make an asset of the slowest kind");
+        yield return Measure.Alone("content.invalid", "assets", invalid, $"refused, of {Assets} of each kind");
         yield return Measure.Alone(
             "content.distinct",
             "of 1",
             distinct,
-            $"by name and text, or by tiles, of {Things} of the worst kind"
-        );
-
-        yield return Measure.Alone(
-            "content.agent_ms",
-            "ms",
-            StartAgent(),
-            $"to start an agent from the bytes of {Memories.DefaultCapacity} memories"
+            $"by name and text, or by tiles, of {Assets} of the worst kind"
         );
 
         foreach (var measure in ContentVariety.Run().Concat(ContentLearning.Run()))
@@ -89,7 +79,7 @@ public sealed class ContentArea : IBenchArea
             "content.tab_p50_ms",
             "ms",
             await InTabAsync(context, cancellation).ConfigureAwait(false),
-            "until the studio's page has a new thing of the slowest kind, from an agent"
+            "until the studio's page has a new asset of the slowest kind, from an agent"
         );
     }
 
@@ -104,10 +94,10 @@ public sealed class ContentArea : IBenchArea
         return times.Max();
     }
 
-    private static IEnumerable<string> Questions(ThingType kind) =>
+    private static IEnumerable<string> Questions(AssetDataType kind) =>
         Enumerable
-            .Range(0, TabThings)
-            .Select(i => new Make
+            .Range(0, TabAssets)
+            .Select(i => new Generate
             {
                 Kind = kind.ToString().ToLowerInvariant(),
                 Theme = "",
@@ -115,12 +105,12 @@ public sealed class ContentArea : IBenchArea
                 Seed = (ulong)i,
                 Count = 1,
             })
-            .Select(make => Convert.ToBase64String(new Question { Request = Request.Make(make) }.ToArray()));
+            .Select(make => Convert.ToBase64String(new StudioRequest { Request = Request.Generate(make) }.ToArray()));
 
-    private static (Creation[] Made, double[] TimesMs) Make(ThingType kind)
+    private static (Asset[] Made, double[] TimesMs) Make(AssetDataType kind)
     {
-        var (made, times) = (new Creation[Things], new double[Things]);
-        for (var i = 0; i < Things; i++)
+        var (made, times) = (new Asset[Assets], new double[Assets]);
+        for (var i = 0; i < Assets; i++)
         {
             var started = Stopwatch.GetTimestamp();
             made[i] = ContentGenerator.Make(RecipeOf(kind, i));
@@ -130,7 +120,7 @@ public sealed class ContentArea : IBenchArea
         return (made, times);
     }
 
-    internal static Recipe RecipeOf(ThingType kind, int i) =>
+    internal static Recipe RecipeOf(AssetDataType kind, int i) =>
         new(kind, (ulong)i)
         {
             Theme = ContentGenerator.Themes[i % ContentGenerator.Themes.Length],
@@ -138,37 +128,8 @@ public sealed class ContentArea : IBenchArea
         };
 
     /// <summary>All that a player reads or sees.</summary>
-    private static string Read(Creation creation) =>
-        creation.Thing.Value is Map map
+    private static string Read(Asset asset) =>
+        asset.Data.Value is Map map
             ? Convert.ToHexString(map.Tiles.Span)
-            : string.Join('\n', ContentTexts.Of(creation).Select(text => text.Text));
-
-    private static double StartAgent()
-    {
-        var memories = new Memories();
-        for (var i = 0; i < Memories.DefaultCapacity; i++)
-        {
-            var tags = ContentTags.Of(ContentGenerator.Make(RecipeOf(Kinds[i % Kinds.Length], i)));
-            memories.Add(
-                new Memory
-                {
-                    Tags = tags,
-                    Stars = (byte)(1 + (i % 5)),
-                    Importance = (byte)(1 + (i % Memories.ImportanceMax)),
-                    Recalled = i,
-                }
-            );
-        }
-        var (book, taste, times) = (memories.Export(), new PreferenceModel(), new double[Agents]);
-        for (var i = 0; i < times.Length; i++)
-        {
-            var started = Stopwatch.GetTimestamp();
-            var own = new Memories();
-            if (own.Import(book) is { } wrong)
-                throw new InvalidOperationException(wrong);
-            _ = new ContentAgent(new(Kinds[i % Kinds.Length], default, (ulong)i), own, taste, i);
-            times[i] = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        }
-        return Figure.Of(times).Middle;
-    }
+            : string.Join('\n', ContentTexts.Of(asset).Select(text => text.Text));
 }

@@ -17,7 +17,7 @@ internal static class ContentLearning
     {
         var sets = Enumerable
             .Range(0, 3 * Maps)
-            .Select(i => ContentGenerator.Make(ContentArea.RecipeOf(ThingType.Map, i)))
+            .Select(i => ContentGenerator.Make(ContentArea.RecipeOf(AssetDataType.Map, i)))
             .Chunk(Maps)
             .ToArray();
         var (training, tuning, heldOut) = (Examples(sets[0]), Examples(sets[1]), Examples(sets[2]));
@@ -28,7 +28,7 @@ internal static class ContentLearning
         var valid = Enumerable
             .Range(0, Samples)
             .Count(i =>
-                ContentValidator.Check(model.Make(ContentArea.RecipeOf(ThingType.Map, i)).ToArray(), out _) is null
+                ContentValidator.Check(model.Make(ContentArea.RecipeOf(AssetDataType.Map, i)).ToArray(), out _) is null
             );
         yield return Measure.Alone(
             "content.learned_ms",
@@ -51,15 +51,15 @@ internal static class ContentLearning
         );
     }
 
-    private static Example[] Examples(Creation[] maps) => [.. maps.SelectMany(Examples)];
+    private static Example[] Examples(Asset[] maps) => [.. maps.SelectMany(Examples)];
 
-    private static IEnumerable<Example> Examples(Creation creation)
+    private static IEnumerable<Example> Examples(Asset asset)
     {
-        var map = (Map)creation.Thing.Value;
+        var map = (Map)asset.Data.Value;
         for (var cell = 0; cell < map.Tiles.Length; cell++)
         {
             var context = new byte[MapModel.Inputs];
-            MapModel.ReadContext(map.Tiles.Span, map.Width, creation.Theme, cell, context);
+            MapModel.ReadContext(map.Tiles.Span, map.Width, asset.Theme, cell, context);
             yield return new(context, map.Tiles.Span[cell]);
         }
     }

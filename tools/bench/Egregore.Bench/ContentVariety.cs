@@ -10,7 +10,7 @@ internal static partial class ContentVariety
 {
     public static IEnumerable<Measure> Run()
     {
-        var dialogs = Thousand<Dialog>(ThingType.Dialog).Select(Parse).ToArray();
+        var dialogs = Thousand<Dialog>(AssetDataType.Dialog).Select(Parse).ToArray();
         var sentences = dialogs
             .Take(100)
             .SelectMany(file => file.Nodes)
@@ -33,13 +33,13 @@ internal static partial class ContentVariety
         yield return Measure.Alone(
             "content.names",
             "names",
-            Thousand<Character>(ThingType.Character).DistinctBy(one => one.Name.Split(' ')[0]).Count(),
+            Thousand<Character>(AssetDataType.Character).DistinctBy(one => one.Name.Split(' ')[0]).Count(),
             "different first names of 1,000 characters"
         );
     }
 
-    private static IEnumerable<T> Thousand<T>(ThingType kind) =>
-        Enumerable.Range(0, 1_000).Select(i => (T)ContentGenerator.Make(ContentArea.RecipeOf(kind, i)).Thing.Value);
+    private static IEnumerable<T> Thousand<T>(AssetDataType kind) =>
+        Enumerable.Range(0, 1_000).Select(i => (T)ContentGenerator.Make(ContentArea.RecipeOf(kind, i)).Data.Value);
 
     private static YarnFile Parse(Dialog dialog) =>
         YarnFile.Parse(dialog.Yarn, out var file) is { } error ? throw new BenchException(error) : file;

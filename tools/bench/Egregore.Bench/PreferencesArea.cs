@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
-using Egregore.Content.Taste;
 using Egregore.Wire;
 
 namespace Egregore.Bench;
 
-/// <summary>How well tastes are predicted: five folds of ratings, each learned from the other four.</summary>
+/// <summary>How well ratings are predicted: five folds of ratings, each learned from the other four.</summary>
 public sealed class PreferencesArea : IBenchArea
 {
     private const int Folds = 5;
@@ -49,15 +49,13 @@ public sealed class PreferencesArea : IBenchArea
 
     private static (double Rmse, double LearnMs) Run(Line[] known, Line[] asked)
     {
-        var taste = new PreferenceModel(
-            new PreferenceOptions { PlayersMax = int.MaxValue, CreationsMax = int.MaxValue }
-        );
+        var preferences = new PreferenceModel();
         foreach (var line in known)
-            taste.Rate(line.Player, 1, line.Creation, [], line.Stars);
+            preferences.Rate(line.Player, 1, line.Asset, [], line.Stars);
         var started = Stopwatch.GetTimestamp();
-        taste.Learn();
+        preferences.FitIfDue();
         var learnMs = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        var squares = asked.Sum(line => Square(taste.Predict(line.Player, line.Creation, []) - line.Stars));
+        var squares = asked.Sum(line => Square(preferences.Predict(line.Player, line.Asset, []) - line.Stars));
         return (Math.Sqrt(squares / asked.Length), learnMs);
     }
 
@@ -97,6 +95,6 @@ public sealed class PreferencesArea : IBenchArea
     {
         public PeerId Player => new(0, User);
 
-        public ContentId Creation => new(Item, 0, 0, 0);
+        public ContentId Asset => new(Item, 0, 0, 0);
     }
 }

@@ -1,4 +1,4 @@
-import { drawThing } from '/content.js';
+import { drawAsset } from '/content.js';
 import type { Game } from '/egregore.js';
 import {
   CanvasTexture,
@@ -34,7 +34,7 @@ export class Picture extends Mesh<PlaneGeometry, MeshBasicMaterial> {
       new MeshBasicMaterial({ map, alphaTest: 0.5, visible: false }),
     );
     this.castShadow = true;
-    void drawThing(canvas, creation, true).then(() => {
+    void drawAsset(canvas, creation, true).then(() => {
       map.needsUpdate = true;
       this.material.visible = true;
     });

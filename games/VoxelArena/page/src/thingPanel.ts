@@ -1,4 +1,4 @@
-import { drawThing } from '/content.js';
+import { drawAsset } from '/content.js';
 import type { Input } from './input';
 
 /** What one can do in the panel. */
@@ -84,7 +84,7 @@ export class ThingPanel {
 function pictureOf(creation: Uint8Array | undefined): HTMLCanvasElement[] {
   if (!creation) return [];
   const picture = document.createElement('canvas');
-  void drawThing(picture, creation);
+  void drawAsset(picture, creation);
   return [picture];
 }
 

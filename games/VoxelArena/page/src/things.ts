@@ -1,4 +1,4 @@
-import { newestThings } from '/content.js';
+import { newestAssets } from '/content.js';
 import type { Game, World } from '/egregore.js';
 import { faced } from './facing';
 import { element, type Hud } from './hud';
@@ -106,8 +106,8 @@ export class Things {
   /** What players have let in, to be put where the player stands. */
   openLibrary(): void {
     const { world, panel } = this;
-    const things = newestThings(world.module('content'), LIBRARY_MAX);
-    const choices: Choice[] = things.map(({ name, creation }) => ({
+    const things = newestAssets(world.module('content'), LIBRARY_MAX);
+    const choices: Choice[] = things.map(({ name, bytes: creation }) => ({
       text: name || 'A map',
       creation,
       choose: () => {

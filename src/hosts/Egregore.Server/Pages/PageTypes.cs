@@ -81,20 +81,17 @@ public static class PageTypes
             declare module '*/content.js' {
               import type { Module } from 'egregore';
 
-              /** What players have let in, the newest first; pass the loaded `world.module('content')`. */
-              export function newestThings(
+              /** Accepted assets, the newest first; pass the loaded `world.module('content')`. */
+              export function newestAssets(
                 content: Pick<Module, 'request'>,
                 count: number,
                 kind?: string,
-              ): { id: string; name: string; creation: Uint8Array }[];
+              ): { id: string; name: string; bytes: Uint8Array }[];
 
-              /**
-               * Draws a thing that a player has made on a canvas, which gets the picture's size. `cutOut` leaves out
-               * what lies behind a character or an item.
-               */
-              export function drawThing(
+              /** Draws an asset on a canvas, which gets the image's size. `cutOut` omits the background. */
+              export function drawAsset(
                 canvas: HTMLCanvasElement,
-                creation: Uint8Array,
+                bytes: Uint8Array,
                 cutOut?: boolean,
               ): Promise<void>;
             }

@@ -1,7 +1,7 @@
 namespace Egregore.Server.Seams;
 
 /// <summary>The content module's assets, for a marketplace. Neither module needs the other. Thread-safe.</summary>
-internal interface IAssetCatalog
+public interface IAssetCatalog
 {
     /// <summary>The digits of an id that a takedown names.</summary>
     const int ShortIdLength = 16;
@@ -26,7 +26,7 @@ internal interface IAssetCatalog
 }
 
 /// <summary>A certified asset. Ids are in lower case, and missing texts are empty.</summary>
-internal sealed record CatalogAsset(string Id, PeerId Author, string Kind, string Name)
+public sealed record CatalogAsset(string Id, PeerId Author, string Kind, string Name)
 {
     /// <summary>The id of the asset that it remixes.</summary>
     public string Original { get; init; } = "";
@@ -34,8 +34,10 @@ internal sealed record CatalogAsset(string Id, PeerId Author, string Kind, strin
     /// <summary>The asset with its author's signature, as the server has stored it.</summary>
     public ReadOnlyMemory<byte> Upload { get; init; }
 
+    /// <summary>Its tags, separated by spaces.</summary>
     public string Tags { get; init; } = "";
 
+    /// <summary>The page that plays it.</summary>
     public string PlayUrl { get; init; } = "";
 
     /// <summary>The content of an SVG image of 64 by 64 units.</summary>
@@ -45,4 +47,5 @@ internal sealed record CatalogAsset(string Id, PeerId Author, string Kind, strin
     public ReadOnlyMemory<byte> Bytes { get; init; }
 }
 
-internal sealed record ContestResult(ulong Contest, string Theme, int Entries, PeerId Winner);
+/// <summary>An ended contest, with the number of its entries that count.</summary>
+public sealed record ContestResult(ulong Contest, string Theme, int Entries, PeerId Winner);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Egregore.Language;
 
-/// <summary>Words and phrases of one language that players should not read.</summary>
+/// <summary>The offensive words and phrases of one language.</summary>
 /// <param name="Language">Its English name, such as <c>Italian</c>.</param>
 /// <param name="Text">
 /// One entry on each line; <c>#</c> starts a comment. <c>word</c> matches a whole word, <c>word*</c> the start of one,
@@ -11,12 +11,12 @@ namespace Egregore.Language;
 public sealed record WordList(string Language, string Text);
 
 /// <summary>
-/// Finds words that players should not read, also if they are written with other letters, digits, accents, invisible
+/// Finds offensive words, also if they are written with other letters, digits, accents, invisible
 /// characters, repeated letters or spaces. It looks inside compounds, but Scunthorpe and assassins pass.
 /// </summary>
 public sealed class LanguageFilter
 {
-    /// <summary>The longest text that is read; a longer one is refused.</summary>
+    /// <summary>The longest text that is checked; a longer one is refused.</summary>
     public const int LengthMax = 65_536;
 
     /// <summary>The most entries of all lists together.</summary>
@@ -24,13 +24,13 @@ public sealed class LanguageFilter
 
     private const int SpelledMin = 3;
 
-    /// <summary>What follows this mark is shown from right to left.</summary>
-    private const char FromTheRight = '\u202E';
-    private static readonly string[] _s_languages = ["English", "German", "Spanish", "French"];
+    /// <summary>The right-to-left override, which displays the following text reversed.</summary>
+    private const char RightToLeft = '\u202E';
+    private static readonly string[] Languages = ["English", "German", "Spanish", "French"];
 
     private readonly WordTree _words = new();
 
-    /// <summary>Makes a filter of some lists.</summary>
+    /// <summary>Creates a filter from word lists.</summary>
     /// <exception cref="ArgumentException">A list has an entry that is too long, or too many.</exception>
     public LanguageFilter(params IEnumerable<WordList> lists)
     {
@@ -54,29 +54,28 @@ public sealed class LanguageFilter
     }
 
     /// <summary>The lists that come with the engine: English, German, Spanish and French.</summary>
-    public static ImmutableArray<WordList> Lists { get; } = [.. _s_languages.Select(Read)];
+    public static ImmutableArray<WordList> Lists { get; } = [.. Languages.Select(Read)];
 
     /// <summary>The filter of <see cref="Lists"/>, which the engine uses.</summary>
     public static LanguageFilter Default { get; } = new(Lists);
 
-    /// <summary>Judges a text. Takes any characters, and never throws.</summary>
-    /// <returns>Null if all is right, else one sentence that names the language and does not repeat the word.</returns>
-    public string? Check(string text) => Complain(text) is { } complaint ? $"The text {complaint}" : null;
-
-    /// <summary>The same without its subject.</summary>
-    internal string? Complain(string text)
+    /// <summary>Checks an untrusted text.</summary>
+    /// <param name="text">Any characters.</param>
+    /// <param name="subject">The beginning of the returned sentence.</param>
+    /// <returns>Null if it is clean, or one sentence that names the language and does not repeat the word.</returns>
+    public string? Check(string text, string subject = "The text")
     {
         ArgumentNullException.ThrowIfNull(text);
         if (text.Length > LengthMax)
-            return $"has {text.Length} characters; it may have {LengthMax}.";
+            return $"{subject} has {text.Length} characters; it may have {LengthMax}.";
         var runs = Run.Of(text);
         var language = Find(runs);
-        if (language is null && text.Contains(FromTheRight, StringComparison.Ordinal))
+        if (language is null && text.Contains(RightToLeft, StringComparison.Ordinal))
         {
             runs.Reverse();
             language = Find(runs);
         }
-        return language is null ? null : $"has a word or phrase that is not allowed ({language}).";
+        return language is null ? null : $"{subject} has a word or phrase that is not allowed ({language}).";
     }
 
     private string? Find(List<Run> runs) => _words.Find(runs) ?? FindSpelled(runs);

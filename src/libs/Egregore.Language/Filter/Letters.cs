@@ -2,27 +2,27 @@ using System.Text;
 
 namespace Egregore.Language;
 
-/// <summary>Makes letters that look alike one: accents, other alphabets, full width, digits used as letters.</summary>
+/// <summary>Folds lookalikes to plain letters: accents, other alphabets, full width, and digits.</summary>
 internal static class Letters
 {
-    /// <summary>Between words.</summary>
+    /// <summary>Stands for any separator of words.</summary>
     public const char Space = ' ';
 
-    /// <summary>Nobody sees it.</summary>
+    /// <summary>Stands for an invisible character.</summary>
     public const char Nothing = '\0';
 
     /// <summary>The digit 1, which can be an i or an l.</summary>
     public const char One = '1';
 
     // From U+00C0, from U+0100 and from U+1E00: a letter and how many characters in a row look like it.
-    private static readonly string _s_latin1 = Repeat("a7c1e4i4d1n1o5x1o1u4y1p1s1");
-    private static readonly string _s_extended = Repeat("a6c8d4e10g8h4i12j2k3l10n9o8r6s8t6u12w2y3z6s1");
-    private static readonly string _s_additional = Repeat(
+    private static readonly string Latin1 = Repeat("a7c1e4i4d1n1o5x1o1u4y1p1s1");
+    private static readonly string Extended = Repeat("a6c8d4e10g8h4i12j2k3l10n9o8r6s8t6u12w2y3z6s1");
+    private static readonly string Additional = Repeat(
         "a2b6c2d10e10f2g2h10i4k6l8m6n8o8p4r8s10t8u10v4w10x4y2z6h1t1w1y1a1s4d1a24e16i4o24u14y8"
     );
 
     // Pairs: what is written, and what it looks like.
-    private static readonly Dictionary<char, char> _s_lookalikes = Pairs(
+    private static readonly Dictionary<char, char> Lookalikes = Pairs(
         // Cyrillic, with capitals where they look like another letter than the small ones.
         "аaбbвbгrеeёeзeиuйuкkмmнhоoпnрpсcтtуyхxцuяrѕsіiїiјjүyһhԁdԍgԛqԝwӏl"
             // Greek.
@@ -34,16 +34,16 @@ internal static class Letters
             + "ոnսuօoհhզqցg"
     );
 
-    // Signs and digits: letters only where the word would be one.
-    private static readonly Dictionary<char, char> _s_signs = Pairs("0o112z3e4a5s6g7t8b9g@a$s!1|1(c+t€e£l¢c¡i¥y");
+    // Symbols and digits that can stand for letters.
+    private static readonly Dictionary<char, char> Signs = Pairs("0o112z3e4a5s6g7t8b9g@a$s!1|1(c+t€e£l¢c¡i¥y");
 
     /// <summary>
-    /// Folds the character at <paramref name="at"/> and steps behind it. Takes any text, also unpaired surrogates.
+    /// Folds the character at <paramref name="at"/> and advances. Accepts unpaired surrogates.
     /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="at">Where to read; then the next character.</param>
     /// <param name="isSign">Whether it is a digit or a sign, which may also end a word.</param>
-    /// <returns>A small letter, <see cref="Space"/> or <see cref="Nothing"/>.</returns>
+    /// <returns>A lower-case letter, <see cref="Space"/> or <see cref="Nothing"/>.</returns>
     public static char Fold(ReadOnlySpan<char> text, ref int at, out bool isSign)
     {
         isSign = false;
@@ -56,10 +56,10 @@ internal static class Letters
                 return Nothing;
             return FoldRune(char.ConvertToUtf32(letter, text[at++]));
         }
-        // Full width: the same as ASCII, elsewhere.
+        // The full-width forms are ASCII with an offset.
         if (letter is > '\uFF00' and < '\uFF5F')
             letter = (char)(letter - 0xFEE0);
-        if (_s_signs.TryGetValue(letter, out var meant))
+        if (Signs.TryGetValue(letter, out var meant))
         {
             isSign = true;
             return meant;
@@ -75,20 +75,20 @@ internal static class Letters
     private static char FoldOther(char letter)
     {
         if (letter < 0x100)
-            return letter is '×' or '÷' ? Space : _s_latin1[(letter - 0xC0) % 32];
+            return letter is '×' or '÷' ? Space : Latin1[(letter - 0xC0) % 32];
         if (letter < 0x180)
-            return _s_extended[letter - 0x100];
-        if (letter >= 0x1E00 && letter - 0x1E00 < _s_additional.Length)
-            return _s_additional[letter - 0x1E00];
+            return Extended[letter - 0x100];
+        if (letter >= 0x1E00 && letter - 0x1E00 < Additional.Length)
+            return Additional[letter - 0x1E00];
         if (IsInvisible(letter))
             return Nothing;
         // Letters in circles.
         if (letter is >= '\u24B6' and <= '\u24E9')
             return (char)('a' + ((letter - 0x24B6) % 26));
-        if (_s_lookalikes.TryGetValue(letter, out var meant))
+        if (Lookalikes.TryGetValue(letter, out var meant))
             return meant;
         var small = char.ToLowerInvariant(letter);
-        return _s_lookalikes.TryGetValue(small, out meant) ? meant
+        return Lookalikes.TryGetValue(small, out meant) ? meant
             : char.IsLetter(small) ? small
             : Space;
     }
@@ -152,11 +152,6 @@ internal static class Letters
         return text.ToString();
     }
 
-    private static Dictionary<char, char> Pairs(string pairs)
-    {
-        var table = new Dictionary<char, char>(pairs.Length / 2);
-        for (var i = 0; i < pairs.Length; i += 2)
-            table.Add(pairs[i], pairs[i + 1]);
-        return table;
-    }
+    private static Dictionary<char, char> Pairs(string pairs) =>
+        pairs.Chunk(2).ToDictionary(pair => pair[0], pair => pair[1]);
 }

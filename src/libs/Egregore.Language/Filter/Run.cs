@@ -1,8 +1,8 @@
 namespace Egregore.Language;
 
-/// <summary>The same letter some times in a row.</summary>
+/// <summary>A letter and its repetitions.</summary>
 /// <param name="Letter">As <see cref="Letters"/> folds it.</param>
-/// <param name="Count">How many.</param>
+/// <param name="Count">The length of the run.</param>
 /// <param name="IsSign">All of them are digits or signs, so a word may also begin or end beside them.</param>
 internal readonly record struct Run(char Letter, int Count, bool IsSign)
 {

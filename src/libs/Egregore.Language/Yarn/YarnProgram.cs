@@ -42,6 +42,9 @@ public sealed partial class YarnProgram
     /// <summary>Returns the node with a title, or null.</summary>
     public YarnNode? Find(string title) => _nodes.GetValueOrDefault(title)?.Source;
 
+    /// <summary>Returns the node in which a turn with options waits.</summary>
+    public YarnNode NodeOf(YarnTurn turn) => _steps[turn.Position[^1]].Node.Source;
+
     internal Node? NodeOf(string title) => _nodes.GetValueOrDefault(title);
 
     internal Step StepAt(int index) => _steps[index];

@@ -41,13 +41,13 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     private int _operations;
 
     /// <summary>For validators: called for each statement, branch and part of an expression.</summary>
-    internal Action? Working { get; init; }
+    public Action? OnStep { get; init; }
 
     /// <summary>Called with the title of each node that begins.</summary>
-    internal Action<string>? Entered { get; init; }
+    public Action<string>? OnEnter { get; init; }
 
     /// <summary>Called with the node's title when a group has no available option.</summary>
-    internal Action<string>? Skipped { get; init; }
+    public Action<string>? OnNoOption { get; init; }
 
     /// <summary>Runs from the beginning of a node.</summary>
     /// <exception cref="YarnException">The node is missing, a bound is exceeded, or a value is invalid.</exception>
@@ -55,7 +55,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     {
         var node = program.NodeOf(title) ?? throw new YarnException($"There is no Yarn node titled {title}.");
         (_detours, _operations) = ([], 0);
-        Entered?.Invoke(title);
+        OnEnter?.Invoke(title);
         return Run(node, node.Start);
     }
 
@@ -93,7 +93,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                 continue;
             }
 
-            Working?.Invoke();
+            OnStep?.Invoke();
             var index = next;
             _step = program.StepAt(index);
             next = _step.Next;
@@ -115,7 +115,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                     break;
                 case YarnJump jump:
                     node = Jump(jump, index);
-                    Entered?.Invoke(node.Source.Title);
+                    OnEnter?.Invoke(node.Source.Title);
                     next = node.Start;
                     break;
                 case YarnReturn or YarnStop:
@@ -131,7 +131,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                     var offered = available.Select(one => (one, TextOf(options.Branches[one].Text!)));
                     return new(lines.ToImmutable(), [.. offered], _detours.Add(index));
                 case YarnOptions:
-                    Skipped?.Invoke(node.Source.Title);
+                    OnNoOption?.Invoke(node.Source.Title);
                     break;
             }
         }
@@ -203,7 +203,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
 
     private void CountOperation()
     {
-        Working?.Invoke();
+        OnStep?.Invoke();
         if (++_operations > OperationsMax)
             throw Error($"the dialog has evaluated {OperationsMax} parts of expressions without an option");
     }

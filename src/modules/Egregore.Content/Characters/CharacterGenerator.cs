@@ -3,86 +3,74 @@ using Egregore.Content.Words;
 
 namespace Egregore.Content.Characters;
 
-/// <summary>Makes characters: first what they are, then a story that fits.</summary>
+/// <summary>Generates characters: a class, traits and attributes, and a backstory that fits them.</summary>
 internal static class CharacterGenerator
 {
-    // The two attributes that each class lives by.
-    private static readonly (int First, int Second)[] _s_strengths =
-    [
-        (0, 2),
-        (1, 3),
-        (4, 3),
-        (4, 5),
-        (1, 5),
-        (5, 1),
-        (0, 4),
-        (3, 4),
-    ];
+    // For each class, the indices of its two main attributes.
+    private static readonly int[] FirstAttribute = [0, 1, 4, 4, 1, 5, 0, 3];
+    private static readonly int[] SecondAttribute = [2, 3, 3, 5, 5, 1, 4, 4];
 
-    public static Character Make(TextTemplates teller, Wishes wishes, int level)
+    public static Character Make(TextTemplates templates, WantedTags wanted, int level)
     {
-        var kind = wishes.FirstOrAny("class", Names.Classes, teller);
-        var traits = Traits(teller, wishes);
-        var name = Introduce(teller);
+        var kind = wanted.FirstOrAny("class", Names.Classes, templates);
+        var traits = Traits(templates, wanted);
+        var name = DrawName(templates);
         return new Character
         {
             Class = (CharacterClass)kind,
             Traits = traits,
             Name = name,
-            Attributes = Spend(teller, level, _s_strengths[kind]),
+            Attributes = Spend(templates, level, (FirstAttribute[kind], SecondAttribute[kind])),
             Backstory = string.Join(
                 ' ',
                 [
-                    teller.Tell("origin"),
-                    teller.Tell(Names.Classes[kind]),
-                    teller.Tell("turn"),
-                    .. traits.Select(trait => teller.Tell(Names.Traits[(int)trait])),
-                    teller.Tell("aim"),
+                    templates.Expand("origin"),
+                    templates.Expand(Names.Classes[kind]),
+                    templates.Expand("turn"),
+                    .. traits.Select(trait => templates.Expand(Names.Traits[(int)trait])),
+                    templates.Expand("aim"),
                 ]
             ),
         };
     }
 
-    private static string Introduce(TextTemplates teller)
+    private static string DrawName(TextTemplates templates)
     {
-        var isShe = teller.Random.Chance(1, 2);
-        teller["name"] = teller[isShe ? "she" : "he"];
+        var isShe = templates.Random.Chance(1, 2);
+        templates["name"] = templates[isShe ? "she" : "he"];
         foreach (var pronoun in (string[])["he", "his", "him", "himself"])
-            teller[pronoun] = teller.First($"{(isShe ? "female" : "male")} {pronoun}");
-        return $"{teller["name"]} {teller["surname"]}";
+            templates[pronoun] = templates.Find($"{(isShe ? "female" : "male")} {pronoun}")[0];
+        return $"{templates["name"]} {templates["surname"]}";
     }
 
-    private static ImmutableArray<Trait> Traits(TextTemplates teller, Wishes wishes)
+    private static ImmutableArray<Trait> Traits(TextTemplates templates, WantedTags wanted)
     {
-        var traits = new List<Trait>();
-        foreach (var wanted in wishes.All("trait", Names.Traits))
-            Add(wanted);
-        var count = Math.Max(traits.Count, teller.Random.Next(1, CharacterRules.TraitsMax));
-        while (traits.Count < count)
-            Add(teller.Random.Next(Names.Traits.Length));
-        return [.. traits];
-
-        void Add(int value)
-        {
-            var trait = (Trait)value;
-            var fits = !traits.Exists(other => other == trait || CharacterRules.AreOpposite(other, trait));
-            if (fits && traits.Count < CharacterRules.TraitsMax)
-                traits.Add(trait);
-        }
+        var first = wanted
+            .All("trait", Names.Traits)
+            .Select(one => (Trait)one)
+            .DistinctBy(CharacterRules.PairOf)
+            .ToArray();
+        var count = Math.Clamp(
+            first.Length,
+            templates.Random.Next(1, CharacterRules.TraitsMax),
+            CharacterRules.TraitsMax
+        );
+        var drawn = Enumerable.Range(0, int.MaxValue).Select(_ => (Trait)templates.Random.Next(Names.Traits.Length));
+        return [.. first.Concat(drawn).DistinctBy(CharacterRules.PairOf).Take(count)];
     }
 
-    /// <summary>Spends the whole budget, half of it on what the class lives by.</summary>
-    private static Attributes Spend(TextTemplates teller, int level, (int First, int Second) strengths)
+    /// <summary>Spends the whole budget, about half of it on the main attributes of the class.</summary>
+    private static Attributes Spend(TextTemplates templates, int level, (int First, int Second) main)
     {
         Span<byte> values = stackalloc byte[Attributes.SizeBytes];
         values.Fill(CharacterRules.AttributeMin);
         var most = CharacterRules.AttributeMax(level);
-        values[strengths.First] = (byte)(most - teller.Random.Next(2));
-        var left = CharacterRules.Budget(level) - values[strengths.First] - values.Length + 1;
+        values[main.First] = (byte)(most - templates.Random.Next(2));
+        var left = CharacterRules.Budget(level) - values[main.First] - values.Length + 1;
         while (left > 0)
         {
-            var at = teller.Random.Chance(1, 3) ? strengths.Second : teller.Random.Next(values.Length);
-            if (values[at] >= most - (at == strengths.First ? 0 : 1))
+            var at = templates.Random.Chance(1, 3) ? main.Second : templates.Random.Next(values.Length);
+            if (values[at] >= most - (at == main.First ? 0 : 1))
                 continue;
             values[at]++;
             left--;

@@ -3,10 +3,14 @@ using Egregore.Content.Sharing;
 namespace Egregore.Content.Contests;
 
 /// <summary>A signed record of a contest, with its key and its author.</summary>
-internal sealed record Filed(ulong Key, PeerId Author, ContestRecord Record);
+internal sealed record SignedRecord(ulong Key, PeerId Author, ContestRecord Record)
+{
+    /// <summary>Empty unless it is an entry.</summary>
+    public ReadOnlyMemory<byte> Asset => (Record.Part.Value as Submission)?.Asset ?? default;
+}
 
 /// <summary>An announcement with its entries and votes: at most one of each for a player.</summary>
-internal sealed class Contest(Filed announced)
+internal sealed class Contest(SignedRecord announced)
 {
     public const int EntriesMax = 32;
     public const int SheetsMax = 200;
@@ -15,42 +19,42 @@ internal sealed class Contest(Filed announced)
     // In a voter's ring, each entry meets two others.
     private const int VotesPerEntry = 2;
 
-    public Filed Announced => announced;
+    public SignedRecord Announced => announced;
 
     public Announcement Rules => (Announcement)announced.Record.Part.Value;
 
-    public List<Filed> Entries { get; } = [];
+    public List<SignedRecord> Entries { get; } = [];
 
-    public List<Filed> Sheets { get; } = [];
+    public List<SignedRecord> Sheets { get; } = [];
 
     public ContestPhase PhaseAt(long timeMs) =>
         timeMs < Rules.EntriesUntil ? ContestPhase.Entering
         : timeMs < Rules.VotesUntil ? ContestPhase.Voting
         : ContestPhase.Ended;
 
-    /// <summary>Keeps each player's latest record and, of too many players, those with the lowest lots.</summary>
-    public void Add(Filed filed)
+    /// <summary>Keeps each player's latest record and, of too many players, those with the lowest hashes.</summary>
+    public void Add(SignedRecord signed)
     {
-        var (list, max) = filed.Record.Part.Value is Submission ? (Entries, EntriesMax) : (Sheets, SheetsMax);
-        list.Add(filed);
-        if (list.FindAll(one => one.Author == filed.Author) is [_, _] both)
+        var (list, max) = signed.Record.Part.Value is Submission ? (Entries, EntriesMax) : (Sheets, SheetsMax);
+        list.Add(signed);
+        if (list.FindAll(one => one.Author == signed.Author) is [_, _] both)
             list.Remove(both.MinBy(one => (one.Record.Time, one.Key))!);
         if (list.Count > max)
-            list.Remove(list.MaxBy(one => Lot(announced.Key, one.Author))!);
+            list.Remove(list.MaxBy(one => Hash(announced.Key, one.Author))!);
     }
 
     /// <summary>The pairs for a voter: neighbours in its own shuffled ring of the others' entries.</summary>
-    public IEnumerable<Filed[]> PairsFor(PeerId voter)
+    public IEnumerable<SignedRecord[]> PairsFor(PeerId voter)
     {
-        var ring = Entries.Where(entry => entry.Author != voter).OrderBy(entry => Lot(entry.Key, voter)).ToArray();
+        var ring = Entries.Where(entry => entry.Author != voter).OrderBy(entry => Hash(entry.Key, voter)).ToArray();
         return ring.Select((entry, i) => new[] { entry, ring[(i + 1) % ring.Length] })
             .SkipLast(ring.Length < 3 ? 1 : 0);
     }
 
-    /// <summary>The entries, the best first. Ties go to the author with the lower lot.</summary>
-    public IEnumerable<(Filed Entry, int Wins, int Losses)> Rank(Voters voters)
+    /// <summary>The entries, the best first. Ties go to the author with the lower hash.</summary>
+    public IEnumerable<(SignedRecord Entry, int Wins, int Losses)> Rank(Voters voters)
     {
-        var entries = Entries.OrderBy(entry => Lot(announced.Key, entry.Author)).ToList();
+        var entries = Entries.OrderBy(entry => Hash(announced.Key, entry.Author)).ToList();
         var votes = Sheets
             .SelectMany(sheet =>
                 Counted(sheet, entries).Select(vote => (vote.Winner, vote.Loser, Weight: voters.WeightOf(sheet.Author)))
@@ -67,7 +71,7 @@ internal sealed class Contest(Filed announced)
     }
 
     // A modified client can choose its pairs, but has no more say about an entry than an honest one.
-    private static IEnumerable<(int Winner, int Loser)> Counted(Filed sheet, List<Filed> entries)
+    private static IEnumerable<(int Winner, int Loser)> Counted(SignedRecord sheet, List<SignedRecord> entries)
     {
         var (uses, pairs) = (new int[entries.Count], new HashSet<(int, int)>());
         foreach (var vote in ((VoteSheet)sheet.Record.Part.Value).Votes)
@@ -88,5 +92,5 @@ internal sealed class Contest(Filed announced)
         int IndexOf(ulong key) => entries.FindIndex(entry => entry.Key == key && entry.Author != sheet.Author);
     }
 
-    private static ulong Lot(ulong key, PeerId player) => Electorate.Lot(new ContentId(key, 0, 0, 0), player);
+    private static ulong Hash(ulong key, PeerId player) => Electorate.Hash(new ContentId(key, 0, 0, 0), player);
 }

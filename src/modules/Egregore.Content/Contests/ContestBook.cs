@@ -11,6 +11,8 @@ internal sealed class ContestBook(ContentCatalog catalog)
 {
     public const int RecordsAtOnce = 32;
 
+    // The contests with the latest deadlines are kept. One host can have half of them.
+    private const int CountMax = 8;
     private const int BytesAtOnce = 24_000;
     private const long PhaseMsMax = 30L * 24 * 3_600_000;
 
@@ -34,11 +36,12 @@ internal sealed class ContestBook(ContentCatalog catalog)
     } = new(new Roster());
 
     /// <summary>Each announcement comes before its contest's other records.</summary>
-    public IEnumerable<Filed> All => Contests.SelectMany(one => one.Entries.Concat(one.Sheets).Prepend(one.Announced));
+    public IEnumerable<SignedRecord> All =>
+        Contests.SelectMany(one => one.Entries.Concat(one.Sheets).Prepend(one.Announced));
 
-    public IEnumerable<ContestRecord> Records => All.Select(filed => filed.Record);
+    public IEnumerable<ContestRecord> Records => All.Select(signed => signed.Record);
 
-    public ulong Digest => All.Aggregate(0UL, (digest, filed) => digest ^ filed.Key);
+    public ulong Digest => All.Aggregate(0UL, (digest, signed) => digest ^ signed.Key);
 
     public Contest? Find(ulong key) => Contests.Find(contest => contest.Announced.Key == key);
 
@@ -46,32 +49,39 @@ internal sealed class ContestBook(ContentCatalog catalog)
     public bool HasRoom(PeerId host, long nowMs)
     {
         var running = Contests.FindAll(contest => contest.PhaseAt(nowMs) != ContestPhase.Ended);
-        var max = catalog.Options.ContestsMax;
-        return running.Count < max && running.Count(contest => contest.Announced.Author == host) < max / 2;
+        return running.Count < CountMax && running.Count(contest => contest.Announced.Author == host) < CountMax / 2;
     }
 
     /// <summary>Whether a record is worth verifying.</summary>
     public bool Wants(ContestRecord record, long nowMs) =>
-        record.Time <= nowMs + Signed.AheadMsMax && File(record) is { } filed && !All.Any(one => one.Key == filed.Key);
+        record.Time <= nowMs + Signed.AheadMsMax
+        && Identify(record) is { } signed
+        && !All.Any(one => one.Key == signed.Key);
 
-    /// <summary>Takes a record whose signature is right. Returns it if it is valid, and was kept.</summary>
-    public Filed? Add(ContestRecord record)
+    /// <summary>Takes a record whose signature is verified. Returns it if it is valid, and was kept.</summary>
+    public SignedRecord? Add(ContestRecord record)
     {
-        if (File(record) is not { } filed || Find(filed.Key) is not null || Check(record) is not null)
+        if (Identify(record) is not { } signed || Find(signed.Key) is not null || Check(record) is not null)
             return null;
         if (Find(record.Contest) is { } contest)
         {
-            contest.Add(filed);
-            return contest.Entries.Concat(contest.Sheets).FirstOrDefault(one => one.Key == filed.Key);
+            contest.Add(signed);
+            return contest.Entries.Concat(contest.Sheets).FirstOrDefault(one => one.Key == signed.Key);
         }
 
-        var max = catalog.Options.ContestsMax;
-        var byHost = Latest(Contests.Append(new Contest(filed))).GroupBy(one => one.Announced.Author);
-        Contests = [.. Latest(byHost.SelectMany(hosted => hosted.Take(max / 2))).Take(max)];
-        return Find(filed.Key)?.Announced;
+        var byHost = Latest(Contests.Append(new Contest(signed))).GroupBy(one => one.Announced.Author);
+        Contests = [.. Latest(byHost.SelectMany(hosted => hosted.Take(CountMax / 2))).Take(CountMax)];
+        return Find(signed.Key)?.Announced;
 
         static IEnumerable<Contest> Latest(IEnumerable<Contest> all) =>
             all.OrderByDescending(one => (one.Rules.VotesUntil, one.Announced.Key));
+    }
+
+    /// <summary>Adds records that the server has stored.</summary>
+    public void Load(IEnumerable<ContentModule.ContentContest> rows)
+    {
+        foreach (var row in rows.OrderByDescending(row => row.IsAnnouncement))
+            Add(row.ReadRecord());
     }
 
     /// <summary>Returns why a record is invalid, as a sentence for its author, or null.</summary>
@@ -91,19 +101,19 @@ internal sealed class ContestBook(ContentCatalog catalog)
     /// <summary>The next step of anti-entropy, or null if there is none.</summary>
     public ContestSync? Reply(ContestSync sync)
     {
-        var keys = All.Select(filed => filed.Key);
+        var keys = All.Select(signed => signed.Key);
         if (sync.Step == SyncStep.Digest)
             return sync.Digest == Digest ? null : new ContestSync { Step = SyncStep.Keys, Keys = [.. keys] };
         var (listed, areHeld) = (sync.Keys.ToHashSet(), sync.Step == SyncStep.Keys);
         var reply = new ContestSync
         {
-            Records = Fit(All.Where(filed => listed.Contains(filed.Key) != areHeld)),
+            Records = Fit(All.Where(signed => listed.Contains(signed.Key) != areHeld)),
             Keys = areHeld ? [.. sync.Keys.Except(keys).Take(RecordsAtOnce)] : [],
         };
         return reply.Records.IsEmpty && reply.Keys.IsEmpty ? null : reply;
     }
 
-    private static ImmutableArray<ContestRecord> Fit(IEnumerable<Filed> records)
+    private static ImmutableArray<ContestRecord> Fit(IEnumerable<SignedRecord> records)
     {
         var bytes = 0;
         return
@@ -116,7 +126,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
     }
 
     private string? Check(Announcement rules, long timeMs) =>
-        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !ContentClient.IsDecent(rules.Theme)
+        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !Round.IsPresentable(rules.Theme)
             ? $"Name a theme in 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
         : catalog.Find(rules.Kind) is null ? "This game has no such kind."
         : (rules.EntriesUntil - timeMs, rules.VotesUntil - rules.EntriesUntil)
@@ -125,22 +135,22 @@ internal sealed class ContestBook(ContentCatalog catalog)
         : "Each phase lasts from one second to 30 days.";
 
     private string? Check(Submission entry, string kind) =>
-        entry.Creation.Length > Contest.EntryBytesMax ? $"An entry may have {Contest.EntryBytesMax} bytes."
-        : catalog.Check(entry.Creation.Span, out var creation).Problems is [var problem, ..] ? problem.Message
-        : Voters.IsRemoved(ContentId.Of(entry.Creation.Span).A) ? ContentClient.TakenDown
-        : catalog.KindOf(creation).Kind == kind ? null
+        entry.Asset.Length > Contest.EntryBytesMax ? $"An entry may have {Contest.EntryBytesMax} bytes."
+        : catalog.Check(entry.Asset.Span, out var asset).FirstMessage is { } problem ? problem
+        : Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A) ? ContentCatalog.TakenDown
+        : catalog.KindOf(asset).Kind == kind ? null
         : $"This contest is for the kind {kind}.";
 
-    private Filed? File(ContestRecord record) =>
+    private SignedRecord? Identify(ContestRecord record) =>
         Signed.Signer(record.PublicKey, record.Signature) is { } author
         && Voters.Has(author)
-        && new Filed(ContentId.Of(Signed.Bytes(record)).A, author, record) is var filed
-        && !IsVoid(filed)
-            ? filed
+        && new SignedRecord(ContentId.Of(Signed.Bytes(record)).A, author, record) is var signed
+        && !IsVoid(signed)
+            ? signed
             : null;
 
-    private bool IsVoid(Filed filed) =>
-        !Voters.Has(filed.Author)
-        || Voters.IsRemoved(filed.Key)
-        || (filed.Record.Part.Value is Submission entry && Voters.IsRemoved(ContentId.Of(entry.Creation.Span).A));
+    private bool IsVoid(SignedRecord signed) =>
+        !Voters.Has(signed.Author)
+        || Voters.IsRemoved(signed.Key)
+        || (signed.Record.Part.Value is Submission entry && Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A));
 }

@@ -9,19 +9,20 @@ namespace Egregore.Content.Contests;
 /// A player's part in contests. It publishes the player's records by gossip. While a page shows contests, it also
 /// compares its book with those of linked peers and of the server.
 /// </summary>
-internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Action changed)
+internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
 {
     private const int SyncMs = 1_000;
     private const int WatchedMs = 30_000;
-    private const int PeersMax = 1_024;
     private const int MessagesPerSecond = 4;
 
-    private readonly Latest<PeerId, TokenBucket> _peers = new(PeersMax);
+    private readonly PeerLimiter _peers = new(MessagesPerSecond, 2 * MessagesPerSecond);
 
     // Signing takes a moment, in which the player may vote again.
     private ContestRecord? _lastOwn;
     private long _watchedUntilMs;
     private long _syncDueMs;
+
+    public event Action? Changed;
 
     public ContestBook Book { get; } = new(catalog);
 
@@ -31,7 +32,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
         if (nowMs < _syncDueMs || nowMs > _watchedUntilMs)
             return;
         _syncDueMs = nowMs + SyncMs;
-        var digest = Word.ContestSync(new ContestSync { Step = SyncStep.Digest, Digest = Book.Digest }).Pack();
+        var digest = MessageBody.ContestSync(new ContestSync { Step = SyncStep.Digest, Digest = Book.Digest }).Pack();
         host.SendToServer(digest);
         if (host.Linked is { Count: > 0 } linked)
             host.Send(linked[host.Random(linked.Count)], digest);
@@ -40,11 +41,11 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
     /// <summary>Returns whether to forward a published message.</summary>
     public bool Receive(PeerId from, ContestSync sync, bool isDirect)
     {
-        if (!(isDirect || (Book.Voters.Has(from) && sync.Records.Length == 1)) || !IsWithinRate(from))
+        if (!(isDirect || (Book.Voters.Has(from) && sync.Records.Length == 1)) || !_peers.TryTake(from, 1, host.NowMs))
             return false;
         Verify(sync.Records);
         if (isDirect && Book.Reply(sync) is { } reply)
-            host.Send(from, Word.ContestSync(reply).Pack());
+            host.Send(from, MessageBody.ContestSync(reply).Pack());
         return true;
     }
 
@@ -53,7 +54,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
         foreach (var record in sync.Records)
             Add(record);
         if (Book.Reply(sync) is { } reply)
-            host.SendToServer(Word.ContestSync(reply).Pack());
+            host.SendToServer(MessageBody.ContestSync(reply).Pack());
     }
 
     public string? Start(StartContest start)
@@ -61,38 +62,32 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
         if (!Book.HasRoom(host.Self, host.NowMs))
             return "Too many contests are running. Wait until one has ended.";
         var entriesUntil = host.NowMs + (1_000L * start.EntrySeconds);
-        return Publish(
-            0,
-            ContestPart.Announcement(
-                new Announcement
-                {
-                    Theme = start.Theme,
-                    Kind = start.Kind,
-                    EntriesUntil = entriesUntil,
-                    VotesUntil = entriesUntil + (1_000L * start.VoteSeconds),
-                }
-            )
-        );
+        var rules = new Announcement
+        {
+            Theme = start.Theme,
+            Kind = start.Kind,
+            EntriesUntil = entriesUntil,
+            VotesUntil = entriesUntil + (1_000L * start.VoteSeconds),
+        };
+        return Publish(0, ContestPart.Announcement(rules));
     }
 
     public string? Enter(EnterContest enter) =>
-        Publish(enter.Contest, ContestPart.Submission(new Submission { Creation = enter.Creation }));
+        Publish(enter.Contest, ContestPart.Submission(new Submission { Asset = enter.Asset }));
 
-    public string? Vote(VoteInContest vote) =>
-        Publish(
-            vote.Contest,
-            ContestPart.VoteSheet(
-                new VoteSheet { Votes = OwnVotes(vote.Contest).Add(new Preference(vote.Winner, vote.Loser)) }
-            )
-        );
-
-    public ImmutableArray<ContestInfo> List(Func<Creation, Listed> describe)
+    public string? Vote(VoteInContest vote)
     {
-        _watchedUntilMs = host.NowMs + WatchedMs;
-        return [.. Book.Contests.Select(contest => Describe(contest, describe))];
+        var votes = OwnVotes(vote.Contest).Add(new(vote.Winner, vote.Loser));
+        return Publish(vote.Contest, ContestPart.VoteSheet(new() { Votes = votes }));
     }
 
-    private ContestInfo Describe(Contest contest, Func<Creation, Listed> describe)
+    public ImmutableArray<ContestInfo> List()
+    {
+        _watchedUntilMs = host.NowMs + WatchedMs;
+        return [.. Book.Contests.Select(Describe)];
+    }
+
+    private ContestInfo Describe(Contest contest)
     {
         var (rules, phase) = (contest.Rules, contest.PhaseAt(host.NowMs));
         var leftMs = (phase == ContestPhase.Entering ? rules.EntriesUntil : rules.VotesUntil) - host.NowMs;
@@ -116,39 +111,35 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
             Entries = [.. shown],
         };
 
-        ContestEntry Entry(Filed filed)
+        ContestEntry Entry(SignedRecord entry)
         {
-            Creation.TryRead(((Submission)filed.Record.Part.Value).Creation.Span, out var creation);
-            return new ContestEntry
+            var asset = catalog.Describe(ContentRules.Read<Asset>(entry.Asset));
+            return new()
             {
-                Key = filed.Key,
-                Asset = describe(creation!) with { Author = phase == ContestPhase.Ended ? (Member)filed.Author : null },
+                Key = entry.Key,
+                Asset = asset with { Author = phase == ContestPhase.Ended ? (Member)entry.Author : null },
             };
         }
     }
 
-    private Filed[] NextPair(Contest contest)
+    private SignedRecord[] NextPair(Contest contest)
     {
         var votes = OwnVotes(contest.Announced.Key);
         return contest
             .PairsFor(host.Self)
-            .FirstOrDefault(pair =>
-                !votes.Contains(new(pair[0].Key, pair[1].Key)) && !votes.Contains(new(pair[1].Key, pair[0].Key))
-            )
-            ?? [];
+            .FirstOrDefault(pair => !HasWon(pair[0], pair[1]) && !HasWon(pair[1], pair[0]), []);
+
+        bool HasWon(SignedRecord winner, SignedRecord loser) => votes.Contains(new(winner.Key, loser.Key));
     }
 
-    private ImmutableArray<Preference> OwnVotes(ulong contest) =>
-        (
+    private ImmutableArray<Preference> OwnVotes(ulong contest)
+    {
+        var sheet =
             _lastOwn is { Part.Value: VoteSheet } && _lastOwn.Contest == contest
                 ? _lastOwn
-                : Book.Find(contest)?.Sheets.Find(sheet => sheet.Author == host.Self)?.Record
-        )
-            ?.Part
-            .Value
-            is VoteSheet own
-            ? own.Votes
-            : [];
+                : Book.Find(contest)?.Sheets.Find(one => one.Author == host.Self)?.Record;
+        return (sheet?.Part.Value as VoteSheet)?.Votes ?? [];
+    }
 
     private string? Publish(ulong contest, ContestPart part)
     {
@@ -168,7 +159,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
         {
             var signed = record with { Signature = signature };
             Add(signed);
-            host.Publish(Word.ContestSync(new ContestSync { Records = [signed] }).Pack());
+            host.Publish(MessageBody.ContestSync(new ContestSync { Records = [signed] }).Pack());
         });
         return null;
     }
@@ -177,9 +168,9 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
     {
         foreach (var record in records.Take(ContestBook.RecordsAtOnce).Where(record => Book.Wants(record, host.NowMs)))
         {
-            host.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record), isRight =>
+            host.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record), isValid =>
             {
-                if (isRight)
+                if (isValid)
                     Add(record);
             });
         }
@@ -188,15 +179,6 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
     private void Add(ContestRecord record)
     {
         if (Book.Add(record) is not null)
-            changed();
-    }
-
-    private bool IsWithinRate(PeerId peer)
-    {
-        if (!_peers.TryGetValue(peer, out var bucket))
-            bucket = new TokenBucket(MessagesPerSecond, 2 * MessagesPerSecond, host.NowMs);
-        var isWithin = bucket.TryTake(1, host.NowMs);
-        _peers.Set(peer, bucket);
-        return isWithin;
+            Changed?.Invoke();
     }
 }

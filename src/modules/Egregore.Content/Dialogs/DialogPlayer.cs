@@ -3,7 +3,7 @@ using Egregore.Language;
 namespace Egregore.Content.Dialogs;
 
 /// <summary>
-/// Plays a dialog in every way, with the runner that NPCs use. A state is a group of options, or the end, with the
+/// Explores all states of a dialog, with the runner that NPCs use. A state is a group of options, or the end, with the
 /// values of all variables.
 /// </summary>
 internal sealed class DialogPlayer
@@ -28,9 +28,9 @@ internal sealed class DialogPlayer
         (_file, _program, _host) = (file, new([("The dialog", file)], methods), new(file, methods));
         _runner = new(_program, _host)
         {
-            Working = () => Spend(1),
-            Entered = title => _entered.Add(title),
-            Skipped = title =>
+            OnStep = () => Spend(1),
+            OnEnter = title => _entered.Add(title),
+            OnNoOption = title =>
                 throw new YarnException(
                     $"A player can come to the node {title} of the dialog and have nothing to choose."
                 ),
@@ -73,7 +73,7 @@ internal sealed class DialogPlayer
         var lines = turn.Lines.Select(line => line.Speaker is "" ? line.Text : $"{line.Speaker}: {line.Text}");
         // The language filter reads each new text.
         Spend(lines.Concat(turn.Options.Select(option => option.Text)).Where(_texts.Add).Sum(text => text.Length) / 2);
-        var values = _host.Variables.Select(one => $"{one.Key}={YarnValues.Format(one.Value)}");
+        var values = _host.Variables.Select(one => $"{one.Key}={TrialHost.Format(one.Value)}");
         var key =
             $"{string.Join(' ', turn.Position)}/{string.Join(' ', turn.Options.Select(option => option.Index))}/"
             + string.Join('\n', values.Order(StringComparer.Ordinal));
@@ -103,12 +103,12 @@ internal sealed class DialogPlayer
         }
         if (_states.Values.FirstOrDefault(state => !canEnd.Contains(state)) is { } stuck)
         {
-            var title = _program.StepAt(stuck.Turn.Position[^1]).Node.Source.Title;
+            var title = _program.NodeOf(stuck.Turn).Title;
             throw new YarnException($"The dialog cannot end any more after the node {title}.");
         }
     }
 
-    /// <summary>Bounds the work, whatever a stranger has written.</summary>
+    /// <summary>Bounds the work for an untrusted dialog.</summary>
     private void Spend(int steps)
     {
         if ((_steps += steps) > StepsMax)

@@ -1,10 +1,9 @@
-using Egregore.Content.Sharing;
 using Egregore.Content.Words;
 using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
-/// <summary>What a dialog may be.</summary>
+/// <summary>Validates dialogs.</summary>
 internal static class DialogRules
 {
     public const int YarnLengthMax = 8_000;
@@ -22,11 +21,11 @@ internal static class DialogRules
         ["remembers"] = new(typeof(bool), [typeof(string)]),
     };
 
-    /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
+    /// <summary>Returns a sentence that says what is wrong, or null.</summary>
     public static string? Check(Dialog dialog, ContentOptions options)
     {
         if ((int)dialog.Topic >= Names.Topics.Length)
-            return $"The dialog's topic is {(int)dialog.Topic}; the last one is {Names.Topics.Length - 1}.";
+            return "The dialog's topic is unknown.";
         if (dialog.Yarn.Length > YarnLengthMax)
             return $"The dialog's file has {dialog.Yarn.Length} characters; it may have {YarnLengthMax}.";
         if (SharedYarn.Parse(dialog.Yarn, out var file) is { } unread)
@@ -35,7 +34,7 @@ internal static class DialogRules
             return $"The dialog has {file.Nodes.Length} nodes; it may have {NodesMax}.";
         if (CountVariables(file) is > VariablesMax and var count)
             return $"The dialog has {count} variables and uses of <<once>>; it may have {VariablesMax}.";
-        // What the parser drops would be text that nobody checks.
+        // Text that the parser drops would escape the language filter.
         return file.Write() == dialog.Yarn
             ? Play(file, options)
             : "The dialog's file is not written as YarnFile writes it; comments and hashtags must not be in it.";
@@ -58,10 +57,10 @@ internal static class DialogRules
             var computed = DialogPlayer.Play(file, methods).Except(ContentTexts.OfYarn(file).Select(one => one.Text));
             return computed
                 .Where(text => text is not "")
-                .Select(text => ContentValidator.Complain(text, ContentTexts.LineLengthMax, options.Language))
-                .OfType<string>()
-                .Select(complaint => $"A text that the dialog puts together {complaint}")
-                .FirstOrDefault();
+                .Select(text =>
+                    ContentValidator.CheckText("A computed text", text, ContentTexts.LineLengthMax, options.Language)
+                )
+                .FirstOrDefault(problem => problem is not null);
         }
         catch (YarnException error)
         {

@@ -2,7 +2,7 @@ using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
-/// <summary>Reads a shared dialog, which has no headers or hashtags: nobody would check their text.</summary>
+/// <summary>Reads a shared dialog, which has no headers or hashtags: the language filter would not see them.</summary>
 internal static class SharedYarn
 {
     private const int NameLengthMax = 40;
@@ -16,13 +16,13 @@ internal static class SharedYarn
             return $"A node may have no header but its title, of up to {NameLengthMax} letters from A to Z.";
         foreach (var statement in file.Nodes.SelectMany(StatementsOf))
         {
-            var complaint =
+            var problem =
                 statement is YarnLine { Tags: not [] } ? "has a hashtag"
                 : VariableOf(statement) is { } variable && !IsName(variable[1..])
                     ? $"names a variable that is not up to {NameLengthMax} letters from A to Z"
                 : null;
-            if (complaint is not null)
-                return $"Line {statement.LineNumber} of the Yarn file {complaint}.";
+            if (problem is not null)
+                return $"Line {statement.LineNumber} of the Yarn file {problem}.";
         }
         return null;
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
@@ -39,6 +40,10 @@ internal sealed class TrialHost : IYarnHost
     /// <summary>The variables after the latest trial.</summary>
     public Dictionary<string, object> Variables { get; private set; } = [];
 
+    /// <summary>Equal for values that a dialog shows alike.</summary>
+    public static string Format(object value) =>
+        value is double number ? (number + 0.0).ToString("0.##########", CultureInfo.InvariantCulture) : $"{value}";
+
     /// <summary>Runs a turn in every way, each time from the same variables.</summary>
     public IEnumerable<YarnTurn> Try(Dictionary<string, object> variables, Func<YarnTurn?> run)
     {
@@ -73,11 +78,11 @@ internal sealed class TrialHost : IYarnHost
             _results.Clear();
             return null;
         }
-        var call = string.Join('\n', arguments.Select(YarnValues.From).Select(YarnValues.Format).Prepend(name));
+        var call = string.Join('\n', arguments.Select(Format).Prepend(name));
         var values =
             type == typeof(bool) ? [false, true]
-            : YarnValues.TypeFor(type) == typeof(string) ? _strings
-            : _numbers;
+            : type == typeof(int) || type == typeof(long) || type == typeof(double) ? _numbers
+            : _strings;
         return _results.GetValueOrDefault(call) ?? (_results[call] = values[Decide(values.Length)]);
     }
 

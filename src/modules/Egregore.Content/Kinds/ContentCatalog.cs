@@ -1,27 +1,71 @@
+using Egregore.Content.Contests;
 using Egregore.Content.Sharing;
+using Egregore.Wire;
 
 namespace Egregore.Content;
 
 /// <summary>A game's kinds and options: the rules that its clients and its server apply alike.</summary>
-internal sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOptions Options)
+public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOptions Options)
 {
+    internal const string TakenDown = "The operator has taken it down.";
+
+    // With its signatures, an asset of this size fits both a gossip message and a row.
+    private const int SharedBytesMax = 14_500;
+
     /// <summary>Whether peers see an asset only after the server has recorded its author.</summary>
-    public bool IsServerFirst { get; init; }
+    internal bool IsServerFirst { get; init; }
 
-    /// <summary>With its signatures, an asset of this size fits both a gossip message and a row.</summary>
-    public const int SharedBytesMax = 14_500;
-
+    /// <summary>The kind with a name, or null.</summary>
     public ContentKind? Find(string name) => Kinds.FirstOrDefault(kind => kind.Kind == name);
 
-    public ContentKind KindOf(Creation valid) => Kinds.First(kind => kind.Holds(valid.Thing));
+    /// <summary>Describes an untrusted asset as the studio lists it; null if it is invalid.</summary>
+    public AssetInfo? Describe(ReadOnlySpan<byte> bytes) =>
+        Check(bytes, out var asset).FirstMessage is null ? Describe(asset) : null;
 
-    public ContentCheck Check(ReadOnlySpan<byte> bytes, out Creation creation)
+    /// <summary>Ranks the entries of the contests that have ended by a time, the best first.</summary>
+    /// <param name="roster">From <see cref="ContentModule.ReadRoster"/>.</param>
+    /// <param name="rows">All stored records.</param>
+    /// <param name="timeMs">World time.</param>
+    public IEnumerable<(ulong Key, string Theme, (PeerId Author, ContentId Asset, int Wins)[] Entries)> RankContests(
+        Roster roster,
+        IEnumerable<ContentModule.ContentContest> rows,
+        long timeMs
+    )
     {
-        var check = ContentValidator.Check(bytes, Kinds, Options, out creation);
+        var book = new ContestBook(this) { Voters = new(roster) };
+        book.Load(rows);
+        return from contest in book.Contests
+            where contest.PhaseAt(timeMs) == ContestPhase.Ended
+            let ranking = contest
+                .Rank(book.Voters)
+                .Select(one => (one.Entry.Author, ContentId.Of(one.Entry.Asset.Span), one.Wins))
+            select (contest.Announced.Key, contest.Rules.Theme, ranking.ToArray());
+    }
+
+    internal ContentKind KindOf(Asset valid) => Kinds.First(kind => kind.Holds(valid.Data));
+
+    internal ContentCheck Check(ReadOnlySpan<byte> bytes, out Asset asset)
+    {
+        var check = ContentValidator.Check(bytes, Kinds, Options, out asset);
         check.Require(
             bytes.Length <= SharedBytesMax,
-            $"It is {bytes.Length - SharedBytesMax} bytes too large to send to the others."
+            $"It is {bytes.Length - SharedBytesMax} bytes too large to share."
         );
         return check;
+    }
+
+    internal AssetInfo Describe(Asset valid)
+    {
+        var (bytes, kind) = (valid.ToArray(), KindOf(valid));
+        return new()
+        {
+            Id = ContentId.Of(bytes).ToArray(),
+            Asset = bytes,
+            Kind = kind.Kind,
+            Tags = ContentTags.Of(valid),
+            Texts = [.. ContentTexts.Of(valid).Select(one => one.Text)],
+            Preview = kind.Draw(valid.Data),
+            Original = valid.Original,
+        };
     }
 }

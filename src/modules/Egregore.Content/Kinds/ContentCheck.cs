@@ -1,10 +1,5 @@
 namespace Egregore.Content;
 
-/// <summary>Why an asset is invalid.</summary>
-/// <param name="Message">A sentence for the player.</param>
-/// <param name="Path">The field, such as <c>damage</c>, <c>steps.2</c> or, for a tile, <c>tiles.X.Y</c>.</param>
-public sealed record ContentProblem(string Message, string Path = "");
-
 /// <summary>
 /// Collects what a validator finds. The studio shows each problem at its field while the player edits.
 /// </summary>
@@ -12,20 +7,19 @@ public sealed class ContentCheck
 {
     private const int ProblemsMax = 16;
 
-    internal ContentCheck() { }
+    internal ContentCheck(ContentOptions options) => Options = options;
+
+    internal ContentOptions Options { get; }
 
     /// <summary>The level of an asset of a standard kind, 1 to 20.</summary>
     internal int Level { get; set; }
 
-    internal Sharing.ContentOptions Options
-    {
-        get => field ??= new();
-        init;
-    }
+    internal List<Sharing.Problem> Problems { get; } = [];
 
-    internal List<ContentProblem> Problems { get; } = [];
+    internal List<Sharing.Budget> Budgets { get; } = [];
 
-    internal List<(string Label, int Used, int Max)> Budgets { get; } = [];
+    /// <summary>Null if the asset is valid.</summary>
+    internal string? FirstMessage => Problems.FirstOrDefault()?.Message;
 
     /// <summary>Rejects the asset unless a condition holds, and returns the condition.</summary>
     /// <param name="condition">What must be true.</param>
@@ -50,7 +44,14 @@ public sealed class ContentCheck
     /// <param name="max">What it may spend.</param>
     public void Budget(string label, int used, int max)
     {
-        Budgets.Add((label, used, max));
+        Budgets.Add(
+            new()
+            {
+                Label = label,
+                Used = used,
+                Max = max,
+            }
+        );
         Require(used <= max, $"{label} is {used}; it may be at most {max}.");
     }
 
@@ -58,7 +59,10 @@ public sealed class ContentCheck
     internal bool Report(string? problem, string field = "")
     {
         if (problem is not null && Problems.Count < ProblemsMax)
-            Problems.Add(new(problem, string.Join('.', field.Split('.').Select(FieldCodec.CamelCase))));
+        {
+            var path = string.Join('.', field.Split('.').Select(FieldRules.CamelCase));
+            Problems.Add(new() { Message = problem, Path = path });
+        }
         return problem is null;
     }
 }

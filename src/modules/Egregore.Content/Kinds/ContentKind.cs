@@ -8,7 +8,11 @@ namespace Egregore.Content;
 /// <summary>A kind of asset in <see cref="Game.Modules"/>; see <see cref="Content{T}"/>.</summary>
 public abstract class ContentKind : Module
 {
-    private protected ContentKind(Type record) => (Record, Kind) = (record, Game.Lower(record.Name));
+    private protected ContentKind(Type record)
+    {
+        var name = record.Name.Split('`')[0].Select((c, i) => i > 0 && char.IsAsciiLetterUpper(c) ? $"-{c}" : $"{c}");
+        (Record, Kind) = (record, string.Concat(name).ToLowerInvariant());
+    }
 
     /// <summary>
     /// Names the kind in stored assets, pages and tags: up to 24 lower-case letters, digits and hyphens. Default: the
@@ -25,18 +29,20 @@ public abstract class ContentKind : Module
     /// <inheritdoc/>
     public sealed override string Name => "content-" + Kind;
 
+    /// <summary>Describes the record's fields and their bounds.</summary>
+    /// <exception cref="ArgumentException">A field has a type or bounds that assets cannot have.</exception>
+    public FieldForm Form => field ??= Refine is null ? Codec.Form : Refined(Codec.Form);
+
     internal Type Record { get; }
 
     /// <summary>The standard kinds have tables of their own in content.fbs.</summary>
-    internal ThingType Type { get; init; } = ThingType.Custom;
+    internal AssetDataType Type { get; init; } = AssetDataType.Custom;
 
     /// <summary>Changes the description of each field, where a generated record can have no attributes.</summary>
     internal Func<FieldForm, FieldForm>? Refine { get; init; }
 
     /// <summary>Creates a model that learns from valid assets of this kind.</summary>
-    internal Func<IReadOnlyList<Creation>, Learning.LearnedModel>? Learn { get; init; }
-
-    internal FieldForm Form => field ??= Refine is null ? Codec.Form : Refined(Codec.Form);
+    internal Func<IReadOnlyList<Asset>, Learning.LearnedModel>? Learn { get; init; }
 
     internal abstract bool CanGenerate { get; }
 
@@ -44,25 +50,27 @@ public abstract class ContentKind : Module
     {
         [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "See ILLink.Descriptors.xml.")]
         [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Exported clients do not run the module.")]
-        get => field ??= FieldCodec.Of(Record, Record.Name);
+        get => field ??= FieldCodecs.Of(Record, Record.Name);
     }
 
-    internal sealed override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
+    /// <inheritdoc/>
+    public sealed override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
         modules.Any(module => module is ContentModule) ? modules : [.. modules, new ContentModule()];
 
-    internal bool Holds(Thing thing) => thing.Type == Type && (thing.Value is not Custom custom || custom.Kind == Kind);
+    internal bool Holds(AssetData data) =>
+        data.Type == Type && (data.Value is not Custom custom || custom.Kind == Kind);
 
     /// <summary>Checks an untrusted asset of this kind.</summary>
-    internal abstract void Check(Thing thing, ContentCheck check);
+    internal abstract void Check(AssetData data, ContentCheck check);
 
-    internal abstract Thing Make(Recipe recipe);
+    internal abstract AssetData Make(Recipe recipe);
 
-    internal abstract string Draw(Thing valid);
+    internal abstract string Draw(AssetData valid);
 
-    internal abstract FieldValue ToFields(Thing valid);
+    internal abstract FieldValue ToFields(AssetData valid);
 
     /// <summary>Takes a value that <see cref="FieldRules"/> accepts.</summary>
-    internal abstract Thing FromFields(FieldValue fields);
+    internal abstract AssetData FromFields(FieldValue fields);
 
     private FieldForm Refined(FieldForm form) => Refine!(form with { Fields = [.. form.Fields.Select(Refined)] });
 }
@@ -95,15 +103,15 @@ public sealed class Content<T>() : ContentKind(typeof(T))
     /// <summary>A generator that follows a theme, a level and tags.</summary>
     internal Func<Recipe, T>? Follow { get; init; }
 
-    internal Func<T, Thing> Wrap
+    internal Func<T, AssetData> Wrap
     {
-        get => field ?? (value => Thing.Custom(new Custom { Kind = Kind, Record = Codec.Write(value) }));
+        get => field ?? (value => AssetData.Custom(new Custom { Kind = Kind, Record = Codec.Write(value) }));
         init;
     }
 
-    internal Func<Thing, T> Unwrap
+    internal Func<AssetData, T> Unwrap
     {
-        get => field ?? (thing => (T)(thing.Value is Custom custom ? Codec.Read(custom.Record)! : thing.Value));
+        get => field ?? (data => (T)(data.Value is Custom custom ? Codec.Read(custom.Record)! : data.Value));
         init;
     }
 
@@ -111,22 +119,22 @@ public sealed class Content<T>() : ContentKind(typeof(T))
 
     /// <summary>Returns the bytes in which a value is shared. It does not validate them.</summary>
     public byte[] Encode(T value) =>
-        new Creation
+        new Asset
         {
-            Thing = Wrap(value),
-            Theme = Type == ThingType.Custom ? "" : ContentGenerator.Themes[0],
+            Data = Wrap(value),
+            Theme = Type == AssetDataType.Custom ? "" : ContentGenerator.Themes[0],
             Level = 1,
         }.ToArray();
 
-    internal override void Check(Thing thing, ContentCheck check)
+    internal override void Check(AssetData data, ContentCheck check)
     {
-        if (thing.Value is Custom custom)
+        if (data.Value is Custom custom)
             FieldRules.Check(custom.Record.Name is "" ? custom.Record : null, Form, check);
         if (check.Problems.Count > 0)
             return;
         try
         {
-            var value = Unwrap(thing);
+            var value = Unwrap(data);
             Validate?.Invoke(value, check);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -135,22 +143,22 @@ public sealed class Content<T>() : ContentKind(typeof(T))
         }
     }
 
-    internal override Thing Make(Recipe recipe) => Wrap(Follow?.Invoke(recipe) ?? Generate!(new(recipe.Seed)));
+    internal override AssetData Make(Recipe recipe) => Wrap(Follow?.Invoke(recipe) ?? Generate!(new(recipe.Seed)));
 
-    internal override string Draw(Thing valid)
+    internal override string Draw(AssetData valid)
     {
         try
         {
             return Preview?.Invoke(Unwrap(valid)) ?? "";
         }
-        // One asset must not keep the whole library from being listed.
+        // One asset must not prevent the listing of the whole library.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             return $"<text y='32' font-size='4' fill='red'>Preview: {e.GetType().Name}</text>";
         }
     }
 
-    internal override FieldValue ToFields(Thing valid) => Codec.Write(Unwrap(valid));
+    internal override FieldValue ToFields(AssetData valid) => Codec.Write(Unwrap(valid));
 
-    internal override Thing FromFields(FieldValue fields) => Wrap((T)Codec.Read(fields)!);
+    internal override AssetData FromFields(FieldValue fields) => Wrap((T)Codec.Read(fields)!);
 }

@@ -3,6 +3,8 @@ namespace Egregore.Content;
 /// <summary>Checks an untrusted value against the description of its field.</summary>
 internal static class FieldRules
 {
+    public static string CamelCase(string name) => name is "" ? "" : char.ToLowerInvariant(name[0]) + name[1..];
+
     /// <summary>A record's value for a field, or else the field's default.</summary>
     public static FieldValue? Find(this FieldValue record, FieldForm field) =>
         record.Items.FirstOrDefault(item => item.Name == field.Name) ?? field.Initial;
@@ -21,7 +23,7 @@ internal static class FieldRules
             return;
         }
 
-        check.Report(Complain(value, form) is { } complaint ? $"The field {path} {complaint}." : null, path);
+        check.Report(FindProblem(value, form) is { } problem ? $"The field {path} {problem}." : null, path);
         if (value.Kind == ValueKind.Record)
         {
             foreach (var field in form.Fields)
@@ -45,7 +47,7 @@ internal static class FieldRules
             _ => value.Items.IsEmpty,
         };
 
-    private static string? Complain(FieldValue value, FieldForm form)
+    private static string? FindProblem(FieldValue value, FieldForm form)
     {
         return value.Kind switch
         {

@@ -14,8 +14,8 @@ public static class StandardContent
     public static Content<Character> Characters { get; } =
         new()
         {
-            Type = ThingType.Character,
-            Wrap = Thing.Character,
+            Type = AssetDataType.Character,
+            Wrap = AssetData.Character,
             Refine = Refine,
             Validate = CharacterRules.Check,
             Learn = characters => new NameModel(characters),
@@ -26,8 +26,8 @@ public static class StandardContent
     public static Content<Item> Items { get; } =
         new()
         {
-            Type = ThingType.Item,
-            Wrap = Thing.Item,
+            Type = AssetDataType.Item,
+            Wrap = AssetData.Item,
             Refine = Refine,
             Validate = ItemRules.Check,
             Follow = recipe => ItemGenerator.Make(new(recipe, "items"), new(recipe.Wanted), recipe.Level),
@@ -37,8 +37,8 @@ public static class StandardContent
     public static Content<Quest> Quests { get; } =
         new()
         {
-            Type = ThingType.Quest,
-            Wrap = Thing.Quest,
+            Type = AssetDataType.Quest,
+            Wrap = AssetData.Quest,
             Refine = Refine,
             Validate = QuestRules.Check,
             Follow = recipe => QuestGenerator.Make(new(recipe, "quests"), new(recipe.Wanted), recipe.Level),
@@ -49,20 +49,20 @@ public static class StandardContent
         new()
         {
             Kind = "map",
-            Type = ThingType.Map,
-            Wrap = layout => Thing.Map(layout.ToMap()),
+            Type = AssetDataType.Map,
+            Wrap = layout => AssetData.Map(layout.ToMap()),
             Learn = maps => new MapModel(maps),
-            Unwrap = thing => MapLayout.Of((Map)thing.Value),
+            Unwrap = data => MapLayout.Of((Map)data.Value),
             Validate = (layout, check) => MapRules.Check(layout.ToMap(), check),
-            Follow = recipe => MapLayout.Of((Map)MapGenerator.Make(recipe).Thing.Value),
+            Follow = recipe => MapLayout.Of(MapGenerator.Make(recipe)),
         };
 
     /// <summary>Conversations in Yarn that always end.</summary>
     public static Content<Dialog> Dialogs { get; } =
         new()
         {
-            Type = ThingType.Dialog,
-            Wrap = Thing.Dialog,
+            Type = AssetDataType.Dialog,
+            Wrap = AssetData.Dialog,
             Refine = Refine,
             Validate = (dialog, check) => check.Report(DialogRules.Check(dialog, check.Options), nameof(Dialog.Yarn)),
             Follow = recipe => DialogGenerator.Make(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),

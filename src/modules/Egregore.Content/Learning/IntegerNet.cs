@@ -20,14 +20,14 @@ internal sealed class IntegerNet
     private readonly int[] _outputs;
     private readonly int[] _hidden = new int[Hidden];
     private readonly long[] _logits;
-    private readonly int[] _chances;
+    private readonly int[] _probabilities;
 
     /// <param name="inputs">The symbols in a context.</param>
     /// <param name="symbols">The size of the alphabet.</param>
     public IntegerNet(int inputs, int symbols)
     {
         var random = new DeterministicRandom(1);
-        (_symbols, _logits, _chances) = (symbols, new long[symbols], new int[symbols]);
+        (_symbols, _logits, _probabilities) = (symbols, new long[symbols], new int[symbols]);
         _embeddings = [.. Enumerable.Range(0, inputs * symbols * Hidden).Select(_ => random.Next(-One / 5, One / 4))];
         _outputs = [.. Enumerable.Range(0, symbols * Hidden).Select(_ => random.Next(-One / 4, One / 4))];
     }
@@ -52,18 +52,18 @@ internal sealed class IntegerNet
 
         var (highest, sum) = (_logits.Max(), 0);
         for (var symbol = 0; symbol < _symbols; symbol++)
-            sum += _chances[symbol] = PowerOfHalf((highest - _logits[symbol]) >> Bits);
+            sum += _probabilities[symbol] = PowerOfHalf((highest - _logits[symbol]) >> Bits);
         for (var symbol = 0; symbol < _symbols; symbol++)
-            _chances[symbol] = 1 + (int)((long)_chances[symbol] * (One - _symbols) / sum);
-        return _chances;
+            _probabilities[symbol] = 1 + (int)((long)_probabilities[symbol] * (One - _symbols) / sum);
+        return _probabilities;
     }
 
     public byte Sample(ReadOnlySpan<byte> context, DeterministicRandom random)
     {
         Predict(context);
         byte symbol = 0;
-        for (var draw = random.Next(_chances.Sum()); draw >= _chances[symbol]; symbol++)
-            draw -= _chances[symbol];
+        for (var draw = random.Next(_probabilities.Sum()); draw >= _probabilities[symbol]; symbol++)
+            draw -= _probabilities[symbol];
         return symbol;
     }
 
@@ -74,7 +74,7 @@ internal sealed class IntegerNet
     public void Learn(ReadOnlySpan<byte> context, int next, int rate)
     {
         Predict(context);
-        _chances[next] -= One;
+        _probabilities[next] -= One;
         for (var unit = 0; unit < Hidden; unit++)
         {
             if (_hidden[unit] <= 0)
@@ -83,8 +83,8 @@ internal sealed class IntegerNet
             for (var symbol = 0; symbol < _symbols; symbol++)
             {
                 ref var weight = ref _outputs[(unit * _symbols) + symbol];
-                gradient += (long)_chances[symbol] * weight;
-                Descend(ref weight, (long)_chances[symbol] * _hidden[unit], rate);
+                gradient += (long)_probabilities[symbol] * weight;
+                Descend(ref weight, (long)_probabilities[symbol] * _hidden[unit], rate);
             }
             for (var input = 0; input < context.Length; input++)
                 Descend(ref Embedding(input, context[input])[unit], gradient, rate);

@@ -16,7 +16,7 @@ internal abstract class LearnedModel(int inputs, int symbols, int steps)
     /// <summary>How much of the training is done, 0 to 100.</summary>
     public int Percent => (int)(100L * _step / steps);
 
-    /// <summary>Learns from up to so many random examples. The result does not depend on the slices.</summary>
+    /// <summary>Learns from up to this number of random examples. The result does not depend on the slices.</summary>
     public void Train(int count = int.MaxValue)
     {
         Span<byte> context = stackalloc byte[inputs];
@@ -24,8 +24,8 @@ internal abstract class LearnedModel(int inputs, int symbols, int steps)
             Net.Learn(context, DrawExample(_random, context), (int)((long)FirstRate * (steps - _step) / steps));
     }
 
-    /// <summary>Makes an asset, which may be invalid.</summary>
-    public abstract Creation Make(Recipe recipe);
+    /// <summary>Generates an asset, which may be invalid.</summary>
+    public abstract Asset Make(Recipe recipe);
 
     /// <summary>Fills in a context, and returns the symbol that followed it.</summary>
     protected abstract byte DrawExample(DeterministicRandom random, Span<byte> context);

@@ -4,7 +4,7 @@ namespace Egregore.Content.Learning;
 
 /// <summary>Learns each tile of a map from the tiles before it, the theme and the distance to the edges.</summary>
 /// <param name="maps">Valid maps, at least one.</param>
-internal sealed class MapModel(IReadOnlyList<Creation> maps) : LearnedModel(Inputs, Symbols, StepsPerMap * maps.Count)
+internal sealed class MapModel(IReadOnlyList<Asset> maps) : LearnedModel(Inputs, Symbols, StepsPerMap * maps.Count)
 {
     public const int Inputs = 17;
     public const int Symbols = Outside + 1;
@@ -46,73 +46,47 @@ internal sealed class MapModel(IReadOnlyList<Creation> maps) : LearnedModel(Inpu
         context[^1] = (byte)Math.Min((tiles.Length / width) - 1 - y, 4);
     }
 
-    public override Creation Make(Recipe recipe) =>
-        MapGenerator.Make(
-            maps.Any(map => map.Theme == recipe.Theme)
-                ? recipe
-                : recipe with
-                {
-                    Theme = maps[(int)(recipe.Seed % (ulong)maps.Count)].Theme,
-                },
-            this
-        );
-
-    /// <summary>Samples a map without entry, exit and treasure. Returns false if it has too little ground.</summary>
-    public bool TryDraw(Grid grid, MapTheme theme, DeterministicRandom random)
+    public override Asset Make(Recipe recipe)
     {
-        var tiles = new byte[grid.Count];
-        Span<byte> context = stackalloc byte[Inputs];
-        for (var attempt = 0; attempt < Tries; attempt++)
-        {
-            for (var cell = 0; cell < tiles.Length; cell++)
-            {
-                ReadContext(tiles, grid.Width, theme.Name, cell, context);
-                var tile = (Tile)Net.Sample(context, random);
-                grid[cell] =
-                    tile > Tile.Pillar || (grid.IsEdge(cell) && MapRules.IsWalkable(tile)) ? theme.Solid
-                    : tile is Tile.Entry or Tile.Exit or Tile.Treasure ? theme.Ground
-                    : tile;
-                tiles[cell] = (byte)grid[cell];
-            }
-            if (TryConnect(grid, theme))
-                return true;
-        }
-        return false;
+        if (maps.All(map => map.Theme != recipe.Theme))
+            recipe = recipe with { Theme = maps[(int)(recipe.Seed % (ulong)maps.Count)].Theme };
+        return ContentGenerator.Make(recipe, valid =>
+            AssetData.Map(MapGenerator.Make(valid, (grid, random) => TryDraw(grid, valid.Theme, random)))
+        );
     }
 
     protected override byte DrawExample(DeterministicRandom random, Span<byte> context)
     {
         var example = maps[random.Next(maps.Count)];
-        var map = (Map)example.Thing.Value;
+        var map = (Map)example.Data.Value;
         var cell = random.Next(map.Tiles.Length);
         ReadContext(map.Tiles.Span, map.Width, example.Theme, cell, context);
         return map.Tiles.Span[cell];
     }
 
-    // The network sees only a few tiles, so it cannot know whether rooms are connected.
-    private static bool TryConnect(Grid grid, MapTheme theme)
+    /// <summary>Samples a map without entry, exit and treasure. Returns false if it has too little ground.</summary>
+    private bool TryDraw(Grid grid, string themeName, DeterministicRandom random)
     {
-        List<int> sizes = [];
-        grid.Split(sizes);
-        if (sizes.Where(size => size >= RoomMin).Sum() < grid.Count / 5)
-            return false;
-        var start = 0;
-        for (var cell = 0; cell < grid.Count; cell++)
+        var (theme, context) = (MapTheme.Of(themeName), new byte[Inputs]);
+        for (var attempt = 0; attempt < Tries; attempt++)
         {
-            if (grid.IsWalkable(cell) && sizes[grid.RoomOf(cell)] < RoomMin)
-                grid[cell] = theme.Solid;
-            start = grid.IsWalkable(cell) ? cell : start;
-        }
-        grid.Walk(start);
-        while (grid.Dig(theme.Ground))
-            grid.Walk(start);
-
-        var tiles = grid.ToBytes();
-        for (var cell = 0; cell < grid.Count; cell++)
-        {
-            if (grid[cell] == Tile.Door && !MapRules.IsInWall(tiles, cell, grid.Width))
+            foreach (var cell in grid.Cells)
+            {
+                ReadContext(grid.Bytes, grid.Width, themeName, cell, context);
+                var tile = (Tile)Net.Sample(context, random);
+                grid[cell] =
+                    tile > Tile.Pillar || (grid.IsEdge(cell) && MapRules.IsWalkable(tile)) ? theme.Solid
+                    : tile is Tile.Entry or Tile.Exit or Tile.Treasure ? theme.Ground
+                    : tile;
+            }
+            if (grid.FindRooms(out _).Sum(room => room.Count >= RoomMin ? room.Count : 0) < grid.Count / 5)
+                continue;
+            // The network sees only a few tiles, so it cannot know whether rooms are connected.
+            grid.Connect(RoomMin, theme.Solid, theme.Ground);
+            foreach (var cell in grid.Cells.Where(cell => grid[cell] == Tile.Door && !grid.IsDoorway(cell)))
                 grid[cell] = theme.Ground;
+            return true;
         }
-        return true;
+        return false;
     }
 }

@@ -17,14 +17,14 @@ internal sealed class NameModel : LearnedModel
     private readonly string _alphabet;
     private readonly string[] _names;
 
-    public NameModel(IReadOnlyList<Creation> characters)
+    public NameModel(IReadOnlyList<Asset> characters)
         : base(Inputs, Symbols, StepsPerName * characters.Count)
     {
-        _names = [.. characters.Select(one => ((Character)one.Thing.Value).Name.Split(' ')[0].ToLowerInvariant())];
+        _names = [.. characters.Select(one => ((Character)one.Data.Value).Name.Split(' ')[0].ToLowerInvariant())];
         _alphabet = " " + string.Concat(string.Concat(_names).Where(char.IsLetter).Distinct().Take(Symbols - 1));
     }
 
-    public override Creation Make(Recipe recipe)
+    public override Asset Make(Recipe recipe)
     {
         var random = new DeterministicRandom(recipe.Seed);
         var names = Enumerable.Range(0, Tries).Select(_ => Sample(random));

@@ -1,10 +1,8 @@
-using Egregore.World;
-
 namespace Egregore.Content.Maps;
 
 /// <summary>
-/// Ground that nobody built. A state is a height from solid over open to water, and neighbours differ by one at most:
-/// so slopes are smooth, and every pond has a shore.
+/// Generates natural terrain. A wave's state is a height, from solid through open ground to water, and neighbours
+/// differ by at most one. So slopes are smooth, and every pond has a shore.
 /// </summary>
 internal static class Caves
 {
@@ -12,64 +10,34 @@ internal static class Caves
     private const int Water = 5;
     private const int ChamberMin = 9;
 
-    private static readonly WaveTiles _s_tiles = new(
+    private static readonly WaveTiles Tiles = new(
         [34, 6, 12, 70, 5, 30],
         (left, right) => Math.Abs(left - right) <= 1,
         (top, bottom) => Math.Abs(top - bottom) <= 1
     );
 
-    private static readonly ulong _s_closed = _s_tiles.Where(state => state <= Slope);
-
-    /// <summary>Draws connected chambers with ponds. False if the wave gave up or left too little ground.</summary>
-    public static bool TryDraw(Wave wave, Grid grid, List<int> sizes, DeterministicRandom random)
+    /// <summary>Draws connected chambers with ponds. Returns false if that fails.</summary>
+    public static bool TryDraw(Grid grid, DeterministicRandom random)
     {
-        wave.Reset(_s_tiles, grid.Width, grid.Height);
-        for (var cell = 0; cell < grid.Count; cell++)
-        {
-            if (grid.IsEdge(cell))
-                wave.Allow(cell, _s_closed);
-        }
+        var (wave, solid, width) = (
+            new Wave(Tiles, grid.Width, grid.Count),
+            Tiles.Where(state => state <= Slope),
+            grid.Width
+        );
+        foreach (var cell in grid.Cells.Where(grid.IsEdge))
+            wave.Restrict(cell, solid);
         if (!wave.Collapse(random, coarse: 8))
             return false;
-        for (var cell = 0; cell < grid.Count; cell++)
+        foreach (var cell in grid.Cells)
         {
             grid[cell] = wave[cell] switch
             {
                 <= Slope => Tile.Wall,
-                Water when HasWaterBeside(wave, cell, grid.Width) => Tile.Water,
+                // A single tile of water is no pond.
+                Water when new[] { -width, -1, 1, width }.Any(step => wave[cell + step] == Water) => Tile.Water,
                 _ => Tile.Floor,
             };
         }
-        return Connect(grid, sizes);
-    }
-
-    // Water never lies on the edge. A single tile of it is no pond.
-    private static bool HasWaterBeside(Wave wave, int cell, int width) =>
-        wave[cell - width] == Water
-        || wave[cell - 1] == Water
-        || wave[cell + 1] == Water
-        || wave[cell + width] == Water;
-
-    /// <summary>Fills the smallest chambers, and digs tunnels between the others.</summary>
-    private static bool Connect(Grid grid, List<int> sizes)
-    {
-        grid.Split(sizes);
-        var start = -1;
-        for (var cell = 0; cell < grid.Count; cell++)
-        {
-            if (grid.RoomOf(cell) is >= 0 and var room)
-            {
-                if (sizes[room] < ChamberMin)
-                    grid[cell] = Tile.Wall;
-                else
-                    start = cell;
-            }
-        }
-        if (start < 0)
-            return false;
-        int ground;
-        do ground = grid.Walk(start).Length;
-        while (grid.Dig(Tile.Floor));
-        return ground > grid.Count / 4;
+        return grid.Connect(ChamberMin, Tile.Wall, Tile.Floor) > grid.Count / 4;
     }
 }

@@ -1,91 +1,64 @@
-using Egregore.World;
-
 namespace Egregore.Content.Maps;
 
-/// <summary>Doors between the rooms of a building.</summary>
+/// <summary>Connects the rooms of a building by a random spanning tree of doors (Kruskal), and a few loops.</summary>
 internal static class Doors
 {
-    private const int SparePerMille = 25;
-    private const int ClosedRoomMax = 24;
+    private const int LoopsPerMille = 25;
+    private const int FilledRoomMax = 24;
 
-    /// <summary>
-    /// Opens doors until every room can be reached, and a few more for ways around. Some small rooms behind a single
-    /// door are filled, so that not every building is a full block. False if a room stays closed.
-    /// </summary>
-    public static bool TryOpen(Grid grid, List<int> sizes, DeterministicRandom random)
+    /// <summary>Opens the doors, and fills some small dead ends. Returns false if a room stays closed.</summary>
+    public static bool TryOpen(Grid grid, DeterministicRandom random)
     {
-        grid.Split(sizes);
-        Span<int> groups = stackalloc int[sizes.Count];
-        Span<int> doors = stackalloc int[sizes.Count];
-        for (var room = 0; room < groups.Length; room++)
-            groups[room] = room;
-        var closed = sizes.Count - 1;
+        var rooms = grid.FindRooms(out var roomOf);
+        var (groups, doors) = (Enumerable.Range(0, rooms.Count).ToArray(), new int[rooms.Count]);
 
-        // Coprime to the number of cells, so that each cell comes once, in an order without a pattern.
-        var step = random.Next(grid.Count / 3, grid.Count / 2) | 1;
-        while (grid.Count % step == 0 || Gcd(grid.Count, step) > 1)
-            step += 2;
-        var cell = random.Next(grid.Count);
-        for (var i = 0; i < grid.Count; i++, cell = (cell + step) % grid.Count)
+        // A stride that is coprime to the number of cells visits each once, in an order without a pattern.
+        var stride = random.Next(grid.Count / 3, grid.Count / 2) | 1;
+        while (Gcd(grid.Count, stride) > 1)
+            stride += 2;
+        var first = random.Next(grid.Count);
+        foreach (var cell in grid.Cells.Select(i => (first + (i * stride)) % grid.Count))
         {
-            if (!TrySides(grid, cell, out var one, out var other))
+            if (SidesOf(cell) is not var (one, other))
                 continue;
-            var (from, to) = (GroupOf(groups, one), GroupOf(groups, other));
-            if (from == to && !random.Chance(SparePerMille, 1000))
+            if (groups[one] == groups[other] && !random.Chance(LoopsPerMille, 1000))
                 continue;
-            closed -= from == to ? 0 : 1;
-            groups[from] = to;
-            doors[one]++;
-            doors[other]++;
-            grid[cell] = Tile.Door;
+            groups.AsSpan().Replace(groups[one], groups[other]);
+            SetDoor(cell, one, other, isOpen: true);
         }
-        if (closed > 0)
+        if (groups.Distinct().Count() > 1)
             return false;
-        for (cell = 0; cell < grid.Count; cell++)
+
+        foreach (var cell in grid.Cells.Where(cell => grid[cell] == Tile.Door))
         {
-            if (grid[cell] == Tile.Door && TrySides(grid, cell, out var one, out var other))
-            {
-                var single = doors[one] == 1 ? one : other;
-                if (doors[single] == 1 && sizes[single] <= ClosedRoomMax && random.Chance(1, 3))
-                {
-                    doors[one]--;
-                    doors[other]--;
-                    grid[cell] = Tile.Wall;
-                }
-            }
+            if (SidesOf(cell) is not var (one, other))
+                continue;
+            var deadEnd = doors[one] == 1 ? one : other;
+            if (doors[deadEnd] == 1 && rooms[deadEnd].Count <= FilledRoomMax && random.Chance(1, 3))
+                SetDoor(cell, one, other, isOpen: false);
         }
-        for (cell = 0; cell < grid.Count; cell++)
-        {
-            if (grid.RoomOf(cell) is >= 0 and var room && doors[room] == 0)
-                grid[cell] = Tile.Wall;
-        }
+        foreach (var cell in rooms.Where((_, room) => doors[room] == 0).SelectMany(room => room))
+            grid[cell] = Tile.Wall;
         return true;
-    }
 
-    /// <summary>Whether a cell is a piece of wall that a door fits in, and the rooms on its two sides.</summary>
-    private static bool TrySides(Grid grid, int cell, out int one, out int other)
-    {
-        (one, other) = (-1, -1);
-        if (grid.IsEdge(cell) || grid.RoomOf(cell) >= 0)
-            return false;
-        var (up, down) = (grid.RoomOf(cell - grid.Width), grid.RoomOf(cell + grid.Width));
-        var (left, right) = (grid.RoomOf(cell - 1), grid.RoomOf(cell + 1));
-        var across = up >= 0 && down >= 0;
-        if (across == (left >= 0 && right >= 0))
-            return false;
-        (one, other) = across ? (up, down) : (left, right);
-        return across
-            ? IsWall(grid, cell - 1) && IsWall(grid, cell + 1)
-            : IsWall(grid, cell - grid.Width) && IsWall(grid, cell + grid.Width);
-    }
+        void SetDoor(int cell, int one, int other, bool isOpen)
+        {
+            doors[one] += isOpen ? 1 : -1;
+            doors[other] += isOpen ? 1 : -1;
+            grid[cell] = isOpen ? Tile.Door : Tile.Wall;
+        }
 
-    private static bool IsWall(Grid grid, int cell) => grid[cell] == Tile.Wall && grid.RoomOf(cell) < 0;
+        // The rooms on both sides of a piece of straight wall; null for any other cell.
+        (int, int)? SidesOf(int cell) =>
+            grid.IsEdge(cell) || roomOf[cell] >= 0 ? null : Across(cell, grid.Width, 1) ?? Across(cell, 1, grid.Width);
 
-    private static int GroupOf(Span<int> groups, int room)
-    {
-        while (groups[room] != room)
-            room = groups[room] = groups[groups[room]];
-        return room;
+        (int, int)? Across(int cell, int through, int along) =>
+            roomOf[cell - through] >= 0
+            && roomOf[cell + through] >= 0
+            && grid[cell - along] == Tile.Wall
+            && grid[cell + along] == Tile.Wall
+                ? (roomOf[cell - through], roomOf[cell + through])
+                : null;
     }
 
     private static int Gcd(int a, int b) => b == 0 ? a : Gcd(b, a % b);

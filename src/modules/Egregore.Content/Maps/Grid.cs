@@ -1,122 +1,112 @@
-using System.Runtime.InteropServices;
-
 namespace Egregore.Content.Maps;
 
-/// <summary>A map that is being made, in buffers that are kept for the next one.</summary>
-internal sealed class Grid
+/// <summary>The tiles of a map, row by row. Its searches require that no tile on the edge is walkable.</summary>
+internal sealed class Grid(int width, byte[] tiles)
 {
-    private const int CountMax = MapRules.SideMax * MapRules.SideMax;
+    public int Width => width;
 
-    private readonly Tile[] _tiles = new Tile[CountMax];
-    private readonly int[] _steps = new int[CountMax];
-    private readonly int[] _queue = new int[CountMax];
-    private readonly int[] _from = new int[CountMax];
-    private readonly int[] _rooms = new int[CountMax];
+    public int Count => tiles.Length;
 
-    public int Width { get; private set; }
+    public byte[] Bytes => tiles;
 
-    public int Height { get; private set; }
+    public IEnumerable<int> Cells => Enumerable.Range(0, Count);
 
-    public int Count => Width * Height;
-
-    public ref Tile this[int cell] => ref _tiles[cell];
-
-    private ReadOnlySpan<Tile> Tiles => _tiles.AsSpan(0, Count);
-
-    public void Reset(int width, int height) => (Width, Height) = (width, height);
-
-    /// <summary>The tiles as a map has them.</summary>
-    public byte[] ToBytes() => MemoryMarshal.AsBytes(Tiles).ToArray();
-
-    /// <summary>Whether a cell lies on the map's edge, which is always closed.</summary>
-    public bool IsEdge(int cell) =>
-        cell < Width || cell >= Count - Width || cell % Width == 0 || cell % Width == Width - 1;
-
-    /// <summary>Whether a cell can be walked on.</summary>
-    public bool IsWalkable(int cell) => MapRules.IsWalkable(_tiles[cell]);
-
-    /// <summary>How many of the nine cells in and around a cell inside the edge can be walked on.</summary>
-    public int Openness(int cell)
+    public Tile this[int cell]
     {
-        var open = 0;
-        for (var row = cell - Width; row <= cell + Width; row += Width)
-            open += (IsWalkable(row - 1) ? 1 : 0) + (IsWalkable(row) ? 1 : 0) + (IsWalkable(row + 1) ? 1 : 0);
-        return open;
+        get => (Tile)tiles[cell];
+        set => tiles[cell] = (byte)value;
     }
 
-    /// <summary>Whether the last <see cref="Walk"/> came to a cell.</summary>
-    public bool IsReached(int cell) => _steps[cell] >= 0;
+    public bool IsEdge(int cell) =>
+        cell < width || cell >= Count - width || cell % width == 0 || cell % width == width - 1;
 
-    /// <summary>Walks from a cell wherever steps lead. Gives the cells it came to, the farthest last.</summary>
-    public ReadOnlySpan<int> Walk(int from)
+    public bool IsWalkable(int cell) => MapRules.IsWalkable(this[cell]);
+
+    /// <summary>Whether a cell has obstacles on two opposite sides, and ground on the others.</summary>
+    public bool IsDoorway(int cell) =>
+        IsWalkable(cell - width) == IsWalkable(cell + width)
+        && IsWalkable(cell - 1) == IsWalkable(cell + 1)
+        && IsWalkable(cell - width) != IsWalkable(cell - 1);
+
+    /// <summary>The number of cells in the square of a radius around a cell whose tiles match.</summary>
+    public int CountAround(int cell, int radius, Func<Tile, bool> matches)
     {
-        _steps.AsSpan(0, Count).Fill(-1);
-        _steps[from] = 0;
-        _queue[0] = from;
-        var reached = 1;
-        for (var i = 0; i < reached; i++)
+        var (y, x) = Math.DivRem(cell, width);
+        var count = 0;
+        for (var row = Math.Max(0, y - radius); row <= Math.Min((Count / width) - 1, y + radius); row++)
         {
-            var cell = _queue[i];
-            foreach (var next in (ReadOnlySpan<int>)[cell - Width, cell - 1, cell + 1, cell + Width])
+            for (var column = Math.Max(0, x - radius); column <= Math.Min(width - 1, x + radius); column++)
+                count += matches(this[(row * width) + column]) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /// <summary>The cells that can be reached from one, in breadth-first order.</summary>
+    public List<int> Reach(int from)
+    {
+        var (reached, isSeen) = (new List<int> { from }, new bool[Count]);
+        isSeen[from] = true;
+        for (var i = 0; i < reached.Count; i++)
+        {
+            foreach (
+                var next in (ReadOnlySpan<int>)[reached[i] - width, reached[i] - 1, reached[i] + 1, reached[i] + width]
+            )
             {
-                if (_steps[next] < 0 && IsWalkable(next))
-                {
-                    _steps[next] = _steps[cell] + 1;
-                    _queue[reached++] = next;
-                }
+                if (!isSeen[next] && IsWalkable(next))
+                    reached.Add(next);
+                isSeen[next] = true;
             }
         }
-        return _queue.AsSpan(0, reached);
+        return reached;
     }
 
-    /// <summary>The number of the room that a cell lies in, as <see cref="Split"/> counted; -1 for none.</summary>
-    public int RoomOf(int cell) => _rooms[cell];
-
-    /// <summary>Numbers the rooms, which are what steps lead through. Gives their sizes.</summary>
-    public void Split(List<int> sizes)
+    /// <summary>The connected rooms, and each cell's index among them, or -1.</summary>
+    public List<List<int>> FindRooms(out int[] roomOf)
     {
-        sizes.Clear();
-        _rooms.AsSpan(0, Count).Fill(-1);
+        var rooms = new List<List<int>>();
+        Array.Fill(roomOf = new int[Count], -1);
         for (var cell = 0; cell < Count; cell++)
         {
-            if (_rooms[cell] >= 0 || !IsWalkable(cell))
+            if (roomOf[cell] >= 0 || !IsWalkable(cell))
                 continue;
-            var room = Walk(cell);
-            foreach (var each in room)
-                _rooms[each] = sizes.Count;
-            sizes.Add(room.Length);
+            rooms.Add(Reach(cell));
+            foreach (var inside in rooms[^1])
+                roomOf[inside] = rooms.Count - 1;
         }
+        return rooms;
     }
 
-    /// <summary>
-    /// Digs from what the last <see cref="Walk"/> reached to the nearest ground that it did not. False if there is
-    /// none.
-    /// </summary>
-    public bool Dig(Tile ground)
+    /// <summary>Fills small rooms, digs tunnels between the others, and returns the area of the ground.</summary>
+    public int Connect(int roomMin, Tile solid, Tile ground)
     {
-        var seen = 0;
-        for (var cell = 0; cell < Count; cell++)
+        foreach (var cell in FindRooms(out _).Where(room => room.Count < roomMin).SelectMany(room => room))
+            this[cell] = solid;
+        if (Cells.LastOrDefault(IsWalkable, -1) is not (>= 0 and var start))
+            return 0;
+        while (TryDig(Reach(start), ground)) { }
+        return Reach(start).Count;
+    }
+
+    /// <summary>Digs the shortest tunnel from some cells to other ground. Returns false if there is none.</summary>
+    private bool TryDig(List<int> reached, Tile ground)
+    {
+        var from = new int?[Count];
+        reached.Sort();
+        reached.ForEach(cell => from[cell] = cell);
+        for (var queue = new Queue<int>(reached); queue.TryDequeue(out var cell); )
         {
-            _from[cell] = IsReached(cell) ? cell : -1;
-            if (IsReached(cell))
-                _queue[seen++] = cell;
-        }
-        for (var i = 0; i < seen; i++)
-        {
-            var cell = _queue[i];
-            foreach (var next in (ReadOnlySpan<int>)[cell - Width, cell + 1, cell + Width, cell - 1])
+            foreach (var next in (ReadOnlySpan<int>)[cell - width, cell + 1, cell + width, cell - 1])
             {
-                if (_from[next] >= 0 || IsEdge(next))
+                if (from[next] is not null || IsEdge(next))
                     continue;
-                _from[next] = cell;
-                if (!IsWalkable(next))
+                if (IsWalkable(next))
                 {
-                    _queue[seen++] = next;
-                    continue;
+                    for (; from[cell] != cell; cell = from[cell]!.Value)
+                        this[cell] = ground;
+                    return true;
                 }
-                for (var dug = cell; !IsReached(dug); dug = _from[dug])
-                    _tiles[dug] = ground;
-                return true;
+                from[next] = cell;
+                queue.Enqueue(next);
             }
         }
         return false;

@@ -1,151 +1,106 @@
-using Egregore.Content.Learning;
 using Egregore.Content.Words;
-using Egregore.World;
 
 namespace Egregore.Content.Maps;
 
-#pragma warning disable EGGAME105 // The mutable fields are caches.
+/// <summary>Whether a theme's maps are buildings, and its tiles.</summary>
+internal sealed record MapTheme(bool IsBuilding, Tile Ground, Tile Solid, Tile Furniture)
+{
+    public static MapTheme Of(string name) =>
+        name switch
+        {
+            "ruins" or "city" => new(true, Tile.Floor, Tile.Wall, Tile.Pillar),
+            "sea" => new(false, Tile.Grass, Tile.Water, Tile.Tree),
+            "desert" => new(false, Tile.Floor, Tile.Wall, Tile.Tree),
+            "mountains" => new(false, Tile.Floor, Tile.Wall, Tile.Pillar),
+            _ => new(false, Tile.Grass, Tile.Tree, Tile.Tree),
+        };
+}
 
-/// <summary>
-/// Makes maps: buildings with doors, or caves and woods that nobody built. Everything that can be walked on can be
-/// reached from the entry.
-/// </summary>
-public static class MapGenerator
+/// <summary>Generates buildings and terrain, in which all ground can be reached from the entry.</summary>
+internal static class MapGenerator
 {
     private const int Tries = 12;
     private const int NookTries = 200;
-    private const int Apart = 5;
+    private const int TreasureDistanceMin = 5;
 
-    [ThreadStatic]
-    private static Drawing? _s_drawing;
-
-    /// <summary>Makes the map of a recipe.</summary>
-    /// <remarks>
-    /// A map is 32 by 24 tiles; the wish <c>size:small</c> gives 24 by 16, and <c>size:large</c> 48 by 36.
-    /// </remarks>
-    public static Creation Make(Recipe recipe) => Make(recipe, model: null);
-
-    /// <summary>The same, with the tiles from a learned model if it is given and draws enough ground.</summary>
-    internal static Creation Make(Recipe recipe, MapModel? model)
+    /// <param name="recipe">Has a valid theme.</param>
+    /// <param name="tryDraw">Draws the ground instead of the wave function, unless it returns false.</param>
+    public static Map Make(Recipe recipe, Func<Grid, DeterministicRandom, bool>? tryDraw = null)
     {
-        ArgumentNullException.ThrowIfNull(recipe);
-        var theme = MapTheme.Of(recipe.Theme);
-        var (width, height) = SizeOf(recipe);
-        var drawing = _s_drawing ??= new Drawing();
-        drawing.Random.Reset(recipe.Seed);
-        drawing.Grid.Reset(width, height);
-        if (model?.TryDraw(drawing.Grid, theme, drawing.Random) != true)
-            Draw(drawing, theme);
-        Place(drawing, theme);
-        return new Creation
+        var (width, height) = new WantedTags(recipe.Wanted)
+            .Of("size")
+            .FirstOrDefault(size => size is "small" or "large") switch
         {
-            Thing = Thing.Map(
-                new Map
-                {
-                    Name = new TextTemplates(recipe with { Theme = theme.Name }, "common").Tell("map name"),
-                    Width = (byte)width,
-                    Height = (byte)height,
-                    Tiles = drawing.Grid.ToBytes(),
-                }
-            ),
-            Theme = theme.Name,
-            Level = (byte)Math.Clamp(recipe.Level, 1, Recipe.LevelMax),
-            Seed = recipe.Seed,
+            "small" => (24, 16),
+            "large" => (48, 36),
+            _ => (32, 24),
+        };
+        var (grid, random) = (new Grid(width, new byte[width * height]), new DeterministicRandom(recipe.Seed));
+        if (tryDraw?.Invoke(grid, random) != true)
+            Draw(grid, MapTheme.Of(recipe.Theme), random);
+        PlaceGoals(grid, random);
+        return new()
+        {
+            Name = new TextTemplates(recipe, "common").Expand("map name"),
+            Width = (byte)width,
+            Height = (byte)height,
+            Tiles = grid.Bytes,
         };
     }
 
-    private static (int Width, int Height) SizeOf(Recipe recipe)
+    private static void Draw(Grid grid, MapTheme theme, DeterministicRandom random)
     {
-        foreach (var wish in recipe.Wanted)
-        {
-            if (wish == "size:small")
-                return (24, 16);
-            if (wish == "size:large")
-                return (48, 36);
-        }
-        return (32, 24);
-    }
-
-    private static void Draw(Drawing drawing, MapTheme theme)
-    {
-        var (grid, random) = (drawing.Grid, drawing.Random);
         for (var i = 0; i < Tries; i++)
         {
-            if (
-                theme.IsBuilt
-                    ? Halls.TryDraw(drawing.Wave, grid, drawing.Sizes, random)
-                    : Caves.TryDraw(drawing.Wave, grid, drawing.Sizes, random)
-            )
+            if (theme.IsBuilding ? Halls.TryDraw(grid, random) : Caves.TryDraw(grid, random))
             {
-                theme.Furnish(grid, random);
+                Furnish(grid, theme, random);
                 return;
             }
         }
-        // One bare hall: plain, but a good map.
-        for (var cell = 0; cell < grid.Count; cell++)
+        // One bare hall is still a valid map.
+        foreach (var cell in grid.Cells)
             grid[cell] = grid.IsEdge(cell) ? Tile.Wall : Tile.Floor;
     }
 
-    /// <summary>Puts the entry and the exit far from each other, and treasure in nooks between them.</summary>
-    private static void Place(Drawing drawing, MapTheme theme)
+    /// <summary>Applies the theme's tiles, and adds obstacles where there is room to walk around them.</summary>
+    private static void Furnish(Grid grid, MapTheme theme, DeterministicRandom random)
     {
-        var (grid, random) = (drawing.Grid, drawing.Random);
-        var anywhere = 0;
-        while (!grid.IsWalkable(anywhere))
-            anywhere++;
-        var entry = Farthest(grid, anywhere);
-        var exit = Farthest(grid, entry);
-        grid[entry] = Tile.Entry;
-        grid[exit] = Tile.Exit;
-        var ground = grid.Walk(entry).Length;
-        for (var left = ground / 80 + random.Next(1, 3); left > 0; left--)
+        foreach (var cell in grid.Cells.Where(cell => grid[cell] == Tile.Floor))
         {
-            for (var i = 0; i < NookTries; i++)
-            {
-                var cell = random.Next(grid.Count);
-                if (IsGround(grid[cell]) && grid.Openness(cell) <= 5 && IsAlone(grid, cell))
-                {
-                    grid[cell] = Tile.Treasure;
-                    break;
-                }
-            }
+            // Pillars stand in rows, and trees at random.
+            var isObstacle =
+                grid.CountAround(cell, 1, MapRules.IsWalkable) == 9
+                && (theme.IsBuilding ? cell % grid.Width % 3 == 0 && cell / grid.Width % 3 == 0 : random.Chance(1, 14));
+            grid[cell] = isObstacle ? theme.Furniture : theme.Ground;
+        }
+        foreach (var cell in grid.Cells.Where(cell => grid[cell] == Tile.Wall))
+        {
+            var isHidden = theme.Solid == Tile.Wall && grid.CountAround(cell, 1, tile => tile > Tile.Wall) == 0;
+            grid[cell] = isHidden ? Tile.Rock : theme.Solid;
         }
     }
 
-    private static int Farthest(Grid grid, int from)
+    /// <summary>Puts the entry and the exit far from each other, and treasure in nooks.</summary>
+    private static void PlaceGoals(Grid grid, DeterministicRandom random)
     {
-        var reached = grid.Walk(from);
-        var last = reached.Length - 1;
-        while (!IsGround(grid[reached[last]]))
-            last--;
-        return reached[last];
-    }
-
-    private static bool IsGround(Tile tile) => tile is Tile.Floor or Tile.Grass;
-
-    private static bool IsAlone(Grid grid, int cell)
-    {
-        var (x, y) = (cell % grid.Width, cell / grid.Width);
-        for (var row = Math.Max(0, y - Apart); row < Math.Min(grid.Height, y + Apart + 1); row++)
+        var entry = grid.Reach(grid.Cells.First(grid.IsWalkable)).FindLast(IsGround);
+        var reached = grid.Reach(entry);
+        var exit = reached.FindLast(IsGround);
+        (grid[entry], grid[exit]) = (Tile.Entry, Tile.Exit);
+        for (var left = (reached.Count / 80) + random.Next(1, 3); left > 0; left--)
         {
-            for (var column = Math.Max(0, x - Apart); column < Math.Min(grid.Width, x + Apart + 1); column++)
-            {
-                if (grid[(row * grid.Width) + column] is Tile.Entry or Tile.Exit or Tile.Treasure)
-                    return false;
-            }
+            var candidates = Enumerable.Range(0, NookTries).Select(_ => random.Next(grid.Count));
+            if (candidates.FirstOrDefault(IsNook, -1) is >= 0 and var nook)
+                grid[nook] = Tile.Treasure;
         }
-        return true;
-    }
 
-    /// <summary>What one map after the other is drawn with.</summary>
-    private sealed class Drawing
-    {
-        public DeterministicRandom Random { get; } = new(0);
+        bool IsGround(int cell) => grid[cell] is Tile.Floor or Tile.Grass;
 
-        public Wave Wave { get; } = new();
-
-        public Grid Grid { get; } = new();
-
-        public List<int> Sizes { get; } = [];
+        bool IsNook(int cell) =>
+            IsGround(cell)
+            && grid.CountAround(cell, 1, MapRules.IsWalkable) <= 5
+            && grid.CountAround(cell, TreasureDistanceMin, tile => tile is Tile.Entry or Tile.Exit or Tile.Treasure)
+                == 0;
     }
 }

@@ -32,35 +32,22 @@ public sealed record MapLayout(
     /// <exception cref="ArgumentException">The map is malformed.</exception>
     internal static MapLayout Of(Map map)
     {
-        var tiles = map.Tiles.Span;
-        if (
-            tiles.IsEmpty
-            || tiles.Length != map.Width * map.Height
-            || tiles.ContainsAnyExceptInRange((byte)0, (byte)Tile.Pillar)
-        )
-        {
+        var tiles = map.Tiles.ToArray();
+        if (tiles is [] || tiles.Length != map.Width * map.Height || tiles.Max() >= Symbols.Length)
             throw new ArgumentException(MapRules.Check(map));
-        }
-        var text = new char[tiles.Length + map.Height - 1];
-        Array.Fill(text, '\n');
-        for (var cell = 0; cell < tiles.Length; cell++)
-            text[cell + (cell / map.Width)] = Symbols[tiles[cell]];
-        return new(map.Name, new string(text));
+        var rows = tiles.Select(tile => Symbols[tile]).Chunk(map.Width);
+        return new(map.Name, string.Join('\n', rows.Select(row => new string(row))));
     }
 
     internal Map ToMap()
     {
         var rows = Tiles.Split('\n');
-        var tiles = new byte[Tiles.Length - rows.Length + 1];
-        var cell = 0;
-        foreach (var symbol in string.Concat(rows))
-            tiles[cell++] = (byte)Symbols.IndexOf(symbol);
         return new Map
         {
             Name = Name,
             Width = (byte)rows[0].Length,
             Height = (byte)rows.Length,
-            Tiles = tiles,
+            Tiles = string.Concat(rows).Select(symbol => (byte)Symbols.IndexOf(symbol)).ToArray(),
         };
     }
 }

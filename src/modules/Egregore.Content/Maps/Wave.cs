@@ -1,144 +1,114 @@
 using System.Numerics;
-using Egregore.World;
 
 namespace Egregore.Content.Maps;
 
+/// <summary>The states of a wave's cells, at most 64. A set of states is a bit mask.</summary>
+/// <param name="weights">The relative probability of each state.</param>
+/// <param name="leftToRight">Whether the second state may be to the right of the first.</param>
+/// <param name="topToBottom">Whether the second state may be below the first.</param>
+internal sealed class WaveTiles(int[] weights, Func<int, int, bool> leftToRight, Func<int, int, bool> topToBottom)
+{
+    public int[] Weights { get; } = weights;
+
+    /// <summary>For right, down, left and up: the states that each state allows on that side.</summary>
+    public ulong[][] Allowed { get; } =
+    [
+        .. new[] { leftToRight, topToBottom, (a, b) => leftToRight(b, a), (a, b) => topToBottom(b, a) }.Select(fits =>
+            weights.Select((_, state) => Mask(weights, other => fits(state, other))).ToArray()
+        ),
+    ];
+
+    public ulong Where(Func<int, bool> matches) => Mask(Weights, matches);
+
+    private static ulong Mask(int[] weights, Func<int, bool> matches) =>
+        Enumerable.Range(0, weights.Length).Where(matches).Aggregate(0UL, (mask, state) => mask | (1UL << state));
+}
+
 /// <summary>
 /// Wave function collapse (Gumin, 2016) in the simple tiled model: each cell holds the states that it may still take.
-/// Cells are decided in a fixed order; each decision removes what no longer fits from the cells around it, and a
-/// contradiction takes the last decision back.
+/// Cells are decided in a fixed order. Each decision removes the incompatible states from the cells around it, and a
+/// contradiction undoes the last decision.
 /// </summary>
-/// <remarks>Keeps its buffers, so that one wave makes many maps without garbage.</remarks>
-internal sealed class Wave
+internal sealed class Wave(WaveTiles tiles, int width, int count)
 {
-    private const int BackstepsMax = 400;
+    private const int BacktracksMax = 400;
 
-    private readonly ulong[] _cells = new ulong[MapRules.SideMax * MapRules.SideMax];
-    private readonly int[] _order = new int[MapRules.SideMax * MapRules.SideMax];
+    private readonly ulong[] _cells = [.. Enumerable.Repeat(tiles.Where(_ => true), count)];
     private readonly Stack<(int Cell, ulong Before)> _trail = new();
-    private readonly Stack<(int Place, ulong Choice, int Trail)> _decisions = new();
     private readonly Stack<int> _changed = new();
-    private WaveTiles _tiles = null!;
-    private int _width;
-    private int _count;
-
-    /// <summary>Begins anew with all states in all cells.</summary>
-    public void Reset(WaveTiles tiles, int width, int height)
-    {
-        _tiles = tiles;
-        _width = width;
-        _count = width * height;
-        _cells.AsSpan(0, _count).Fill(tiles.All);
-        _trail.Clear();
-        _decisions.Clear();
-        _changed.Clear();
-    }
 
     /// <summary>The state of a decided cell.</summary>
     public int this[int cell] => BitOperations.TrailingZeroCount(_cells[cell]);
 
-    /// <summary>Leaves a cell only some states. For the time before <see cref="Collapse"/>.</summary>
-    public void Allow(int cell, ulong states)
+    /// <summary>Restricts a cell to some states, and returns whether any is left.</summary>
+    public bool Restrict(int cell, ulong states)
     {
-        _cells[cell] &= states;
-        _changed.Push(cell);
+        if ((_cells[cell] & ~states) != 0)
+        {
+            _trail.Push((cell, _cells[cell]));
+            _cells[cell] &= states;
+            _changed.Push(cell);
+        }
+        return _cells[cell] != 0;
     }
 
-    /// <summary>Decides every cell. False if it gave up: begin anew, with other chances.</summary>
-    /// <param name="random">Where choices come from.</param>
+    /// <summary>Decides every cell. Returns false if it gives up.</summary>
+    /// <param name="random">The source of the choices.</param>
     /// <param name="coarse">
     /// A power of two. Cells this far apart come first and those between them later, so that no direction shows. With
     /// 1, cells come row by row.
     /// </param>
     public bool Collapse(DeterministicRandom random, int coarse)
     {
-        Order(coarse);
-        if (!Spread())
+        var order = Enumerable
+            .Range(0, count)
+            .OrderByDescending(cell => BitOperations.TrailingZeroCount((cell % width) | (cell / width) | coarse))
+            .ToArray();
+        var decisions = new Stack<(int Index, ulong Choice, int TrailLength)>();
+        if (!Propagate())
             return false;
-        var backsteps = 0;
-        for (var place = 0; place < _count; place++)
+        for (int i = 0, backtracks = 0; i < count; i++)
         {
-            var cell = _order[place];
-            if (BitOperations.IsPow2(_cells[cell]))
+            if (BitOperations.IsPow2(_cells[order[i]]))
                 continue;
-            var choice = Choose(_cells[cell], random);
-            _decisions.Push((place, choice, _trail.Count));
-            Set(cell, choice);
-            while (!Spread())
+            decisions.Push((i, Choose(_cells[order[i]], random), _trail.Count));
+            Restrict(order[i], decisions.Peek().Choice);
+            while (!Propagate())
             {
-                if (_decisions.Count == 0 || ++backsteps > BackstepsMax)
+                if (!decisions.TryPop(out var wrong) || ++backtracks > BacktracksMax)
                     return false;
-                place = TakeBack();
+                while (_trail.Count > wrong.TrailLength && _trail.TryPop(out var change))
+                    _cells[change.Cell] = change.Before;
+                _changed.Clear();
+                Restrict(order[wrong.Index], ~wrong.Choice);
+                i = wrong.Index - 1;
             }
         }
         return true;
-    }
-
-    private void Order(int coarse)
-    {
-        var next = 0;
-        for (var step = coarse; step > 0; step /= 2)
-        {
-            for (var y = 0; y < _count / _width; y += step)
-            {
-                for (var x = 0; x < _width; x += step)
-                {
-                    if (step == coarse || ((x | y) & step) != 0)
-                        _order[next++] = (y * _width) + x;
-                }
-            }
-        }
     }
 
     private ulong Choose(ulong states, DeterministicRandom random)
     {
         var sum = 0;
         for (var left = states; left != 0; left &= left - 1)
-            sum += _tiles.Weights[BitOperations.TrailingZeroCount(left)];
+            sum += tiles.Weights[BitOperations.TrailingZeroCount(left)];
         var drawn = random.Next(sum);
-        while (true)
-        {
-            drawn -= _tiles.Weights[BitOperations.TrailingZeroCount(states)];
-            if (drawn < 0)
-                return states & (0 - states);
+        while ((drawn -= tiles.Weights[BitOperations.TrailingZeroCount(states)]) >= 0)
             states &= states - 1;
-        }
+        return 1UL << BitOperations.TrailingZeroCount(states);
     }
 
-    /// <summary>Undoes the last decision and rules its choice out. Gives the place before it.</summary>
-    private int TakeBack()
-    {
-        var (place, choice, trail) = _decisions.Pop();
-        while (_trail.Count > trail)
-        {
-            var (changed, before) = _trail.Pop();
-            _cells[changed] = before;
-        }
-        _changed.Clear();
-        Set(_order[place], _cells[_order[place]] & ~choice);
-        return place - 1;
-    }
-
-    private void Set(int cell, ulong states)
-    {
-        _trail.Push((cell, _cells[cell]));
-        _cells[cell] = states;
-        _changed.Push(cell);
-    }
-
-    /// <summary>Removes what no longer fits. False if a cell has no state left.</summary>
-    private bool Spread()
+    /// <summary>Removes the states that no longer fit. Returns false if a cell has none left.</summary>
+    private bool Propagate()
     {
         while (_changed.TryPop(out var cell))
         {
-            var states = _cells[cell];
-            var x = cell % _width;
             if (
-                states == 0
-                || (x + 1 < _width && !Narrow(cell + 1, WaveTiles.Right, states))
-                || (cell + _width < _count && !Narrow(cell + _width, WaveTiles.Down, states))
-                || (x > 0 && !Narrow(cell - 1, WaveTiles.Left, states))
-                || (cell >= _width && !Narrow(cell - _width, WaveTiles.Up, states))
+                _cells[cell] == 0
+                || (cell % width + 1 < width && !Narrow(cell, cell + 1, side: 0))
+                || (cell + width < count && !Narrow(cell, cell + width, side: 1))
+                || (cell % width > 0 && !Narrow(cell, cell - 1, side: 2))
+                || (cell >= width && !Narrow(cell, cell - width, side: 3))
             )
             {
                 return false;
@@ -147,11 +117,11 @@ internal sealed class Wave
         return true;
     }
 
-    private bool Narrow(int cell, int side, ulong states)
+    private bool Narrow(int cell, int neighbour, int side)
     {
-        var narrowed = _cells[cell] & _tiles.Beside(side, states);
-        if (narrowed != _cells[cell])
-            Set(cell, narrowed);
-        return narrowed != 0;
+        var (allowed, byState) = (0UL, tiles.Allowed[side]);
+        for (var left = _cells[cell]; left != 0; left &= left - 1)
+            allowed |= byState[BitOperations.TrailingZeroCount(left)];
+        return Restrict(neighbour, allowed);
     }
 }

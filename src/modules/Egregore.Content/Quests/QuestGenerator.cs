@@ -4,8 +4,8 @@ using Egregore.Content.Words;
 namespace Egregore.Content.Quests;
 
 /// <summary>
-/// Makes quests: somebody asks, somebody knows more, trials by difficulty, perhaps a detour that opens a third way, a
-/// choice, and the way home.
+/// Generates quests from one plot: a request, a clue, obstacles by difficulty, an optional detour that opens a third
+/// path, a choice, and the return.
 /// </summary>
 internal static class QuestGenerator
 {
@@ -16,95 +16,94 @@ internal static class QuestGenerator
     private const byte There = 0;
     private const byte OnTheWay = 1;
 
-    public static Quest Make(TextTemplates teller, Wishes wishes, int level)
+    public static Quest Make(TextTemplates templates, WantedTags wanted, int level)
     {
-        var goal = wishes.FirstOrAny("goal", Names.Goals, teller);
-        var difficulty = wishes.FirstOrAny("difficulty", Names.Difficulties, teller);
+        var goal = wanted.FirstOrAny("goal", Names.Goals, templates);
+        var difficulty = wanted.FirstOrAny("difficulty", Names.Difficulties, templates);
         var name = Names.Goals[goal];
-        var people = Cast(teller);
+        var people = Cast(templates);
         var hasMain = (QuestGoal)goal is not (QuestGoal.Rescue or QuestGoal.Hunt);
         var giftItem = (byte)(hasMain ? 1 : 0);
         if (hasMain)
-            teller["main"] = teller.Tell(name + " main");
-        var summary = teller.Tell(name + " summary");
+            templates["main"] = templates.Expand(name + " main");
+        var summary = templates.Expand(name + " summary");
         var draft = new QuestDraft();
-        draft.Add(StepKind.Talk, teller.Tell(name + " ask"), Giver);
+        draft.Add(StepKind.Talk, templates.Expand(name + " ask"), Giver);
         if (goal == (int)QuestGoal.Deliver)
-            draft.Add(StepKind.Find, teller.Tell("deliver clue"), Giver, item: Main);
+            draft.Add(StepKind.Find, templates.Expand("deliver clue"), Giver, item: Main);
         else
-            draft.Add(StepKind.Talk, teller.Tell(name + " clue"), Witness);
+            draft.Add(StepKind.Talk, templates.Expand(name + " clue"), Witness);
 
-        var isOnTheWay = Trials(teller, draft, difficulty);
-        var hasGift = goal != (int)QuestGoal.Reconcile && teller.Random.Chance(1, 2);
-        var gift = hasGift ? teller.Tell("gift").Split(" | ") : null;
+        var isOnTheWay = Trials(templates, draft, difficulty);
+        var hasGift = goal != (int)QuestGoal.Reconcile && templates.Random.Chance(1, 2);
+        var gift = hasGift ? templates.Expand("gift").Split(" | ") : null;
         if (gift is not null)
         {
-            people.Add($"{teller["helper"]}, {teller["role3"]}");
-            Detour(teller, draft, gift[0], giftItem);
+            people.Add($"{templates["helper"]}, {templates["role3"]}");
+            Detour(templates, draft, gift[0], giftItem);
         }
         if (goal == (int)QuestGoal.Rescue)
-            people.Add(teller["lost"]);
-        Fork(teller, draft, name, gift, giftItem);
-        Finish(teller, draft, (QuestGoal)goal, name);
+            people.Add(templates["lost"]);
+        Fork(templates, draft, name, gift, giftItem);
+        Finish(templates, draft, (QuestGoal)goal, name);
         return new Quest
         {
             Goal = (QuestGoal)goal,
             Difficulty = (Difficulty)difficulty,
-            Name = Names.Title(teller.Tell(name + " name")),
+            Name = Names.Title(templates.Expand(name + " name")),
             Summary = summary,
             People = [.. people],
-            Places = isOnTheWay ? [teller["place"], teller["place3"]] : [teller["place"]],
-            Items = [.. hasMain ? [teller["main"]] : ImmutableArray<string>.Empty, .. gift?[..1] ?? []],
-            Steps = [.. draft.Steps()],
+            Places = isOnTheWay ? [templates["place"], templates["place3"]] : [templates["place"]],
+            Items = [.. hasMain ? [templates["main"]] : ImmutableArray<string>.Empty, .. gift?[..1] ?? []],
+            Steps = [.. draft.Steps],
             Reward = new Reward(
-                (ushort)Share(teller, QuestRules.GoldMax(difficulty, level)),
-                (ushort)Share(teller, QuestRules.ExperienceMax(difficulty, level))
+                (ushort)Share(templates, QuestRules.GoldMax(difficulty, level)),
+                (ushort)Share(templates, QuestRules.ExperienceMax(difficulty, level))
             ),
         };
     }
 
-    private static List<string> Cast(TextTemplates teller)
+    private static List<string> Cast(TextTemplates templates)
     {
-        (teller["giver"], teller["witness"]) = (teller["first"], teller["first2"]);
-        (teller["helper"], teller["lost"]) = (teller["first3"], teller["first4"]);
-        teller["giver role"] = teller["role"];
-        return [$"{teller["giver"]}, {teller["role"]}", $"{teller["witness"]}, {teller["role2"]}"];
+        (templates["giver"], templates["witness"]) = (templates["first"], templates["first2"]);
+        (templates["helper"], templates["lost"]) = (templates["first3"], templates["first4"]);
+        templates["giver role"] = templates["role"];
+        return [$"{templates["giver"]}, {templates["role"]}", $"{templates["witness"]}, {templates["role2"]}"];
     }
 
-    /// <summary>The harder the quest, the more stands in the way.</summary>
-    /// <returns>Whether the second place is part of it.</returns>
-    private static bool Trials(TextTemplates teller, QuestDraft draft, int count)
+    /// <summary>Adds obstacles, and returns whether one of them is at the second place.</summary>
+    private static bool Trials(TextTemplates templates, QuestDraft draft, int count)
     {
         var isOnTheWay = false;
         for (var i = 0; i < count; i++)
         {
-            var trial = teller.Tell("trial");
-            var isThere = trial.Contains(teller["place3"], StringComparison.Ordinal);
+            var trial = templates.Expand("trial");
+            var isThere = trial.Contains(templates["place3"], StringComparison.Ordinal);
             isOnTheWay |= isThere;
             draft.Add(StepKind.Act, trial, place: isThere ? OnTheWay : null);
         }
         return isOnTheWay;
     }
 
-    /// <summary>Somebody needs help on the way, and has something to give for it.</summary>
-    private static void Detour(TextTemplates teller, QuestDraft draft, string gift, byte giftItem)
+    /// <summary>Adds an optional chore that earns a gift.</summary>
+    private static void Detour(TextTemplates templates, QuestDraft draft, string gift, byte giftItem)
     {
-        teller["gift"] = gift;
-        var decision = draft.Add(StepKind.Decide, teller.Tell("chore"), Helper);
-        var help = teller.Tell("chore way").Split(" | ");
+        templates["gift"] = gift;
+        var decision = draft.Add(StepKind.Decide, templates.Expand("chore"), Helper);
+        var help = templates.Expand("chore way").Split(" | ");
         draft.Choose(decision, help[0]);
         draft.Add(StepKind.Find, help[1], Helper, item: giftItem);
-        draft.Choose(decision, teller.Tell("walk on"));
+        draft.Choose(decision, templates.Expand("walk on"));
         draft.Join();
     }
 
-    private static void Fork(TextTemplates teller, QuestDraft draft, string name, string[]? gift, byte giftItem)
+    private static void Fork(TextTemplates templates, QuestDraft draft, string name, string[]? gift, byte giftItem)
     {
-        draft.Add(StepKind.Travel, teller.Tell("travel"), place: There);
-        var decision = draft.Add(StepKind.Decide, teller.Tell("fork"), place: There);
+        draft.Add(StepKind.Travel, templates.Expand("travel"), place: There);
+        var decision = draft.Add(StepKind.Decide, templates.Expand("fork"), place: There);
         for (var i = 0; i < 2; i++)
         {
-            var way = teller.Tell(name + " way").Split(" | ");
+            var way = templates.Expand(name + " way").Split(" | ");
             draft.Choose(decision, way[0]);
             draft.Add(StepKind.Act, way[1], place: There);
         }
@@ -116,10 +115,10 @@ internal static class QuestGenerator
         draft.Join();
     }
 
-    /// <summary>What it was all about, and the way home.</summary>
-    private static void Finish(TextTemplates teller, QuestDraft draft, QuestGoal goal, string name)
+    /// <summary>Adds the climax and the return.</summary>
+    private static void Finish(TextTemplates templates, QuestDraft draft, QuestGoal goal, string name)
     {
-        var (climax, end) = (teller.Tell(name + " climax"), teller.Tell(name + " end"));
+        var (climax, end) = (templates.Expand(name + " climax"), templates.Expand(name + " end"));
         switch (goal)
         {
             case QuestGoal.Rescue or QuestGoal.Hunt:
@@ -137,6 +136,6 @@ internal static class QuestGenerator
         }
     }
 
-    /// <summary>Eight to ten tenths of what is allowed.</summary>
-    private static int Share(TextTemplates teller, int most) => most - teller.Random.Next((most / 5) + 1);
+    /// <summary>80 to 100 % of a maximum.</summary>
+    private static int Share(TextTemplates templates, int most) => most - templates.Random.Next((most / 5) + 1);
 }

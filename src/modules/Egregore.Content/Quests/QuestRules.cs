@@ -2,79 +2,43 @@ using Egregore.Content.Words;
 
 namespace Egregore.Content.Quests;
 
-/// <summary>What a quest may be.</summary>
+/// <summary>Validates quests.</summary>
 internal static class QuestRules
 {
-    public const int PeopleMax = 8;
-    public const int PlacesMax = 8;
-    public const int PathsMax = 4;
+    private const int PeopleMax = 8;
+    private const int PlacesMax = 8;
+    private const int ItemsMax = 6;
+    private const int StepsMax = 24;
+    private const int PathsMax = 4;
 
-    /// <summary>How many steps the shortest way takes at least, so that a reward is earned.</summary>
-    public static int StepsMin(int difficulty) => 4 + difficulty;
-
-    /// <summary>The most gold.</summary>
     public static int GoldMax(int difficulty, int level) => (difficulty + 1) * (20 + (10 * level));
 
-    /// <summary>The most experience.</summary>
     public static int ExperienceMax(int difficulty, int level) => (difficulty + 1) * (50 + (25 * level));
 
     public static void Check(Quest quest, ContentCheck check)
     {
-        if (!check.Report(CheckSizes(quest)))
-            return;
-        for (var i = 0; i < quest.Steps.Length; i++)
-            check.Report(CheckStep(quest, i), $"steps.{i}");
-        if (
-            check.Problems.Count > 0
-            || !check.Report(QuestSolver.Play(quest, out var stepsLeast, out var stuckAt), $"steps.{stuckAt}")
-        )
-        {
-            return;
-        }
-
         var difficulty = (int)quest.Difficulty;
-        var kind = $"{Names.Article(Names.Difficulties[difficulty])} quest";
+        check.Require((int)quest.Goal < Names.Goals.Length, "The quest's goal is unknown.");
+        check.Require(difficulty < Names.Difficulties.Length, "The quest's difficulty is unknown.");
+        check.Require(quest.People.Length is > 0 and <= PeopleMax, $"A quest has 1 to {PeopleMax} people.");
+        check.Require(quest.Places.Length <= PlacesMax, $"A quest has at most {PlacesMax} places.");
+        check.Require(quest.Items.Length <= ItemsMax, $"A quest has at most {ItemsMax} items.");
+        check.Require(quest.Steps.Length is > 0 and <= StepsMax, $"A quest has 1 to {StepsMax} steps.");
+        for (var i = 0; i < Math.Min(quest.Steps.Length, StepsMax); i++)
+            check.Report(CheckStep(quest, i), $"steps.{i}");
+        if (check.Problems.Count > 0)
+            return;
+        if (!check.Report(QuestSolver.Play(quest, out var shortest, out var stuckAt), $"steps.{stuckAt}"))
+            return;
+
+        // The reward must be earned.
         check.Require(
-            stepsLeast >= StepsMin(difficulty),
-            $"The quest can be finished in {stepsLeast} steps; {kind} takes at least {StepsMin(difficulty)}.",
+            shortest >= 4 + difficulty,
+            $"The quest can be finished in {shortest} steps; with this difficulty, it takes at least {4 + difficulty}.",
             nameof(Quest.Difficulty)
         );
-        check.Budgets.Add(("Gold", quest.Reward.Gold, GoldMax(difficulty, check.Level)));
-        check.Budgets.Add(("Experience", quest.Reward.Experience, ExperienceMax(difficulty, check.Level)));
-        check.Report(CheckReward(quest, kind, check.Level), nameof(Quest.Reward));
-    }
-
-    private static string? CheckSizes(Quest quest)
-    {
-        var difficulty = (int)quest.Difficulty;
-        if ((int)quest.Goal >= Names.Goals.Length)
-            return $"The quest's goal is {(int)quest.Goal}; the last one is {Names.Goals.Length - 1}.";
-        if (difficulty >= Names.Difficulties.Length)
-            return $"The quest's difficulty is {difficulty}; the last one is {Names.Difficulties.Length - 1}.";
-        if (quest.People.Length is 0 or > PeopleMax)
-            return $"The quest has {quest.People.Length} people; it may have 1 to {PeopleMax}.";
-        if (quest.Places.Length > PlacesMax)
-            return $"The quest has {quest.Places.Length} places; it may have {PlacesMax}.";
-        if (quest.Items.Length > QuestSolver.ItemsMax)
-            return $"The quest has {quest.Items.Length} items; it may have {QuestSolver.ItemsMax}.";
-        if (quest.Steps.Length is 0 or > QuestSolver.StepsMax)
-            return $"The quest has {quest.Steps.Length} steps; it may have 1 to {QuestSolver.StepsMax}.";
-        return null;
-    }
-
-    private static string? CheckReward(Quest quest, string kind, int level)
-    {
-        var difficulty = (int)quest.Difficulty;
-        if (quest.Reward.Gold > GoldMax(difficulty, level))
-        {
-            return $"The quest's reward is {quest.Reward.Gold} gold; {kind} of level {level} may give "
-                + $"{GoldMax(difficulty, level)}.";
-        }
-
-        return quest.Reward.Experience <= ExperienceMax(difficulty, level)
-            ? null
-            : $"The quest's reward is {quest.Reward.Experience} experience; {kind} of level {level} may give "
-                + $"{ExperienceMax(difficulty, level)}.";
+        check.Budget("Gold", quest.Reward.Gold, GoldMax(difficulty, check.Level));
+        check.Budget("Experience", quest.Reward.Experience, ExperienceMax(difficulty, check.Level));
     }
 
     private static string? CheckStep(Quest quest, int index)
@@ -82,7 +46,7 @@ internal static class QuestRules
         var step = quest.Steps[index];
         var name = $"Step {index + 1} of the quest";
         if (step.Kind > StepKind.Decide)
-            return $"{name} is of kind {(int)step.Kind}; the last one is {(int)StepKind.Decide}.";
+            return $"{name} is of an unknown kind.";
         if (step.Person >= quest.People.Length)
             return $"{name} names person {step.Person + 1}; the quest has {quest.People.Length}.";
         if (step.Place >= quest.Places.Length)

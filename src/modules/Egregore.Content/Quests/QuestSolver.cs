@@ -1,86 +1,56 @@
-using System.Numerics;
-
 namespace Egregore.Content.Quests;
 
 /// <summary>
-/// Plays a quest in every possible way. Since paths lead to later steps only, one pass over the steps sees everything.
+/// Explores a quest with every possible inventory, which is a bit mask of its items. Paths lead only to later steps, so
+/// one pass over the steps finds everything.
 /// </summary>
 public static class QuestSolver
 {
-    /// <summary>The most steps of a quest.</summary>
-    public const int StepsMax = 24;
-
-    /// <summary>The most items of a quest.</summary>
-    public const int ItemsMax = 6;
-
-    private const int BagsMax = 1 << ItemsMax;
-
-    /// <summary>Plays a quest whose indices are in range.</summary>
-    /// <param name="quest">Has 1 to <see cref="StepsMax"/> steps and at most <see cref="ItemsMax"/> items.</param>
-    /// <param name="stepsLeast">The steps of the shortest way to an end, without decisions.</param>
-    /// <returns>Where a player can get stuck, as one sentence; null if every way leads to an end.</returns>
-    public static string? Play(Quest quest, out int stepsLeast) => Play(quest, out stepsLeast, out _);
-
-    /// <summary>The same, with the index of the step that the sentence is about.</summary>
-    internal static string? Play(Quest quest, out int stepsLeast, out int stuckAt)
+    /// <summary>Explores a quest whose indices are in range, and which has at most 24 steps and 6 items.</summary>
+    /// <param name="quest">The quest.</param>
+    /// <param name="shortest">The steps of the shortest way to an end, without decisions.</param>
+    /// <param name="stuckAt">The index of the step that the problem is about.</param>
+    /// <returns>A sentence that says where a player can get stuck; null if every way leads to an end.</returns>
+    public static string? Play(Quest quest, out int shortest, out int stuckAt)
     {
         ArgumentNullException.ThrowIfNull(quest);
-        (stepsLeast, stuckAt) = (int.MaxValue, 0);
-        // For each step, which bags of items players can arrive with; and after how many steps at least.
-        Span<ulong> arrivals = stackalloc ulong[StepsMax];
-        Span<byte> taken = stackalloc byte[StepsMax * BagsMax];
-        arrivals[0] = 1;
-        for (var i = 0; i < quest.Steps.Length; i++)
+        // For each step: the inventories with which a player can arrive, and the fewest steps before.
+        var arrivals = quest.Steps.Select(_ => new SortedDictionary<int, int>()).ToArray();
+        (arrivals[0][0], shortest) = (0, int.MaxValue);
+        for (stuckAt = 0; stuckAt < arrivals.Length; stuckAt++)
         {
-            var step = quest.Steps[stuckAt = i];
-            if (arrivals[i] == 0)
-                return $"No way leads to step {i + 1} of the quest.";
-            for (var bags = arrivals[i]; bags != 0; bags &= bags - 1)
+            var (step, name) = (quest.Steps[stuckAt], $"step {stuckAt + 1} of the quest");
+            if (arrivals[stuckAt].Count == 0)
+                return $"No way leads to {name}.";
+            foreach (var (before, taken) in arrivals[stuckAt])
             {
-                var bag = BitOperations.TrailingZeroCount(bags);
-                var count = (byte)(taken[(i * BagsMax) + bag] + (step.Kind == StepKind.Decide ? 0 : 1));
-                if (!TryDo(step, ref bag))
-                    return $"A player can come to step {i + 1} of the quest without the {quest.Items[step.Item ?? 0]}.";
+                var count = taken + (step.Kind == StepKind.Decide ? 0 : 1);
+                if (InventoryAfter(step, before) is not { } after)
+                    return $"A player can come to {name} without the {quest.Items[step.Item ?? 0]}.";
                 if (step.Next.IsEmpty)
-                    stepsLeast = Math.Min(stepsLeast, count);
-                else if (!Leave(step, bag, count, arrivals, taken))
-                    return $"A player can get stuck at step {i + 1} of the quest, since every path needs an item.";
+                    shortest = Math.Min(shortest, count);
+                else if (!OpenPaths(step, after).Any())
+                    return $"A player can get stuck at {name}, since every path needs an item.";
+                foreach (var next in OpenPaths(step, after).Select(path => arrivals[path.Step]))
+                    next[after] = Math.Min(count, next.GetValueOrDefault(after, int.MaxValue));
             }
         }
         return null;
     }
 
-    /// <summary>Changes the bag as the step does; false if the player lacks the item for it.</summary>
-    internal static bool TryDo(QuestStep step, ref int bag)
+    /// <summary>Null if the player lacks the step's item.</summary>
+    internal static int? InventoryAfter(QuestStep step, int inventory)
     {
-        var item = step.Item is { } index ? 1 << index : 0;
-        switch (step.Kind)
+        var item = (1 << step.Item) ?? 0;
+        return step.Kind switch
         {
-            case StepKind.Find:
-                bag |= item;
-                return true;
-            case StepKind.Give when (bag & item) != 0:
-                bag &= ~item;
-                return true;
-            case StepKind.Give or StepKind.Use:
-                return (bag & item) != 0;
-            default:
-                return true;
-        }
+            StepKind.Give or StepKind.Use when (inventory & item) == 0 => null,
+            StepKind.Give => inventory & ~item,
+            StepKind.Find => inventory | item,
+            _ => inventory,
+        };
     }
 
-    private static bool Leave(QuestStep step, int bag, byte count, Span<ulong> arrivals, Span<byte> taken)
-    {
-        var isOpen = false;
-        foreach (var path in step.Next)
-        {
-            if (path.Needs is { } needs && (bag & (1 << needs)) == 0)
-                continue;
-            isOpen = true;
-            ref var least = ref taken[(path.Step * BagsMax) + bag];
-            least = (arrivals[path.Step] & (1ul << bag)) == 0 ? count : Math.Min(least, count);
-            arrivals[path.Step] |= 1ul << bag;
-        }
-        return isOpen;
-    }
+    internal static IEnumerable<QuestPath> OpenPaths(QuestStep step, int inventory) =>
+        step.Next.Where(path => path.Needs is not { } needs || (inventory & (1 << needs)) != 0);
 }

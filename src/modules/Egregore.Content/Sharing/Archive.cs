@@ -4,76 +4,79 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>
-/// What a machine stores for others: assets that libraries had no room for, and a keyword index of them. A key is
-/// stored by all players whose ids are near it, so a client that knows the approximate player count knows which players
-/// to ask.
-/// </summary>
-/// <remarks>
-/// Near means within a distance, as in Kademlia's exclusive or, and not the nearest few: somebody who makes keys near a
-/// thing becomes one more to ask, but takes nobody's place.
-/// </remarks>
-internal sealed class Archive(ContentOptions options, Func<Entry, Backing> backingOf)
+/// <summary>A client's share of the <see cref="HashTable"/>: evicted assets, and an index of their words.</summary>
+internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Presence presence, SubNetworks networks)
 {
-    /// <summary>Players who keep each key, on average.</summary>
-    public const int Keepers = 12;
+    /// <summary>The peers that store each key, on average.</summary>
+    public const int Replicas = 12;
 
-    public const int WordsMax = 16;
-
+    private const int WordsMax = 16;
     private const int WordLengthMin = 3;
-    private const int LeadsMax = 4_096;
 
-    private readonly Dictionary<ContentId, Entry> _things = [];
-    private readonly Latest<ContentId, Lead> _leads = new(LeadsMax * options.Breadth);
+    // For each share.
+    private const int CountMax = 1_000;
+    private const int BytesMax = 4 << 20;
+    private const int IndexMax = 4_096;
 
-    public IReadOnlyCollection<Entry> Things => _things.Values;
+    private readonly Dictionary<ContentId, Entry> _entries = [];
+    private readonly BoundedMap<ContentId, IndexEntry> _index = new(IndexMax * breadth);
 
-    public IEnumerable<Lead> Leads => _leads.Values;
+    public IReadOnlyCollection<Entry> Entries => _entries.Values;
 
-    public Entry? Find(ContentId creation) => _things.GetValueOrDefault(creation);
+    public IEnumerable<IndexEntry> Index => _index.Values;
 
-    /// <summary>Whether a player is among the players that store a key.</summary>
-    /// <param name="key">First 8 bytes of a thing's id, or of a word's hash.</param>
-    /// <param name="player">Who may keep it.</param>
-    /// <param name="players">About how many there are.</param>
-    /// <param name="breadth">How much more than others that player keeps, 1 to 16 times.</param>
-    public static bool IsNear(ulong key, PeerId player, int players, int breadth = 1) =>
-        Keepers * breadth >= players || (key ^ player.High) <= ulong.MaxValue / (uint)players * Keepers * (uint)breadth;
+    /// <summary>Whether a key is in a peer's region.</summary>
+    /// <param name="key">The first 8 bytes of an asset's id, or of a word's hash.</param>
+    /// <param name="peer">The centre of the region.</param>
+    /// <param name="peers">The size of the sub-network.</param>
+    /// <param name="breadth">The peer's number of shares.</param>
+    public static bool Covers(ulong key, PeerId peer, int peers, int breadth) =>
+        Replicas * breadth >= peers || (key ^ peer.High) <= ulong.MaxValue / (uint)peers * Replicas * (uint)breadth;
 
-    /// <summary>Words of a text as keys.</summary>
+    /// <summary>The keys of a text's words.</summary>
     public static ImmutableArray<ulong> KeysOf(string text)
     {
         var words = new string([.. text.Select(letter => char.IsLetterOrDigit(letter) ? letter : ' ')])
             .ToLowerInvariant()
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Split(' ')
             .Where(word => word.Length >= WordLengthMin)
             .Distinct()
             .Take(WordsMax);
         return [.. words.Select(word => ContentId.Of(Encoding.UTF8.GetBytes(word)).A)];
     }
 
-    /// <summary>What leads to a thing: its tags and the words of its name.</summary>
-    public static Lead LeadTo(Entry entry)
+    public Func<byte, int> NetworkSizes() => networks.Sizes(presence.Peers.Select(peer => peer.Kinds));
+
+    /// <summary>Whether to store a key. The region is a third wider here, since others may know fewer peers.</summary>
+    public bool IsOwn(ulong key, int peers) => Covers(key, self, peers * 3 / 4, breadth);
+
+    public Entry? Find(ContentId id) => _entries.GetValueOrDefault(id);
+
+    public void Remove(ContentId id) => _entries.Remove(id);
+
+    /// <summary>Stores an asset, and indexes its name and tags, if their keys are in this client's region.</summary>
+    public void Offer(Entry entry)
     {
+        var peers = NetworkSizes()(entry.Kinds);
+        if (IsOwn(entry.Id.A, peers) && (Find(entry.Id)?.Decisions.Count ?? 0) < entry.Decisions.Count)
+            _entries[entry.Id] = entry;
         var tags = entry.Tags.Select(tag => tag[(tag.IndexOf(':') + 1)..]);
-        var name = ContentTexts.Of(entry.Round.Creation).Select(read => read.Text).FirstOrDefault() ?? "";
-        return new Lead { Creation = entry.Id.ToArray(), Words = KeysOf($"{name} {string.Join(' ', tags)}") };
+        var words = KeysOf($"{ContentTexts.NameOf(entry.Asset)} {string.Join(' ', tags)}");
+        if (words.Any(word => IsOwn(word, peers)))
+            Add(new IndexEntry { AssetId = entry.Id.ToArray(), Words = words });
+        Trim();
     }
 
-    public void Add(Entry entry, PeerId self)
+    public void Add(IndexEntry entry)
     {
-        if (Find(entry.Id) is not { } kept || kept.Verdicts.Count < entry.Verdicts.Count)
-            _things[entry.Id] = entry;
-        while (_things.Count > options.KeptMax || _things.Values.Sum(one => (long)one.SizeBytes) > options.KeptBytesMax)
-            _things.Remove(_things.Values.MinBy(one => (backingOf(one), ~(one.Id.A ^ self.High)))!.Id);
+        if (entry is { AssetId.Length: ContentId.SizeBytes, Words.Length: <= WordsMax })
+            _index[ContentId.Read(entry.AssetId.Span)] = entry;
     }
 
-    public void Remove(ContentId creation) => _things.Remove(creation);
-
-    public void Add(Lead lead)
+    /// <summary>Evicts the assets with the least backing, and of those the farthest.</summary>
+    public void Trim()
     {
-        if (lead.Creation.Length != ContentId.SizeBytes || lead.Words.Length > WordsMax)
-            return;
-        _leads.Set(ContentId.Read(lead.Creation.Span), lead);
+        while (Entries.Count > CountMax * breadth || Entries.Sum(entry => entry.SizeBytes) > BytesMax * breadth)
+            Remove(Entries.MinBy(one => (one.WorthBy(roster.Voters).Backing, ~(one.Id.A ^ self.High)))!.Id);
     }
 }

@@ -1,32 +1,21 @@
-using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>The SHA-256 of a creation's bytes, or of a proposal's.</summary>
+/// <summary>The SHA-256 of an asset or a proposal. <c>A</c>, its first 8 bytes, is the asset's key.</summary>
 public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
 {
-    /// <summary>32.</summary>
+    /// <summary>The length of an id.</summary>
     public const int SizeBytes = 32;
 
     /// <summary>The id of some bytes.</summary>
-    public static ContentId Of(ReadOnlySpan<byte> bytes)
-    {
-        Span<byte> hash = stackalloc byte[SizeBytes];
-        SHA256.HashData(bytes, hash);
-        return Read(hash);
-    }
+    public static ContentId Of(ReadOnlySpan<byte> bytes) => Read(SHA256.HashData(bytes));
 
-    /// <summary>Reads 32 bytes; any others give an id that nothing has.</summary>
+    /// <summary>Reads 32 bytes. Any other length gives the id of no asset.</summary>
     public static ContentId Read(ReadOnlySpan<byte> bytes) =>
-        bytes.Length != SizeBytes
-            ? default
-            : new ContentId(
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..])
-            );
+        bytes.Length == SizeBytes ? MemoryMarshal.Read<ContentId>(bytes) : default;
 
     /// <summary>Reads 64 hexadecimal digits, as <see cref="ToString"/> writes them.</summary>
     public static bool TryParse(string? text, out ContentId id)
@@ -40,18 +29,14 @@ public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
     public override string ToString() => Convert.ToHexStringLower(ToArray());
 
     /// <summary>Its 32 bytes.</summary>
-    public byte[] ToArray()
-    {
-        var bytes = new byte[SizeBytes];
-        Write(bytes);
-        return bytes;
-    }
+    public byte[] ToArray() => MemoryMarshal.AsBytes((ReadOnlySpan<ulong>)[A, B, C, D]).ToArray();
+}
 
-    internal void Write(Span<byte> bytes)
-    {
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, A);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], B);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], C);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[24..], D);
-    }
+public readonly partial record struct Member
+{
+    /// <summary>The same player.</summary>
+    public static implicit operator PeerId(Member member) => new(member.High, member.Low);
+
+    /// <summary>The same player.</summary>
+    public static explicit operator Member(PeerId peer) => new(peer.High, peer.Low);
 }

@@ -1,102 +1,125 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.Security.Cryptography;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
 /// <summary>
-/// Who judges a thing: players drawn by its id, so that its maker cannot choose them. Everybody who knows the same
-/// players draws the same ones.
+/// Draws the electors of a proposal from the established peers, by the asset's id, so that the author cannot choose
+/// them. Clients that know the same peers draw the same electors.
 /// </summary>
-internal static class Electorate
+/// <remarks>
+/// The draw is priority sampling (Duffield, Lund and Thorup, 2007): weight raises the probability of a seat, and only
+/// the weight beyond a sure seat gives more votes. So a group has about its share, however it spreads it over keys.
+/// All clients apply the same rules, so an elector that votes against them lies. Such electors, and silent ones, are
+/// excluded for a while: with a third of liars among all peers, half of all electorates would have too many.
+/// </remarks>
+internal sealed class Electorate(
+    IClientHost host,
+    RosterSync roster,
+    Presence presence,
+    SubNetworks networks,
+    Library library,
+    bool canValidate
+)
 {
+    /// <summary>With fewer electors, the server certifies.</summary>
+    public const int Min = 3;
     public const int Max = 24;
 
-    /// <summary>The electors of a creation, by rising id.</summary>
-    /// <remarks>
-    /// Priority sampling (Duffield, Lund and Thorup, 2007): weight raises the chance to be drawn, and only the weight
-    /// beyond a sure seat gives more votes. So any group has about its share, however it spreads its weight over keys.
-    /// </remarks>
-    /// <param name="creation">What they judge.</param>
-    /// <param name="players">All who are known, without the author.</param>
-    /// <param name="weightOf">What each one's word weighs; 0: nothing.</param>
-    public static ImmutableArray<Elector> Draw(
-        ContentId creation,
-        IEnumerable<PeerId> players,
-        Func<PeerId, int> weightOf
-    )
+    private const int LiarMs = 600_000;
+    private const int AbsentMs = 60_000;
+
+    private readonly BoundedMap<PeerId, long> _excludedUntilMs = new(2 * Voters.CountMax);
+
+    /// <summary>A player's pseudo-random number for an id.</summary>
+    public static ulong Hash(ContentId id, PeerId player) =>
+        ContentId.Of([.. id.ToArray(), .. BitConverter.GetBytes(player.High), .. BitConverter.GetBytes(player.Low)]).A;
+
+    /// <summary>Whether a list has 1 to 24 electors with weights, by ascending id.</summary>
+    public static bool IsWellFormed(ImmutableArray<Elector> electors) =>
+        electors.Length is > 0 and <= Max
+        && electors.All(elector => elector.Weight is > 0 and <= int.MaxValue / Max)
+        && electors.Zip(electors.Skip(1)).All(pair => ((PeerId)pair.First.Member).CompareTo(pair.Second.Member) < 0);
+
+    /// <summary>Whether two electorates have this percentage of each one's weight in common.</summary>
+    public static bool Overlap(ImmutableArray<Elector> one, ImmutableArray<Elector> other, int percent) =>
+        100 * one.Join(other, a => a.Member, b => b.Member, (a, b) => (long)Math.Min(a.Weight, b.Weight)).Sum()
+        >= percent * Math.Max(one.Sum(elector => elector.Weight), other.Sum(elector => elector.Weight));
+
+    /// <summary>Draws neither the proposer nor the asset's author, and different electors for each stage.</summary>
+    public ImmutableArray<Elector> Draw(Proposal proposal)
     {
-        var drawn = players
-            .Select(player => (Player: player, Weight: weightOf(player)))
-            .Where(one => one.Weight > 0)
-            .OrderBy(Place)
-            .ThenBy(one => one.Player)
-            .Take(Max + 1)
+        presence.Sweep();
+        var (id, kinds, isAppeal) = (proposal.AssetId(), networks.Of(proposal), proposal.Stage > 0);
+        var author = isAppeal ? library.FindHeld(id)?.Author : null;
+        var candidates = presence
+            .Peers.Where(peer => (peer.Kinds & kinds) != 0 && (isAppeal || !peer.Abstains))
+            .Select(peer => peer.Id)
+            .Concat(isAppeal || canValidate ? [host.Self] : [])
+            .Where(player => player != proposal.Author && player != author && roster.Voters.Has(player))
             .ToArray();
-        // The place of the first one who is left out, in 1 / 2^32.
-        var threshold = drawn.Length > Max ? Place(drawn[Max]) >> 32 : 1UL << 32;
-        return
-        [
-            .. drawn
-                .Take(Max)
-                .OrderBy(one => one.Player)
-                .Select(one => new Elector(
-                    (Member)one.Player,
-                    Math.Max(1, (uint)((threshold * (uint)one.Weight) >> 32))
-                )),
-        ];
-
-        ulong Place((PeerId Player, int Weight) one) => Lot(creation, one.Player) / (uint)one.Weight;
+        // Exclusions do not apply to votes by hand: an attacker can make an elector seem absent.
+        if (isAppeal)
+            return Sample(id with { A = id.A + proposal.Stage }, candidates);
+        // Nor do they apply if they leave less than half of an electorate: every client may be slow at times.
+        var reliable = Sample(id, candidates.Where(player => _excludedUntilMs[player] <= host.NowMs));
+        return reliable.Length >= Min && 2 * reliable.Length >= Math.Min(candidates.Length, Max)
+            ? reliable
+            : Sample(id, candidates);
     }
-
-    /// <summary>As <see cref="IsFair"/>, if all weighed the same.</summary>
-    public static bool IsFairByHeads(ImmutableArray<Elector> claimed, ImmutableArray<Elector> own) =>
-        2 * claimed.Count(elector => own.Any(other => other.Member == elector.Member))
-        >= Math.Max(claimed.Length, own.Length);
 
     /// <summary>
-    /// Whether a proposal's electors roughly match the ones this client would have drawn. Not every client knows the
-    /// same players, so half is enough, which still stops an author from supplying its own voters.
+    /// Whether a proposal's electors match this client's draw well enough. A vote by hand needs three quarters of the
+    /// weight in common, so that invented electors can neither block nor win it. Every client validates a new asset
+    /// anyway, so half of the weight or of the seats is enough there.
     /// </summary>
-    public static bool IsFair(ImmutableArray<Elector> claimed, ImmutableArray<Elector> own, int percent = 50)
+    public bool IsFair(Proposal proposal, ImmutableArray<Elector> own)
     {
-        var known = own.ToDictionary(elector => elector.Member, elector => elector.Weight);
-        long all = 0;
-        long common = 0;
-        foreach (var elector in claimed)
-        {
-            all += elector.Weight;
-            if (known.TryGetValue(elector.Member, out var weight))
-                common += Math.Min(weight, elector.Weight);
-        }
-
-        return 100 * common >= percent * all && 100 * common >= percent * own.Sum(elector => elector.Weight);
+        var claimed = proposal.Electors;
+        var commonSeats = claimed.IntersectBy(own.Select(one => one.Member), one => one.Member).Count();
+        return Overlap(claimed, own, percent: proposal.Stage > 0 ? 75 : 50)
+            || (
+                proposal.Stage == 0
+                && 2 * commonSeats >= Math.Max(claimed.Length, own.Length)
+                && claimed.All(elector => elector.Weight <= roster.Voters.WeightOf(elector.Member))
+            );
     }
 
-    /// <summary>As a proposal has to list them: each once, by rising id, and each with some weight.</summary>
-    public static bool IsWellFormed(ImmutableArray<Elector> electors)
-    {
-        for (var i = 0; i < electors.Length; i++)
-        {
-            if (electors[i].Weight is 0 or > int.MaxValue / Max)
-                return false;
-            if (i > 0 && ((PeerId)electors[i - 1].Member).CompareTo(electors[i].Member) >= 0)
-                return false;
-        }
+    public void ExcludeLiar(PeerId elector) => Exclude(elector, LiarMs);
 
-        return electors.Length is > 0 and <= Max;
+    public void ExcludeSilent(Round round)
+    {
+        foreach (var elector in round.Proposal.Electors)
+        {
+            if (elector.Member != host.Self && !round.Answered.Contains(elector.Member))
+                Exclude(elector.Member, AbsentMs);
+        }
     }
 
-    /// <summary>A player's number for a thing; the lowest ones are drawn.</summary>
-    public static ulong Lot(ContentId creation, PeerId player)
+    private void Exclude(PeerId player, int ms)
     {
-        Span<byte> bytes = stackalloc byte[ContentId.SizeBytes + 16];
-        creation.Write(bytes);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[ContentId.SizeBytes..], player.High);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[(ContentId.SizeBytes + 8)..], player.Low);
-        Span<byte> hash = stackalloc byte[32];
-        SHA256.HashData(bytes, hash);
-        return BinaryPrimitives.ReadUInt64LittleEndian(hash);
+        if (roster.Voters.Has(player))
+            _excludedUntilMs[player] = Math.Max(_excludedUntilMs[player], host.NowMs + ms);
+    }
+
+    private ImmutableArray<Elector> Sample(ContentId seed, IEnumerable<PeerId> players)
+    {
+        var drawn = (
+            from player in players
+            let weight = (uint)roster.WeightOf(player)
+            where weight > 0
+            let priority = Hash(seed, player) / weight
+            orderby priority, player
+            select (Player: player, Weight: weight, Priority: priority)
+        ).ToArray();
+        // The priority of the first player without a seat, in units of 2^-32.
+        var threshold = drawn.Length > Max ? drawn[Max].Priority >> 32 : 1UL << 32;
+        return
+        [
+            .. from one in drawn.Take(Max)
+            orderby one.Player
+            select new Elector((Member)one.Player, Math.Max(1, (uint)((threshold * one.Weight) >> 32))),
+        ];
     }
 }

@@ -1,97 +1,111 @@
 using System.Collections.Immutable;
-using Egregore.Immunity.Votes;
+using Egregore.Language;
 using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>One proposal and the ballots that have come.</summary>
-internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Creation creation, long beginsMs)
+/// <summary>One proposal and the tally of its verified ballots.</summary>
+internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset asset, long startMs)
 {
-    private static ReadOnlySpan<byte> Mark => "egregore/ballot/1"u8;
+    public const int ReasonLengthMax = 300;
 
-    /// <summary>Bytes that a ballot signs: a mark, the proposal's id, and 1 for yes.</summary>
-    public static int SigningBytes => Mark.Length + ContentId.SizeBytes + 1;
+    private const int ReasonsMax = 4;
 
-    private readonly List<Ballot> _ballots = [];
+    private readonly OrderedDictionary<PeerId, Ballot> _ballots = [];
 
     public ContentId Id { get; } = ContentId.Of(bytes.Span);
 
-    public ContentId CreationId { get; } = ContentId.Of(proposal.Creation.Span);
+    public ContentId AssetId { get; } = proposal.AssetId();
 
     public Proposal Proposal => proposal;
 
-    /// <summary>Players are asked themselves, not their machines.</summary>
-    public bool IsAppeal => proposal.Appeal > 0;
+    public Asset Asset => asset;
 
-    public Creation Creation => creation;
+    public long StartMs => startMs;
 
-    public long BeginsMs => beginsMs;
+    /// <summary>Whether it is an objection or an appeal, on which players vote by hand.</summary>
+    public bool IsAppeal => proposal.Stage > 0;
 
-    /// <summary>Electors whose yes is verified.</summary>
-    public List<PeerId> Backers { get; } = [];
+    /// <summary>Why this client finds the asset invalid, or null.</summary>
+    public string? Problem { get; init; }
 
-    /// <summary>Electors who have said something, right or wrong.</summary>
+    /// <summary>Whether it still takes ballots.</summary>
+    public bool IsOpen { get; set; }
+
+    /// <summary>The electors that have sent a ballot.</summary>
     public HashSet<PeerId> Answered { get; } = [];
 
-    /// <summary>
-    /// Whether electors who say nothing are away: others have a reason, if they were drawn unfairly or the author is
-    /// too fast for them.
-    /// </summary>
-    public bool TellsAbsence { get; set; }
+    /// <summary>Whether silent electors count as absent. They may also ignore a proposal for good reasons.</summary>
+    public bool DetectsAbsence { get; set; }
 
-    public VoteRound Votes { get; } =
-        new(proposal.Electors.Select(elector => ((PeerId)elector.Member, (int)elector.Weight)));
+    public long Weight { get; } = proposal.Electors.Sum(elector => elector.Weight);
 
-    /// <summary>What this machine finds wrong; null: nothing.</summary>
-    public string? Wrong { get; init; }
-
-    /// <summary>Whether it ended without the thing being let in.</summary>
-    public bool IsClosed { get; set; }
-
-    public bool IsAccepted => Votes.Outcome == RoundOutcome.Yes;
-
-    /// <summary>Whether two thirds can no longer say yes.</summary>
-    public bool IsRefused => Votes.Outcome is RoundOutcome.No or RoundOutcome.Undecided || 3 * NoWeight > Votes.Weight;
+    public long YesWeight { get; private set; }
 
     public long NoWeight { get; private set; }
 
-    /// <summary>Why not, each reason once, the most frequent one first.</summary>
-    public ImmutableArray<string> Reasons
-    {
-        get
-        {
-            var times = new SortedDictionary<string, int>(StringComparer.Ordinal);
-            foreach (var ballot in _ballots.Where(ballot => !ballot.Yes))
-                times[ballot.Reason] = times.GetValueOrDefault(ballot.Reason) + 1;
-            return [.. times.Keys.Where(ContentClient.IsDecent).OrderByDescending(reason => times[reason]).Take(4)];
-        }
-    }
+    public bool IsAccepted => 3 * YesWeight >= 2 * Weight;
 
-    /// <summary>Takes a ballot whose signature is right; false: its voter may not vote, or has.</summary>
-    public bool TryVote(PeerId voter, Ballot ballot)
-    {
-        if (!Votes.TryVote(voter, ballot.Yes))
-            return false;
-        _ballots.Add(ballot);
-        if (ballot.Yes)
-            Backers.Add(voter);
-        else
-            NoWeight += proposal.Electors.First(elector => elector.Member == voter).Weight;
-        return true;
-    }
+    public bool IsRefused => 3 * NoWeight > Weight;
 
-    /// <summary>Proves that the thing was let in. Reasons are not signed, so they are left out.</summary>
-    public Certificate Certify() =>
-        new()
+    public IEnumerable<PeerId> Voters => _ballots.Keys;
+
+    /// <summary>The reasons of the no votes, the most frequent first.</summary>
+    public ImmutableArray<string> Reasons =>
+        [
+            .. _ballots
+                .Values.Where(ballot => !ballot.Yes && IsPresentable(ballot.Reason))
+                .CountBy(ballot => ballot.Reason)
+                .OrderByDescending(reason => reason.Value)
+                .Select(reason => reason.Key)
+                .Take(ReasonsMax),
+        ];
+
+    /// <summary>The proof of an accepted round. Reasons are not signed, so it leaves them out.</summary>
+    public Certificate Certificate =>
+        field ??= new()
         {
             Proposal = bytes,
-            Ballots = [.. _ballots.Where(ballot => ballot.Yes).Select(ballot => ballot with { Reason = "" })],
+            Ballots = [.. _ballots.Values.Where(ballot => ballot.Yes).Select(ballot => ballot with { Reason = "" })],
         };
 
-    public static void WriteSigningBytes(ReadOnlySpan<byte> proposal, bool yes, Span<byte> bytes)
+    /// <summary>The size of <see cref="Certificate"/>.</summary>
+    public int SizeBytes => field > 0 ? field : field = Certificate.ToArray().Length;
+
+    /// <summary>Whether a stranger's text is short and polite, and has no control or direction characters.</summary>
+    public static bool IsPresentable(string text) =>
+        text.Length <= ReasonLengthMax
+        && !text.Any(letter => letter is < ' ' or (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069'))
+        && LanguageFilter.Default.Check(text) is null;
+
+    /// <summary>A proposal must not be dated ahead, to stay the newest, or be padded with unused fields.</summary>
+    public static bool IsWellFormed(Proposal proposal, long nowMs) =>
+        proposal.Time <= nowMs + Signed.AheadMsMax
+        && Electorate.IsWellFormed(proposal.Electors)
+        && (
+            proposal.Stage == 0
+                ? proposal.Objection is "" && Signed.Signer(proposal.PublicKey, proposal.Signature) == proposal.Author
+                : proposal.PublicKey.IsEmpty && proposal.Signature.IsEmpty && IsPresentable(proposal.Objection)
+        );
+
+    /// <summary>The unverified voter of a ballot; null if the ballot is malformed.</summary>
+    public static PeerId? VoterOf(Ballot ballot) =>
+        ballot is { Proposal.Length: ContentId.SizeBytes, Reason.Length: <= ReasonLengthMax }
+            ? Signed.Signer(ballot.PublicKey, ballot.Signature)
+            : null;
+
+    /// <summary>0 for a player who is no elector.</summary>
+    public uint WeightOf(PeerId player) => proposal.Electors.FirstOrDefault(one => one.Member == player).Weight;
+
+    /// <summary>Counts a verified ballot. Returns false if its voter is no elector, or has voted.</summary>
+    public bool TryAdd(Ballot ballot)
     {
-        Mark.CopyTo(bytes);
-        proposal.CopyTo(bytes[Mark.Length..]);
-        bytes[Mark.Length + ContentId.SizeBytes] = yes ? (byte)1 : (byte)0;
+        if (VoterOf(ballot) is not { } voter || WeightOf(voter) == 0 || !_ballots.TryAdd(voter, ballot))
+            return false;
+        if (ballot.Yes)
+            YesWeight += WeightOf(voter);
+        else
+            NoWeight += WeightOf(voter);
+        return true;
     }
 }

@@ -9,45 +9,18 @@ namespace Egregore.Content.Store;
 internal sealed class AssetStore(IWorldHost world, ContentOptions options)
 {
     private const int FoundMax = 60;
+    private const int PerAuthorMax = 100;
     private const int ReportsMax = 2_000;
     private const int ReportsPerPlayerMax = 20;
 
-    /// <summary>The time of the roster; never 0, which stands for none.</summary>
-    public long Revision => Read(db => db.Table<ContentRevision, int>().Find(0)?.AtMs ?? 1);
-
-    public ContentContest[] ContestRecords => Read(db => db.Table<ContentContest, ulong>().Rows.ToArray());
-
-    public Roster ReadRoster() => Read(db => RosterOf(db) with { Time = Revision });
-
-    public static Roster RosterOf(Database db) =>
-        new()
-        {
-            Voters =
-            [
-                .. db.Table<ContentVoter, PeerId>()
-                    .Rows.Where(one => one.Weight > 0)
-                    .OrderByDescending(one => one.Weight)
-                    .ThenBy(one => one.SinceMs)
-                    .Take(Voters.CountMax)
-                    .Select(one => new Elector((Member)one.Player, (uint)one.Weight)),
-            ],
-            Removed =
-            [
-                .. db.Table<ContentTakedown, ulong>()
-                    .Rows.OrderByDescending(one => one.AtMs)
-                    .Take(Voters.RemovedMax)
-                    .Select(one => one.Key),
-            ],
-        };
-
-    public ContentAsset? Find(ulong key) => Read(db => Assets(db).Find(key));
+    public ContentAsset? Find(ulong key) => world.ReadShared(db => Assets(db).Find(key));
 
     public ContentRating[] RatingsOf(ulong asset) =>
-        Read(db => db.Table<ContentRating, string>().Where("asset", asset).ToArray());
+        world.ReadShared(db => db.Table<ContentRating, string>().Where("asset", asset).ToArray());
 
-    /// <summary>The newest matches. Newcomers have their own places, so they cannot push others out.</summary>
+    /// <summary>The newest matches. Newcomers' assets are limited separately, so they displace no others.</summary>
     public ImmutableArray<ulong> Search(StoreQuery query, Voters voters) =>
-        Read(db =>
+        world.ReadShared(db =>
             Assets(db)
                 .Rows.Where(one =>
                     (query.Kind is "" || one.Kind == query.Kind)
@@ -63,9 +36,9 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
 
     /// <summary>Returns why there is no room for another asset of an author, or null.</summary>
     public string? CheckRoom(PeerId author, Voters voters) =>
-        Read(db =>
-            Assets(db).Where("author", author).Count >= options.StoredPerAuthorMax
-                ? $"The server stores {options.StoredPerAuthorMax} assets of each player."
+        world.ReadShared(db =>
+            Assets(db).Where("author", author).Count >= PerAuthorMax
+                ? $"The server stores {PerAuthorMax} assets of each player."
             : Assets(db).Count >= options.StoredMax
             || (!voters.Has(author) && Assets(db).Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2)
                 ? "The server has no room for more assets. Tell its operator."
@@ -74,11 +47,11 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
 
     /// <summary>Returns why a report cannot be filed, or null. Newcomers can fill half of the queue.</summary>
     public string? CheckReport(ulong asset, PeerId player, Voters voters) =>
-        Read(db =>
+        world.ReadShared(db =>
         {
             var reports = db.Table<ContentReport, string>();
             if (db.Table<ContentTakedown, ulong>().Contains(asset))
-                return ContentClient.TakenDown;
+                return ContentCatalog.TakenDown;
             // The operator would have to dismiss invented ids one by one.
             if (!voters.Has(player) && !Assets(db).Contains(asset))
                 return "The server does not have this asset. Ask an established player to report it.";
@@ -90,7 +63,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
         });
 
     public ContentCounts Count(int submitted, int rejected) =>
-        Read(db => new ContentCounts(
+        world.ReadShared(db => new ContentCounts(
             submitted,
             rejected,
             Assets(db).Count,
@@ -105,13 +78,10 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
         asset.Author == default || voters.Has(asset.Author);
 
     private static Table<ContentAsset, ulong> Assets(Database db) => db.Table<ContentAsset, ulong>();
-
-    private T Read<T>(Func<Database, T> read) =>
-        world.Transactor.Db.Shared is { } shared ? shared.Read(read) : read(world.Transactor.Db);
 }
 
 /// <summary>
-/// The dashboard's figures. The first two count since the world has opened; the others are the game's.
+/// The dashboard's metrics. The first two count since the world has opened; the others are the game's.
 /// </summary>
 internal sealed record ContentCounts(
     int Submitted,

@@ -6,10 +6,13 @@ using Egregore.Wire;
 namespace Egregore.Content.Store;
 
 /// <summary>
-/// The server's part in one world: it certifies and serves assets, signs the roster, and keeps contests.
+/// The server's part in one world: it certifies and serves assets, signs the roster, and stores contests.
 /// </summary>
 internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : WorldModule
 {
+    /// <summary>The assets in one request.</summary>
+    public const int FetchMax = 16;
+
     // In tokens. A request that costs more than its sender has is dropped, and clients repeat what matters.
     private const int ReadCost = 1;
     private const int WriteCost = 5;
@@ -22,10 +25,14 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
     private const int NewcomersRatingsMax = 10;
     private const int SupersededMax = 256;
 
-    private readonly IServerKey _key = (IServerKey)world;
+    private readonly IServerKey _key = world.ServerKey;
     private readonly AssetStore _store = new(world, catalog.Options);
     private readonly ContestBook _contests = new(catalog);
-    private readonly Latest<PeerId, TokenBucket> _allowances = new(PlayersMax);
+    private readonly PeerLimiter _allowances = new(
+        PlayerTokensPerSecond,
+        BurstSeconds * PlayerTokensPerSecond,
+        PlayersMax
+    );
     private TokenBucket _newcomers = new(NewcomersTokensPerSecond, BurstSeconds * NewcomersTokensPerSecond, 0);
     private HashSet<ulong> _storedRecords = [];
     private int _submitted;
@@ -37,37 +44,30 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
-        if (Letter.TryRead(message, out var letter) != VerifyError.None)
-            return;
         RefreshRoster();
-        switch (letter!.Word.Value)
+        switch (Signed.Unpack(message))
         {
             // Newcomers must not be able to keep takedowns from each other.
             case RosterQuery query when query.Time != Voters.Time && TryChargeAlone(player, WriteCost, nowMs):
-                Send(player, Word.Roster(Voters.Roster));
+                Send(player, MessageBody.Roster(Voters.Roster));
                 break;
             case StoreQuery query when TryCharge(player, ReadCost, nowMs):
-                Send(player, Word.StoreQuery(new StoreQuery { Keys = _store.Search(query, Voters) }));
+                Send(player, MessageBody.StoreQuery(new StoreQuery { Keys = _store.Search(query, Voters) }));
                 break;
-            case Want want:
-                foreach (
-                    var key in want
-                        .Creations.Take(ServerLink.FetchMax)
-                        .TakeWhile(_ => TryCharge(player, ReadCost, nowMs))
-                )
-                {
+            case Fetch fetch:
+                var keys = fetch.Certificates.Take(FetchMax);
+                foreach (var key in keys.TakeWhile(_ => TryCharge(player, ReadCost, nowMs)))
                     SendAsset(player, key);
-                }
                 break;
             case Proposal proposal when TryCharge(player, WriteCost, nowMs):
                 Certify(player, proposal);
                 break;
-            case Review review when TryCharge(player, WriteCost, nowMs):
-                Rate(player, review, nowMs);
+            case AssetRating rating when TryCharge(player, WriteCost, nowMs):
+                Rate(player, rating, nowMs);
                 break;
-            case Complaint complaint when TryChargeAlone(player, WriteCost, nowMs):
-                if (AddReport(player, complaint, nowMs) is { } problem)
-                    Send(player, Word.Receipt(new Receipt { Problem = $"Your report was not filed. {problem}" }));
+            case AssetReport report when TryChargeAlone(player, WriteCost, nowMs):
+                if (AddReport(player, report, nowMs) is { } problem)
+                    Send(player, MessageBody.Receipt(new() { Problem = $"Your report was not filed. {problem}" }));
                 break;
             case ContestSync sync when TryCharge(player, ReadCost, nowMs):
                 Synchronize(player, sync, nowMs);
@@ -76,45 +76,41 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
     }
 
     /// <summary>Returns why the report is not in the operator's queue, or null.</summary>
-    private string? AddReport(PeerId player, Complaint complaint, long nowMs)
+    private string? AddReport(PeerId player, AssetReport report, long nowMs)
     {
         const string Busy = "The server is busy. Try again later.";
-        if (
-            complaint
-            is not { Creation.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= ContentTexts.LineLengthMax }
-        )
-        {
+        if (report is not { AssetId.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= Round.ReasonLengthMax })
             return "It is malformed.";
-        }
-        var key = ContentId.Read(complaint.Creation.Span).A;
+        var key = ContentId.Read(report.AssetId.Span).A;
         if (_store.CheckReport(key, player, Voters) is { } problem)
             return problem;
         if (!Voters.Has(player) && !_newcomers.TryTake(WriteCost, nowMs))
             return Busy;
-        var outcome = world.Call(ContentModule.Calls.AddAssetReport(key, player, complaint.Reason));
+        var outcome = world.Call(ContentModule.Calls.AddAssetReport(key, player, report.Reason));
         return outcome.Code == RefusalCode.None ? null : Busy;
     }
 
     private void RefreshRoster()
     {
-        if (_store.Revision == Voters.Time)
+        if (world.ReadShared(ContentModule.RevisionOf) == Voters.Time)
             return;
-        var roster = _store.ReadRoster() with { PublicKey = _key.PublicKey };
+        var roster = world.ReadShared(ContentModule.ReadRoster) with { PublicKey = _key.PublicKey };
         _contests.Voters = new Voters(roster with { Signature = _key.Sign(Signed.Bytes(roster)) });
     }
 
     private void Certify(PeerId player, Proposal sent)
     {
-        var id = ContentId.Of(sent.Creation.Span);
-        var problem = IsSignedBy(player, sent.PublicKey, sent.Signature, Signed.Asset(id))
-            ? null
-            : "Its signature is not yours.";
+        var id = sent.AssetId();
+        var isAuthentic =
+            Signed.Signer(sent.PublicKey, sent.Signature) == player
+            && _key.Verify(sent.PublicKey.Span, sent.Signature.Span, Signed.Asset(id));
+        var problem = isAuthentic ? null : "Its signature is not yours.";
         var stored = _store.Find(id.A);
         if (problem is null && stored is null && (problem = _store.CheckRoom(player, Voters)) is null)
         {
             var proposal = new Proposal
             {
-                Creation = sent.Creation,
+                Asset = sent.Asset,
                 Author = (Member)player,
                 PublicKey = sent.PublicKey,
                 Signature = sent.Signature,
@@ -133,8 +129,8 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         else
             _rejected++;
         if (stored is not null && stored.Author != player)
-            problem ??= "Somebody else has shared the same asset first.";
-        Send(player, Word.Receipt(new Receipt { Creation = id.ToArray(), Problem = problem ?? "" }));
+            problem ??= "Another player has shared the same asset first.";
+        Send(player, MessageBody.Receipt(new Receipt { AssetId = id.ToArray(), Problem = problem ?? "" }));
     }
 
     /// <summary>Sends a certificate whose only elector is the server, and the asset's ratings.</summary>
@@ -154,51 +150,44 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
             {
                 Author = server,
                 PublicKey = _key.PublicKey,
-                Signature = _key.Sign(Signed.Asset(ContentId.Of(proposal.Creation.Span))),
+                Signature = _key.Sign(Signed.Asset(proposal.AssetId())),
             };
         }
-        var (bytes, signed) = (proposal.ToArray(), new byte[Round.SigningBytes]);
-        var id = ContentId.Of(bytes).ToArray();
-        Round.WriteSigningBytes(id, yes: true, signed);
+        var bytes = proposal.ToArray();
         var ballot = new Ballot
         {
-            Proposal = id,
+            Proposal = ContentId.Of(bytes).ToArray(),
             Yes = true,
             PublicKey = _key.PublicKey,
-            Signature = _key.Sign(signed),
+            Signature = default,
         };
-        Send(player, Word.Certificate(new Certificate { Proposal = bytes, Ballots = [ballot] }));
-        if (_store.RatingsOf(key) is [_, ..] ratings)
-        {
-            Send(
-                player,
-                Word.Reviews(new Reviews { All = [.. ratings.Select(one => ContentRules.Read<Review>(one.Review))] })
-            );
-        }
+        ballot = ballot with { Signature = _key.Sign(Signed.Bytes(ballot)) };
+        Send(player, MessageBody.Certificate(new() { Proposal = bytes, Ballots = [ballot] }));
+        var ratings = _store.RatingsOf(key).Select(one => ContentRules.Read<AssetRating>(one.Review)).ToArray();
+        if (ratings.Length > 0)
+            Send(player, MessageBody.Ratings(new() { All = [.. ratings] }));
     }
 
-    private void Rate(PeerId player, Review review, long nowMs)
+    private void Rate(PeerId player, AssetRating rating, long nowMs)
     {
-        var key = ContentId.Read(review.Creation.Span).A;
+        var key = ContentId.Read(rating.AssetId.Span).A;
         var others = _store.RatingsOf(key).Count(one => one.Id != $"{key}:{player}");
         if (
-            review.Stars is >= 1 and <= 5
-            && review.Time <= nowMs + Signed.AheadMsMax
+            RatingSync.RaterOf(rating, nowMs) == player
             && _store.Find(key) is not null
-            && others < (Voters.Has(player) ? Entry.ReviewsMax : NewcomersRatingsMax)
-            && IsSignedBy(player, review.PublicKey, review.Signature, ContentClient.SignedBytes(review))
+            && others < (Voters.Has(player) ? Entry.RatingsMax : NewcomersRatingsMax)
+            && _key.Verify(rating.PublicKey.Span, rating.Signature.Span, Signed.Bytes(rating))
         )
         {
-            world.Call(ContentModule.Calls.AddAssetRating(key, player, review.ToArray()));
+            world.Call(ContentModule.Calls.AddAssetRating(key, player, rating.ToArray()));
         }
     }
 
     private void Synchronize(PeerId player, ContestSync sync, long nowMs)
     {
         // Other worlds store records too.
-        var rows = _store.ContestRecords;
-        foreach (var row in rows.Where(row => !_storedRecords.Contains(row.Key)).OrderBy(row => !row.IsAnnouncement))
-            _contests.Add(ContentRules.Read<ContestRecord>(row.Record));
+        var rows = world.ReadShared(db => db.Table<ContentModule.ContentContest, ulong>().Rows.ToArray());
+        _contests.Load(rows.Where(row => !_storedRecords.Contains(row.Key)));
         _storedRecords = [.. rows.Select(row => row.Key)];
 
         var wanted = sync.Records.Take(ContestBook.RecordsAtOnce).Where(record => _contests.Wants(record, nowMs));
@@ -206,35 +195,26 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         {
             if (
                 !_key.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record))
-                || _contests.Add(record) is not { } filed
+                || _contests.Add(record) is not { } signed
             )
             {
                 continue;
             }
             var superseded = _storedRecords.Except(_contests.All.Select(one => one.Key)).Order().Take(SupersededMax);
             world.Call(
-                ContentModule.Calls.AddContestRecord(filed.Key, record.Contest == 0, record.ToArray(), [.. superseded])
+                ContentModule.Calls.AddContestRecord(signed.Key, record.Contest == 0, record.ToArray(), [.. superseded])
             );
         }
         if (_contests.Reply(sync) is { } reply)
-            Send(player, Word.ContestSync(reply));
+            Send(player, MessageBody.ContestSync(reply));
     }
-
-    private bool IsSignedBy(PeerId player, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> signature, byte[] bytes) =>
-        Signed.Signer(key, signature) == player && _key.Verify(key.Span, signature.Span, bytes);
 
     // Keys are free, so newcomers also share one allowance.
     private bool TryCharge(PeerId player, int cost, long nowMs) =>
         TryChargeAlone(player, cost, nowMs) && (Voters.Has(player) || _newcomers.TryTake(cost, nowMs));
 
-    private bool TryChargeAlone(PeerId player, int cost, long nowMs)
-    {
-        if (!_allowances.TryGetValue(player, out var bucket))
-            bucket = new TokenBucket(PlayerTokensPerSecond, BurstSeconds * PlayerTokensPerSecond, nowMs);
-        var isPaid = world.BytesQueued(player) < QueuedBytesMax && bucket.TryTake(cost, nowMs);
-        _allowances.Set(player, bucket);
-        return isPaid;
-    }
+    private bool TryChargeAlone(PeerId player, int cost, long nowMs) =>
+        world.BytesQueued(player) < QueuedBytesMax && _allowances.TryTake(player, cost, nowMs);
 
-    private void Send(PeerId player, Word word) => world.Send(player, word.Pack());
+    private void Send(PeerId player, MessageBody body) => world.Send(player, body.Pack());
 }

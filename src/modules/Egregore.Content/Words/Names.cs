@@ -1,6 +1,6 @@
 namespace Egregore.Content.Words;
 
-/// <summary>What the schema's enums are called in tags and sentences, by value.</summary>
+/// <summary>The names of the schema's enum members in tags and word files, by value.</summary>
 internal static class Names
 {
     public static readonly string[] Kinds = ["", "character", "item", "quest", "map", "dialog"];
@@ -10,8 +10,6 @@ internal static class Names
     public static readonly string[] Traits = Split(
         "brave timid patient hasty generous thrifty honest sly cheerful gloomy curious stubborn kind stern humble proud"
     );
-
-    public static readonly string[] Attributes = Split("strength agility endurance wits will charm");
 
     public static readonly string[] Items = Split("sword axe bow staff shield armour cloak amulet potion tool");
 
@@ -31,23 +29,14 @@ internal static class Names
 
     private static readonly string[] SmallWords = Split("a an the of for to in at by and from on near as with");
 
-    /// <summary>A name with "a" or "an" before it.</summary>
-    public static string Article(string name) => (name[0] is 'a' or 'e' or 'i' or 'o' or 'u' ? "an " : "a ") + name;
-
-    /// <summary>The same with a capital at its beginning.</summary>
     public static string Capital(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
-    /// <summary>A heading: all words but the small ones begin with a capital.</summary>
-    public static string Title(string text)
-    {
-        var words = text.Split(' ');
-        for (var i = 0; i < words.Length; i++)
-        {
-            if (i == 0 || Array.IndexOf(SmallWords, words[i]) < 0)
-                words[i] = Capital(words[i]);
-        }
-        return string.Join(' ', words);
-    }
+    /// <summary>Converts to title case.</summary>
+    public static string Title(string text) =>
+        string.Join(
+            ' ',
+            text.Split(' ').Select((word, i) => i > 0 && SmallWords.Contains(word) ? word : Capital(word))
+        );
 
     private static string[] Split(string names) => names.Split(' ');
 }

@@ -1,100 +1,75 @@
 using System.Text;
-using Egregore.World;
 
 namespace Egregore.Content.Words;
 
 /// <summary>
-/// Tells the texts of one thing. What a slot such as <c>{town}</c> stands for is drawn once and stays the same in all
-/// texts of the thing; <c>{town2}</c> is another one, and <c>{Town}</c> begins with a capital.
+/// Expands the templates of one asset's texts, as Tracery does. A slot such as <c>{town}</c> is drawn once, and stays
+/// the same in all of them. <c>{town2}</c> is another draw, and <c>{Town}</c> begins with a capital.
 /// </summary>
 /// <param name="recipe">Has the seed, the theme and the vocabulary.</param>
 /// <param name="file">The word file of the asset's kind.</param>
 internal sealed class TextTemplates(Recipe recipe, string file)
 {
-    private const int Draws = 6;
+    private const int RedrawsMax = 6;
     private const int DepthMax = 16;
-    private int _depth;
-    private readonly Dictionary<string, string> _known = new(StringComparer.Ordinal);
-    private readonly List<string> _told = [];
 
-    /// <summary>The only source of chance.</summary>
+    private readonly Dictionary<string, string> _slots = [];
+    private readonly List<string> _used = [];
+
     public DeterministicRandom Random { get; } = new(recipe.Seed);
 
-    /// <summary>What a slot stands for; drawn at the first call.</summary>
+    /// <summary>The value of a slot, which is drawn at its first use.</summary>
     public string this[string slot]
     {
-        get
-        {
-            if (_known.TryGetValue(slot, out var known))
-                return known;
-            var drawn = Draw(slot);
-            for (var i = 0; i < Draws && _known.ContainsValue(drawn); i++)
-                drawn = Draw(slot);
-            return _known[slot] = drawn;
-        }
-        set => _known[slot] = value;
+        get => _slots.GetValueOrDefault(slot) ?? (_slots[slot] = DrawUnused(() => Draw(slot, 1), _slots.ContainsValue));
+        set => _slots[slot] = value;
     }
 
-    /// <summary>An entry of a list with its slots filled, and rarely one that was told before.</summary>
-    public string Tell(string list)
+    /// <summary>Expands a random template of a list, and rarely one that was used before.</summary>
+    public string Expand(string list)
     {
-        var entries = Find(list);
-        var entry = entries[Random.Next(entries.Length)];
-        for (var i = 0; i < Draws && _told.Contains(entry); i++)
-            entry = entries[Random.Next(entries.Length)];
-        _told.Add(entry);
-        return Fill(entry, isNew: false);
+        _used.Add(DrawUnused(() => Random.Pick(Find(list)), _used.Contains));
+        return Fill(_used[^1], slot => this[slot]);
     }
 
-    /// <summary>The first entry of a list, without a random draw.</summary>
-    public string First(string list) => Find(list)[0];
-
-    /// <summary>A new word for a slot, which nothing remembers.</summary>
-    private string Draw(string slot)
-    {
-        var entries = Find(slot.TrimEnd('2', '3', '4'));
-        if (++_depth > DepthMax)
-            throw new InvalidOperationException($"The list of words called {slot} refers to itself.");
-        var word = Fill(entries[Random.Next(entries.Length)], isNew: true);
-        _depth--;
-        return word;
-    }
-
-    private string[] Find(string list) =>
+    /// <summary>The entries of a list.</summary>
+    public string[] Find(string list) =>
         recipe.Words.Find(file, list)
         ?? recipe.Words.Find(recipe.Theme, list)
         ?? recipe.Words.Find("common", list)
         ?? throw new KeyNotFoundException($"There is no list of words called {list}.");
 
-    private string Fill(string text, bool isNew)
+    private static string DrawUnused(Func<string> draw, Func<string, bool> isUsed)
     {
-        var open = text.IndexOf('{', StringComparison.Ordinal);
-        if (open < 0)
-            return text;
-        var filled = new StringBuilder(text.Length * 2);
-        var at = 0;
-        for (; open >= 0; open = text.IndexOf('{', at))
-        {
-            filled.Append(text, at, open - at);
-            at = text.IndexOf('}', open) + 1;
-            if (at <= open + 2)
-                throw new InvalidOperationException($"'{text}' has a {{ without a list's name and a }}.");
-            var slot = text[(open + 1)..(at - 1)];
-            var isCapital = char.IsAsciiLetterUpper(slot[0]);
-            slot = isCapital ? char.ToLowerInvariant(slot[0]) + slot[1..] : slot;
-            var word = isNew ? Draw(slot) : this[slot];
-            if (IsVowel(word[0]) && EndsWithArticle(filled))
-                filled.Insert(filled.Length - 1, 'n');
-            filled.Append(isCapital ? char.ToUpperInvariant(word[0]) : word[0]).Append(word, 1, word.Length - 1);
-        }
-        return filled.Append(text, at, text.Length - at).ToString();
+        var drawn = draw();
+        for (var i = 0; i < RedrawsMax && isUsed(drawn); i++)
+            drawn = draw();
+        return drawn;
     }
 
-    private static bool IsVowel(char letter) => "aeiouAEIOU".Contains(letter, StringComparison.Ordinal);
+    private static string Fill(string template, Func<string, string> valueOf)
+    {
+        var parts = template.Split('{');
+        var text = new StringBuilder(parts[0]);
+        foreach (var part in parts.Skip(1))
+        {
+            if (part.Split('}', 2) is not [[var initial, ..] slot, var rest])
+                throw new InvalidOperationException($"'{template}' has a {{ without a list's name and a }}.");
+            var isCapital = char.IsAsciiLetterUpper(initial);
+            var word = valueOf(isCapital ? char.ToLowerInvariant(initial) + slot[1..] : slot);
+            if ("aeiouAEIOU".Contains(word[0]) && EndsWithArticle(text))
+                text.Insert(text.Length - 1, 'n');
+            text.Append(isCapital ? Names.Capital(word) : word).Append(rest);
+        }
+        return text.ToString();
+    }
 
     private static bool EndsWithArticle(StringBuilder text) =>
-        text.Length >= 2
-        && text[^1] == ' '
-        && text[^2] is 'a' or 'A'
-        && (text.Length == 2 || !char.IsAsciiLetter(text[^3]));
+        text is [.., 'a' or 'A', ' '] && (text.Length == 2 || !char.IsAsciiLetter(text[^3]));
+
+    /// <summary>A new value for a slot. The slots within it are drawn anew too.</summary>
+    private string Draw(string slot, int depth) =>
+        depth > DepthMax
+            ? throw new InvalidOperationException($"The list of words called {slot} refers to itself.")
+            : Fill(Random.Pick(Find(slot.TrimEnd('2', '3', '4'))), inner => Draw(inner, depth + 1));
 }

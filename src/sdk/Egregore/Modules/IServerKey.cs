@@ -1,8 +1,9 @@
 namespace Egregore.Modules;
 
-/// <summary>The key of the server, which all its nodes share. Every <see cref="IWorldHost"/> implements it.</summary>
-internal interface IServerKey
+/// <summary>The key of the server, which all its nodes share.</summary>
+public interface IServerKey
 {
+    /// <summary>The P-256 public key, 65 bytes.</summary>
     ReadOnlyMemory<byte> PublicKey { get; }
 
     /// <summary>Signs bytes, which must start with a prefix that no other kind of message has.</summary>

@@ -16,6 +16,9 @@ public interface IWorldHost
     /// <summary>The host's services, including those that the module's server part has registered.</summary>
     IServiceProvider Services { get; }
 
+    /// <summary>Signs for the server, and verifies players' signatures.</summary>
+    IServerKey ServerKey { get; }
+
     /// <summary>The players who are connected now.</summary>
     IEnumerable<PeerId> Players { get; }
 
@@ -27,6 +30,10 @@ public interface IWorldHost
     /// </summary>
     /// <returns>The transaction and the return value, or why the call was refused.</returns>
     CallOutcome Call(ReducerCall call);
+
+    /// <summary>Runs a short function on all rows of the shared tables, between transactions.</summary>
+    /// <param name="read">Must write nothing. It may return rows, but not tables or lazy queries.</param>
+    T ReadShared<T>(Func<Database, T> read);
 
     /// <summary>Sends a message to this module on a player's client, reliably and in order.</summary>
     /// <param name="player">The receiver.</param>

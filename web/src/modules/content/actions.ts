@@ -1,137 +1,133 @@
 import { send } from '../../edge/http';
 import { block } from './blocking';
-import { createCard, nameOf } from './card';
-import { button, h, isTyping, link, reconcile, tell } from './dom';
+import { createCard, nameOf, statusOf } from './card';
+import { button, h, isTyping, link, reconcile, setStatus } from './dom';
 import { editAsset } from './editor/editor';
-import { applyRules, install } from './mods';
+import { applyValidators, install } from './mods';
+import { showPreferences } from './preferences';
 import { play } from './publish';
-import { ask, kindOf, world } from './session';
-import { Standing } from './sharing_generated';
-import { standing } from './standing';
-import { showTaste } from './taste';
-import { appeal, open, profile, report, review, share, type Thing } from './wire';
+import { request, kindOf, world } from './session';
+import { AssetStatus } from './sharing_generated';
+import type { AssetInfo } from './wire';
 
 const REASON_MAX = 300;
 /** The server's language model. */
-const PROSE = 'api/prose';
-const PROSE_MS_MAX = 120_000;
-let hasProse = false;
-const shown = new WeakMap<Element, Thing>();
+const LLM_TEXT_URL = 'api/prose';
+const LLM_TEXT_MS_MAX = 120_000;
+let hasLlmText = false;
+const shown = new WeakMap<Element, AssetInfo>();
 
-export async function findProse(): Promise<void> {
-  hasProse = await send(PROSE)
+export async function detectLlmText(): Promise<void> {
+  hasLlmText = await send(LLM_TEXT_URL)
     .then(async (answer) => (await answer.text()) === 'true')
     .catch(() => false);
 }
 
 /** A card with buttons, which follows its asset's state. */
-export function show(thing: Thing): HTMLElement {
-  const card = createCard(thing);
-  card.dataset['thing'] = thing.id;
-  fill(card, thing);
-  void applyRules(card, thing);
+export function show(asset: AssetInfo): HTMLElement {
+  const card = createCard(asset);
+  card.dataset['asset'] = asset.id;
+  fill(card, asset);
+  void applyValidators(card, asset);
   return card;
 }
 
-export function assetsIn(list: HTMLElement): Thing[] {
+export function assetsIn(list: HTMLElement): AssetInfo[] {
   return [...list.children].flatMap((card) => shown.get(card) ?? []);
 }
 
 /** Shows assets in a list, and reuses the cards that it has. */
-export function showAll(list: HTMLElement, things: Thing[]): void {
-  things.forEach(updateCards);
+export function showAll(list: HTMLElement, assets: AssetInfo[]): void {
+  assets.forEach(updateCards);
   reconcile(
     list,
-    things.map((thing) => list.querySelector(`[data-thing="${thing.id}"]`) ?? show(thing)),
+    assets.map((asset) => list.querySelector(`[data-asset="${asset.id}"]`) ?? show(asset)),
   );
 }
 
-export function updateCards(thing: Thing): void {
-  const state = (one: Thing) => `${standing(one)} ${one.ownStars} ${one.isPending}`;
-  for (const card of document.querySelectorAll<HTMLElement>(`[data-thing="${thing.id}"]`))
-    if (!isTyping(card) && state(shown.get(card)!) !== state(thing)) fill(card, thing);
+export function updateCards(asset: AssetInfo): void {
+  const state = (one: AssetInfo) => `${statusOf(one)} ${one.ownStars} ${one.isPending}`;
+  for (const card of document.querySelectorAll<HTMLElement>(`[data-asset="${asset.id}"]`))
+    if (!isTyping(card) && state(shown.get(card)!) !== state(asset)) fill(card, asset);
 }
 
-function fill(card: HTMLElement, thing: Thing): void {
-  shown.set(card, thing);
-  card.querySelector<HTMLElement>('.state')!.dataset['standing'] = String(thing.standing);
-  tell(card, standing(thing));
+function fill(card: HTMLElement, asset: AssetInfo): void {
+  shown.set(card, asset);
+  card.querySelector<HTMLElement>('.state')!.dataset['status'] = String(asset.status);
+  setStatus(card, statusOf(asset));
   const actions = card.querySelector('.actions')!;
   const focus = [...actions.querySelectorAll('button')].indexOf(document.activeElement as HTMLButtonElement);
   // A refused asset can be changed, or shared again when more players answer.
-  if (thing.standing === Standing.Draft || thing.standing === Standing.Refused)
-    actions.replaceChildren(...draftActions(card, thing), ...uses(card, thing), stars(thing));
-  else if (thing.standing === Standing.Accepted)
+  if (asset.status === AssetStatus.Draft || asset.status === AssetStatus.Refused)
+    actions.replaceChildren(...draftActions(card, asset), ...uses(card, asset), stars(asset));
+  else if (asset.status === AssetStatus.Accepted)
     actions.replaceChildren(
-      stars(thing),
-      ...uses(card, thing),
-      button('Remix', () => editAsset(thing, card, true)),
-      links(card, thing),
+      stars(asset),
+      ...uses(card, asset),
+      button('Remix', () => editAsset(asset, card, true)),
+      links(card, asset),
     );
   else actions.replaceChildren();
   actions.querySelectorAll('button')[focus]?.focus();
 }
 
-function draftActions(card: HTMLElement, thing: Thing): HTMLElement[] {
+function draftActions(card: HTMLElement, asset: AssetInfo): HTMLElement[] {
   return [
     button('Share', () => {
-      const { text } = ask(share(thing.creation));
-      if (text) tell(card, text);
+      const { text } = request('Share', asset.bytes);
+      if (text) setStatus(card, text);
     }),
-    ...(hasProse && kindOf(thing.kind)?.themes.length ? [button('Better words', () => void retell(card, thing))] : []),
-    button('Edit', () => editAsset(thing, card, false)),
+    ...(hasLlmText && kindOf(asset.kind)?.themes.length
+      ? [button('Rewrite the text', () => void rewrite(card, asset))]
+      : []),
+    button('Edit', () => editAsset(asset, card, false)),
   ];
 }
 
-function uses(card: HTMLElement, thing: Thing): HTMLElement[] {
+function uses(card: HTMLElement, asset: AssetInfo): HTMLElement[] {
   const action = (text: string, run: () => Promise<unknown>, done: string) =>
     button(text, () =>
       run().then(
-        () => tell(card, done),
-        (error: Error) => tell(card, error.message),
+        () => setStatus(card, done),
+        (error: Error) => setStatus(card, error.message),
       ),
     );
-  if (thing.kind === 'mod') return [action('Install', () => install(thing), 'Installed.')];
+  if (asset.kind === 'mod') return [action('Install', () => install(asset), 'Installed.')];
   // Games opt in with this reducer (docs/guides/content.md).
   const putThing = world.reducers['putThing'];
+  const place = () => putThing!(asset.bytes);
   return [
-    ...(kindOf(thing.kind)?.playUrl ? [button('Play', () => play(thing, card))] : []),
+    ...(kindOf(asset.kind)?.playUrl ? [button('Play', () => play(asset, card))] : []),
     ...(putThing
-      ? [
-          action(
-            'Put it into the world',
-            () => putThing(thing.creation),
-            'It is in the world, where you stand. Play to see it.',
-          ),
-        ]
+      ? [action('Put it into the world', place, 'It is in the world, where you stand. Play to see it.')]
       : []),
   ];
 }
 
-function links(card: HTMLElement, thing: Thing): HTMLElement {
-  const copy = link(`Copy id ${thing.id.slice(0, 8)}`, () => {
+function links(card: HTMLElement, asset: AssetInfo): HTMLElement {
+  const copy = link(`Copy id ${asset.id.slice(0, 8)}`, () => {
     // Where the clipboard is unavailable, the player copies it from the card.
-    tell(card, thing.id);
-    navigator.clipboard?.writeText(thing.id).then(
-      () => tell(card, `Copied: ${thing.id}`),
+    setStatus(card, asset.id);
+    navigator.clipboard?.writeText(asset.id).then(
+      () => setStatus(card, `Copied: ${asset.id}`),
       () => {},
     );
   });
-  const send = (reason: string) => ask(report(thing.idBytes, reason)).text || 'Sent to the server.';
+  const send = (reason: string) => request('AssetReport', asset.idBytes, reason).text || 'Sent to the server.';
   return h(
     'div',
     { className: 'links' },
     copy,
-    objector(card, thing, 'Object', 'What is wrong with it?'),
-    thing.author !== world.self &&
+    objector(card, asset, 'Object', 'What is wrong with it?'),
+    asset.author !== world.self &&
       link('Report', () => askReason(card, 'Why do you report it?', 'Send the report', send)),
-    thing.author !== world.self && link('Block author', () => block(thing.author, nameOf(thing))),
+    asset.author !== world.self && link('Block author', () => block(asset.author, nameOf(asset))),
   );
 }
 
-export function objector(card: HTMLElement, thing: Thing, text: string, question: string): HTMLElement {
-  const send = (reason: string) => ask(appeal(thing.idBytes, reason)).text || 'The others are asked.';
-  return link(text, () => askReason(card, question, 'Ask the others', send));
+export function objector(card: HTMLElement, asset: AssetInfo, text: string, question: string): HTMLElement {
+  const send = (reason: string) => request('Appeal', asset.idBytes, reason).text || 'The vote is open.';
+  return link(text, () => askReason(card, question, 'Start a vote', send));
 }
 
 function askReason(card: HTMLElement, question: string, submit: string, send: (reason: string) => string): void {
@@ -144,7 +140,7 @@ function askReason(card: HTMLElement, question: string, submit: string, send: (r
   const input = h('input', { placeholder: question, maxLength: REASON_MAX, ariaLabel: question });
   const done = button(submit, () => {
     close();
-    tell(card, send(input.value));
+    setStatus(card, send(input.value));
   });
   input.onkeydown = (event) => {
     if (event.key === 'Enter') done.click();
@@ -156,39 +152,34 @@ function askReason(card: HTMLElement, question: string, submit: string, send: (r
   input.focus();
 }
 
-/** The same thing in other words, by the server's language model. */
-async function retell(card: HTMLElement, thing: Thing): Promise<void> {
-  tell(card, 'The server thinks of better words…');
-  const type = 'application/octet-stream';
-  const body = thing.creation as Uint8Array<ArrayBuffer>;
+/** Has the server's language model rewrite a draft's name and story. */
+async function rewrite(card: HTMLElement, { bytes }: AssetInfo): Promise<void> {
+  setStatus(card, 'Rewriting…');
   try {
-    const init = { method: 'POST', headers: { 'content-type': type }, body, timeoutMs: PROSE_MS_MAX };
-    const response = await send(PROSE, init);
-    const told = response.status === 200 && ask(open(new Uint8Array(await response.arrayBuffer()))).things[0];
-    if (told) card.replaceWith(show(told));
-    else tell(card, response.status === 429 ? 'Too many ask for words. Wait a minute.' : 'It found none. Try again.');
+    const headers = { 'content-type': 'application/octet-stream' };
+    const response = await send(LLM_TEXT_URL, { method: 'POST', headers, body: bytes, timeoutMs: LLM_TEXT_MS_MAX });
+    const draft = response.status === 200 && request('Open', new Uint8Array(await response.arrayBuffer())).assets[0];
+    if (draft) card.replaceWith(show(draft));
+    else setStatus(card, response.status === 429 ? 'Too many requests. Wait a minute.' : 'That has failed. Try again.');
   } catch {
-    tell(card, 'The server does not answer. Try again.');
+    setStatus(card, 'The server does not answer. Try again.');
   }
 }
 
-function stars(thing: Thing): HTMLElement {
-  const group = document.createElement('div');
-  group.className = 'stars';
-  group.role = 'group';
-  group.ariaLabel = 'Your stars';
-  for (let count = 1; count <= 5; count++) {
-    const star = button('★', () => {
-      const isDraft = thing.standing !== Standing.Accepted;
-      // The module can rate only the drafts that it has seen lately, and it sends no event for them.
-      if (isDraft) ask(open(thing.creation));
-      ask(review(thing.idBytes, count));
-      if (isDraft) updateCards({ ...thing, ownStars: count });
-      showTaste(ask(profile()));
-    });
-    star.ariaLabel = `${count} ${count === 1 ? 'star' : 'stars'}`;
-    star.ariaPressed = String(count <= thing.ownStars);
-    group.append(star);
-  }
-  return group;
+function stars(asset: AssetInfo): HTMLElement {
+  const rate = (count: number) => {
+    const isDraft = asset.status !== AssetStatus.Accepted;
+    // The module can rate only the drafts that it has seen lately, and it sends no event for them.
+    if (isDraft) request('Open', asset.bytes);
+    request('AssetRating', asset.idBytes, count, 0n, 0, 0);
+    if (isDraft) updateCards({ ...asset, ownStars: count });
+    showPreferences();
+  };
+  const buttons = [1, 2, 3, 4, 5].map((count) =>
+    button('★', () => rate(count), {
+      ariaLabel: `${count} ${count === 1 ? 'star' : 'stars'}`,
+      ariaPressed: String(count <= asset.ownStars),
+    }),
+  );
+  return h('div', { className: 'stars', role: 'group', ariaLabel: 'Your stars' }, ...buttons);
 }

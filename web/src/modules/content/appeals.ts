@@ -1,40 +1,32 @@
 import { objector } from './actions';
 import { createCard } from './card';
-import { button, element, isTyping, tell } from './dom';
-import { ask } from './session';
-import { Standing } from './sharing_generated';
-import { appeals, decide } from './wire';
+import { button, element, isTyping, setStatus } from './dom';
+import { request } from './session';
+import { AssetStatus } from './sharing_generated';
+import type { AssetInfo } from './wire';
 
-/** Things that people have to judge: machines cannot tell what is ugly, stolen or hurtful. */
+/** Lists the objections and appeals that the player may vote on, and the player's own removed assets. */
 export function showAppeals(): void {
-  const asks = element('asks');
-  if (isTyping(asks)) return;
-  const { things } = ask(appeals());
-  asks.parentElement!.hidden = things.length === 0;
-  asks.replaceChildren(
-    ...things.map((thing) => {
-      const card = createCard(thing);
-      const part = (selector: string) => card.querySelector<HTMLElement>(selector)!;
-      const actions = part('.actions');
-      if (thing.isAsked) {
-        const isOut = thing.standing === Standing.TakenOut;
-        part('.state').textContent = isOut
-          ? `It was taken out. Its maker says: “${thing.objection}”`
-          : `A player says: “${thing.objection}”`;
-        const answer = (text: string, yes: boolean) =>
-          button(text, () => {
-            tell(card, ask(decide(thing.idBytes, yes)).text);
-            showAppeals();
-          });
-        actions.append(
-          answer(isOut ? 'Leave it out' : 'Keep it', false),
-          answer(isOut ? 'Put it back' : 'Take it out', true),
-        );
-      } else {
-        part('.state').textContent = `Players took out what you made: “${thing.objection}”`;
-        actions.append(objector(card, thing, 'Ask to have it back', 'Why should it come back?'));
-      }
-      return card;
-    }),
-  );
+  const list = element('appeals');
+  if (isTyping(list)) return;
+  const { assets } = request('ListAppeals');
+  list.parentElement!.hidden = assets.length === 0;
+  list.replaceChildren(...assets.map(appealCard));
+}
+
+function appealCard(asset: AssetInfo): HTMLElement {
+  const card = createCard(asset);
+  const vote = (text: string, yes: boolean) =>
+    button(text, () => {
+      request('Decide', asset.idBytes, yes);
+      showAppeals();
+    });
+  const [subject, ...actions] = !asset.mayVote
+    ? ['Players have removed your asset', objector(card, asset, 'Appeal', 'Why should it be restored?')]
+    : asset.status === AssetStatus.Removed
+      ? ['It was removed. Its author appeals', vote('Leave it removed', false), vote('Restore it', true)]
+      : ['A player objects', vote('Keep it', false), vote('Remove it', true)];
+  setStatus(card, `${subject}: “${asset.objection}”`);
+  card.querySelector('.actions')!.append(...actions);
+  return card;
 }

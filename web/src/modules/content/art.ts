@@ -18,7 +18,7 @@ export const SHIELD = `area+ trim 0 -23 18 -19 18 2 11 15 0 24; area+ cloth 0 -1
 export const BOW = `line- glass -4 -24 -4 24 .7; line leather 7 -4 7 4 2.4;
   area wood -4 -26 5 -18 9 -9 10 0 9 9 5 18 -4 26 1 16 5 8 6 0 5 -8 1 -16`;
 
-/** For each kind of item, in the order of the enum, how it looks by a word of its name; the first is the usual one. */
+/** For each kind of item, in the order of the enum, its drawings by a word of its name; the first is the default. */
 export const ITEMS: readonly Record<string, string>[] = [
   {
     sword: SWORD,
@@ -61,7 +61,7 @@ export const ITEMS: readonly Record<string, string>[] = [
 const HEART = 'area+ red 0 -8 5 -15 13 -15 18 -8 16 2 0 18';
 const LETTER = 'area linen -22 -15 22 -15 22 16 -22 16; line+- ink 20 -13 0 3 1; oval red 0 3 5';
 
-/** What a quest is for, in the order of the enum. */
+/** The goals of quests, in the order of the enum. */
 export const GOALS: readonly string[] = [
   'area+ wood 0 -16 18 -16 22 -6 0 -6; area+ wood 0 -4 22 -4 22 16 0 16; line gold 0 -6 0 2 4',
   'ring red 0 0 14 6; line+- linen 14 14 7 7 3; line+- linen 14 -14 7 -7 3',
@@ -73,7 +73,7 @@ export const GOALS: readonly string[] = [
   COMPASS,
 ];
 
-/** What a dialog is about, in the order of the enum. */
+/** The topics of dialogs, in the order of the enum. */
 export const TOPICS: readonly string[] = [
   `area gold 16 -12 26 -8 16 -4; area blue -8 0 -26 -8 -22 6; oval blue 0 2 16 12; oval blue 10 -8 9;
     oval linen -4 2 8 5; oval- ink 12 -10 2`,

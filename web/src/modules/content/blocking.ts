@@ -1,7 +1,7 @@
 import { button, element, h, showNotice } from './dom';
 import { world } from './session';
-import { shelfRead, shelfWrite } from './shelf';
-import type { Thing } from './wire';
+import { readStored, writeStored } from './storage';
+import type { AssetInfo } from './wire';
 
 /** For each blocked author, the name of one of their assets. The list stays in this browser. */
 let blocked = new Map<string, string>();
@@ -9,12 +9,12 @@ let onChange: () => void;
 
 export async function beginBlocking(changed: () => void): Promise<void> {
   onChange = changed;
-  const stored = await shelfRead(`blocked/${world.self}`).catch(() => null);
+  const stored = await readStored(`blocked/${world.self}`).catch(() => null);
   if (stored instanceof Map) blocked = stored;
   render();
 }
 
-export function isBlocked({ author }: Thing): boolean {
+export function isBlocked({ author }: AssetInfo): boolean {
   return blocked.has(author);
 }
 
@@ -26,7 +26,7 @@ export function block(author: string, assetName: string): void {
 }
 
 function save(): void {
-  shelfWrite(`blocked/${world.self}`, blocked).catch(() =>
+  writeStored(`blocked/${world.self}`, blocked).catch(() =>
     showNotice('The browser cannot store your blocked authors.'),
   );
   render();

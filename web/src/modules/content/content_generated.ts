@@ -131,7 +131,7 @@ export enum ValueKind {
   Record = 8
 }
 
-export enum Thing {
+export enum AssetData {
   NONE = 0,
   Character = 1,
   Item = 2,
@@ -141,11 +141,11 @@ export enum Thing {
   Custom = 6
 }
 
-export function unionToThing(
-  type: Thing,
+export function unionToAssetData(
+  type: AssetData,
   accessor: (obj:Character|Custom|Dialog|Item|Map|Quest) => Character|Custom|Dialog|Item|Map|Quest|null
 ): Character|Custom|Dialog|Item|Map|Quest|null {
-  switch(Thing[type]) {
+  switch(AssetData[type]) {
     case 'NONE': return null; 
     case 'Character': return accessor(new Character())! as Character;
     case 'Item': return accessor(new Item())! as Item;
@@ -157,12 +157,12 @@ export function unionToThing(
   }
 }
 
-export function unionListToThing(
-  type: Thing, 
+export function unionListToAssetData(
+  type: AssetData, 
   accessor: (index: number, obj:Character|Custom|Dialog|Item|Map|Quest) => Character|Custom|Dialog|Item|Map|Quest|null, 
   index: number
 ): Character|Custom|Dialog|Item|Map|Quest|null {
-  switch(Thing[type]) {
+  switch(AssetData[type]) {
     case 'NONE': return null; 
     case 'Character': return accessor(index, new Character())! as Character;
     case 'Item': return accessor(index, new Item())! as Item;
@@ -1242,30 +1242,30 @@ static endCustom(builder:flatbuffers.Builder):flatbuffers.Offset {
 
 }
 
-export class Creation {
+export class Asset {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Creation {
+  __init(i:number, bb:flatbuffers.ByteBuffer):Asset {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsCreation(bb:flatbuffers.ByteBuffer, obj?:Creation):Creation {
-  return (obj || new Creation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsAsset(bb:flatbuffers.ByteBuffer, obj?:Asset):Asset {
+  return (obj || new Asset()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsCreation(bb:flatbuffers.ByteBuffer, obj?:Creation):Creation {
+static getSizePrefixedRootAsAsset(bb:flatbuffers.ByteBuffer, obj?:Asset):Asset {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Creation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new Asset()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-thingType():Thing {
+dataType():AssetData {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : Thing.NONE;
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : AssetData.NONE;
 }
 
-thing<T extends flatbuffers.Table>(obj:any):any|null {
+data<T extends flatbuffers.Table>(obj:any):any|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__union(obj, this.bb_pos + offset) : null;
 }
@@ -1302,16 +1302,16 @@ originalArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startCreation(builder:flatbuffers.Builder) {
+static startAsset(builder:flatbuffers.Builder) {
   builder.startObject(6);
 }
 
-static addThingType(builder:flatbuffers.Builder, thingType:Thing) {
-  builder.addFieldInt8(0, thingType, Thing.NONE);
+static addDataType(builder:flatbuffers.Builder, dataType:AssetData) {
+  builder.addFieldInt8(0, dataType, AssetData.NONE);
 }
 
-static addThing(builder:flatbuffers.Builder, thingOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, thingOffset, 0);
+static addData(builder:flatbuffers.Builder, dataOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, dataOffset, 0);
 }
 
 static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
@@ -1342,21 +1342,21 @@ static startOriginalVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static endCreation(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endAsset(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 6) // thing
+  builder.requiredField(offset, 6) // data
   return offset;
 }
 
-static createCreation(builder:flatbuffers.Builder, thingType:Thing, thingOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, originalOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Creation.startCreation(builder);
-  Creation.addThingType(builder, thingType);
-  Creation.addThing(builder, thingOffset);
-  Creation.addTheme(builder, themeOffset);
-  Creation.addLevel(builder, level);
-  Creation.addSeed(builder, seed);
-  Creation.addOriginal(builder, originalOffset);
-  return Creation.endCreation(builder);
+static createAsset(builder:flatbuffers.Builder, dataType:AssetData, dataOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, originalOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Asset.startAsset(builder);
+  Asset.addDataType(builder, dataType);
+  Asset.addData(builder, dataOffset);
+  Asset.addTheme(builder, themeOffset);
+  Asset.addLevel(builder, level);
+  Asset.addSeed(builder, seed);
+  Asset.addOriginal(builder, originalOffset);
+  return Asset.endAsset(builder);
 }
 }
 
@@ -1400,14 +1400,14 @@ seed():bigint {
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
-wishes(index: number):string
-wishes(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
-wishes(index: number,optionalEncoding?:any):string|Uint8Array|null {
+wanted(index: number):string
+wanted(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
+wanted(index: number,optionalEncoding?:any):string|Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.__string(this.bb!.__vector(this.bb_pos + offset) + index * 4, optionalEncoding) : null;
 }
 
-wishesLength():number {
+wantedLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
@@ -1439,11 +1439,11 @@ static addSeed(builder:flatbuffers.Builder, seed:bigint) {
   builder.addFieldInt64(3, seed, BigInt('0'));
 }
 
-static addWishes(builder:flatbuffers.Builder, wishesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(4, wishesOffset, 0);
+static addWanted(builder:flatbuffers.Builder, wantedOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, wantedOffset, 0);
 }
 
-static createWishesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+static createWantedVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
   builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addOffset(data[i]!);
@@ -1451,7 +1451,7 @@ static createWishesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]
   return builder.endVector();
 }
 
-static startWishesVector(builder:flatbuffers.Builder, numElems:number) {
+static startWantedVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
@@ -1464,13 +1464,13 @@ static endGeneratorInput(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createGeneratorInput(builder:flatbuffers.Builder, kind:number, themeOffset:flatbuffers.Offset, level:number, seed:bigint, wishesOffset:flatbuffers.Offset, kindNameOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createGeneratorInput(builder:flatbuffers.Builder, kind:number, themeOffset:flatbuffers.Offset, level:number, seed:bigint, wantedOffset:flatbuffers.Offset, kindNameOffset:flatbuffers.Offset):flatbuffers.Offset {
   GeneratorInput.startGeneratorInput(builder);
   GeneratorInput.addKind(builder, kind);
   GeneratorInput.addTheme(builder, themeOffset);
   GeneratorInput.addLevel(builder, level);
   GeneratorInput.addSeed(builder, seed);
-  GeneratorInput.addWishes(builder, wishesOffset);
+  GeneratorInput.addWanted(builder, wantedOffset);
   GeneratorInput.addKindName(builder, kindNameOffset);
   return GeneratorInput.endGeneratorInput(builder);
 }

@@ -1,12 +1,12 @@
 import { assetsIn } from './actions';
 import { isBlocked } from './blocking';
 import { createCard, nameOf } from './card';
-import { button, element, h, labelOf, reconcile, row, tell } from './dom';
+import { button, element, h, labelOf, reconcile, row, setStatus } from './dom';
 import { validDraft } from './editor/editor';
 import { afterPress } from './press';
-import { ask, kinds, world } from './session';
+import { request, kinds, world } from './session';
 import { ContestPhase } from './sharing_generated';
-import { enterContest, listContests, startContest, voteInContest, type Contest, type Thing } from './wire';
+import type { AssetInfo, Contest, Request } from './wire';
 
 const POLL_MS = 1_000;
 const PODIUM = 3;
@@ -21,23 +21,27 @@ export function beginContests(): void {
     const details = element<HTMLDetailsElement>('contest-new');
     details.open = !send(
       details,
-      startContest(value('theme').trim(), value('kind'), seconds('entry'), seconds('vote')),
+      'StartContest',
+      value('theme').trim(),
+      value('kind'),
+      seconds('entry'),
+      seconds('vote'),
     );
   };
   setInterval(refresh, POLL_MS);
   refresh();
 }
 
-function send(view: HTMLElement, request: Uint8Array): boolean {
-  const { text } = ask(request);
-  tell(view, text);
+function send(view: HTMLElement, ...args: Request): boolean {
+  const { text } = request(...args);
+  setStatus(view, text);
   refresh();
   return !text;
 }
 
 function refresh(): void {
   if (afterPress('contests', refresh)) return;
-  const { contests, isEstablished, voterCount } = ask(listContests());
+  const { contests, isEstablished, voterCount } = request('ListContests');
   element('voters').textContent = `Established players: ${voterCount}.`;
   element('newcomer').hidden = isEstablished;
   element('contest-new').hidden = !isEstablished;
@@ -66,7 +70,7 @@ function render(contest: Contest, isEstablished: boolean): HTMLElement {
   const version = [
     phase,
     isEstablished,
-    choices.map((thing) => thing.id),
+    choices.map((asset) => asset.id),
     entries.map((entry) => [entry.key, entry.wins, entry.losses, isBlocked(entry.asset)]),
   ].join();
   if (view.dataset['version'] === version) return view;
@@ -98,22 +102,22 @@ function summary({ kind, phase, secondsLeft, entryCount, voteCount }: Contest): 
 }
 
 /** The player's drafts, and their own assets among those that the library shows. */
-function candidates(kind: string): Thing[] {
-  const things = [
+function candidates(kind: string): AssetInfo[] {
+  const assets = [
     ...(validDraft ? [validDraft] : []),
     ...assetsIn(element('drafts')),
     ...assetsIn(element('library')).filter(({ author }) => author === world.self),
   ];
-  return [...new Map(things.filter((thing) => thing.kind === kind).map((thing) => [thing.id, thing])).values()];
+  return [...new Map(assets.filter((asset) => asset.kind === kind).map((asset) => [asset.id, asset])).values()];
 }
 
-function entryForm(view: HTMLElement, { key, entries }: Contest, choices: Thing[]): HTMLElement {
+function entryForm(view: HTMLElement, { key, entries }: Contest, choices: AssetInfo[]): HTMLElement {
   if (choices.length === 0) return h('p', {}, 'To enter, make a draft of this kind.');
-  const select = h('select', { ariaLabel: 'Asset to enter' }, ...choices.map((thing) => new Option(nameOf(thing))));
+  const select = h('select', { ariaLabel: 'Asset to enter' }, ...choices.map((asset) => new Option(nameOf(asset))));
   return row(
     select,
     button(entries.length ? 'Replace the entry' : 'Enter', () =>
-      send(view, enterContest(key, choices[select.selectedIndex]!.creation)),
+      send(view, 'EnterContest', key, choices[select.selectedIndex]!.bytes),
     ),
   );
 }
@@ -123,7 +127,7 @@ function ballot(view: HTMLElement, { key, entries }: Contest): HTMLElement {
   return cards(
     entries.map((entry, i) => {
       const card = createCard(entry.asset);
-      const vote = () => send(view, voteInContest(key, entry.key, entries[1 - i]!.key));
+      const vote = () => send(view, 'VoteInContest', key, entry.key, entries[1 - i]!.key);
       card.querySelector('.actions')!.append(button('Vote for this', vote));
       return card;
     }),
@@ -144,12 +148,12 @@ function ranking({ entries, voteCount }: Contest): HTMLElement[] {
   return [ranks(0, PODIUM), rest];
 }
 
-function captioned(asset: Thing, caption: string): HTMLElement {
+function captioned(asset: AssetInfo, caption: string): HTMLElement {
   const card = createCard(asset);
-  tell(card, caption);
+  setStatus(card, caption);
   return card;
 }
 
 function cards(items: HTMLElement[]): HTMLElement {
-  return h('ol', { className: 'things' }, ...items);
+  return h('ol', { className: 'assets' }, ...items);
 }

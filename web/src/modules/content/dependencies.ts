@@ -1,4 +1,4 @@
-import { OWN_MAX, type Kernel } from './own';
+import { INSTALLED_MAX, type Kernel } from './kernels';
 
 export type Mod = Required<Kernel>;
 
@@ -8,7 +8,8 @@ export async function withDependencies(root: Mod, find: (id: string) => Promise<
   for (const { name, manifest } of mods.values())
     for (const id of manifest.dependencies) {
       if (mods.has(id)) continue;
-      if (mods.size >= OWN_MAX) throw new Error(`“${root.name}” needs more than ${OWN_MAX - 1} other mods.`);
+      if (mods.size >= INSTALLED_MAX)
+        throw new Error(`“${root.name}” needs more than ${INSTALLED_MAX - 1} other mods.`);
       const found = await find(id);
       if (!found) throw new Error(`“${name}” needs the mod ${id}, which was not found. Nothing was installed.`);
       mods.set(id, found);

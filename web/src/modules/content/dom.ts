@@ -62,7 +62,7 @@ export function reconcile(parent: Element, children: Element[]): void {
 }
 
 /** Sets the status line of a card or a section. */
-export function tell(within: HTMLElement, text: string): void {
+export function setStatus(within: HTMLElement, text: string): void {
   within.querySelector('.state')!.textContent = text;
 }
 

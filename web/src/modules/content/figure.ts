@@ -39,7 +39,7 @@ const JACKET = '0 33 8 33 9 42 8 51 0 51';
 const ROBE = '0 33 7 33 10 45 13 58 0 58';
 const BELT = 'line- leather -8 47 8 47 1.2; oval- gold 0 47 2';
 
-/** For each class, in the order of the enum: the coat's colour, its cut, what is on it, hat, tool, hood. */
+/** For each class, in the order of the enum: the coat's colour, its cut, its ornaments, hat, tool, hood. */
 const COSTUMES = [
   `metal | ${JACKET} | area+ cloth 0 36 4 36 5 53 0 55; oval+ metal 9 37 4 3.5; ${BELT}
     | line cloth 0 -17 0 -10 3.5 2; area+ metal ${CAP}; line+ metal 11 -3 11 4 2; line- gold -11 -5 11 -5 1
@@ -65,12 +65,12 @@ const COSTUMES = [
 
 const costumeOf = (job: number) => (COSTUMES[job] ?? `cloth | ${JACKET} | ${BELT}`).split('|');
 
-/** Mixes skin and hair for the next person. */
+/** Picks the colours of skin and hair for the next figure. */
 export function mixBody(pen: Pen, random: Random): void {
   Object.assign(pen.colours, { skin: SKIN[random(5)], hair: HAIR[random(7)] });
 }
 
-/** A head around the pen's origin, 22 pixels wide without hair and hat. A class that nobody knows has no hat. */
+/** A head around the pen's origin, 22 pixels wide without hair and hat. An unknown class has no hat. */
 export function drawHead(pen: Pen, job: number, traits: readonly number[], random: Random, shaven = false): void {
   const [, , , hat = '', , hood] = costumeOf(job);
   const [eyes = '', brows = 0] = faceOf(traits[0]);
@@ -82,7 +82,7 @@ export function drawHead(pen: Pen, job: number, traits: readonly number[], rando
   );
 }
 
-/** Somebody who stands in the middle of a picture. */
+/** A figure in the middle of the image. */
 export function drawFigure(pen: Pen, job: number, traits: readonly number[], random: Random, shaven: boolean): Pen {
   const [coat, cut, dress, , tool = ''] = costumeOf(job);
   const hand = HANDS[faceOf(traits[0])[3]!];

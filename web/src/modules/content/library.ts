@@ -3,9 +3,8 @@ import { isBlocked } from './blocking';
 import { element, isTyping, labelOf } from './dom';
 import { showHiddenCount } from './mods';
 import { afterPress } from './press';
-import { ask, kinds, onAsset } from './session';
-import { Standing } from './sharing_generated';
-import { browse } from './wire';
+import { request, kinds, onAsset } from './session';
+import { AssetStatus } from './sharing_generated';
 
 const SHOWN_MAX = 60;
 /** Browsing also queries the server. */
@@ -20,9 +19,9 @@ export function beginLibrary(): void {
       showLibrary();
     });
   let timer = 0;
-  onAsset(({ id, standing }) => {
-    const isShown = library.querySelector(`[data-thing="${id}"]`);
-    if (standing !== (isShown ? Standing.TakenOut : Standing.Accepted)) return;
+  onAsset(({ id, status }) => {
+    const isShown = library.querySelector(`[data-asset="${id}"]`);
+    if (status !== (isShown ? AssetStatus.Removed : AssetStatus.Accepted)) return;
     clearTimeout(timer);
     timer = window.setTimeout(refresh);
   });
@@ -32,8 +31,8 @@ export function beginLibrary(): void {
 
 export function showLibrary(rebuild = false): void {
   const value = (id: string) => element<HTMLInputElement>(id).value.trim();
-  const { things, total } = ask(browse(value('search'), value('kind'), Number(value('order')), SHOWN_MAX));
-  const shown = things.filter((thing) => !isBlocked(thing));
+  const { assets, total } = request('Browse', value('search'), value('kind'), Number(value('order')), SHOWN_MAX);
+  const shown = assets.filter((asset) => !isBlocked(asset));
   if (rebuild) library.replaceChildren();
   showAll(library, shown);
   element('total').textContent = total > shown.length ? `${shown.length} of ${total}` : String(total || '');

@@ -1,7 +1,7 @@
 import './studio.css';
 import type { World } from '../../client/main';
 import { importScript } from '../../edge/http';
-import { findProse, show, updateCards } from './actions';
+import { detectLlmText, show, updateCards } from './actions';
 import { showAppeals } from './appeals';
 import { beginBlocking } from './blocking';
 import { beginContests } from './contests';
@@ -11,11 +11,11 @@ import { beginLibrary, showLibrary } from './library';
 import { beginMaking } from './make';
 import { beginMeeting } from './meet';
 import { beginMods } from './mods';
-import { keepPage } from './offline';
+import { cachePage } from './offline';
 import { afterPress } from './press';
 import { connect, onAsset } from './session';
-import { beginTaste } from './taste';
-import type { Thing } from './wire';
+import { beginPreferences } from './preferences';
+import type { AssetInfo } from './wire';
 
 declare global {
   interface Window {
@@ -25,77 +25,70 @@ declare global {
 }
 
 const status = element('status');
-let kept: Promise<void> | undefined;
+let cached: Promise<void> | undefined;
 
 void begin();
-
-function makerName(): string {
-  try {
-    return localStorage.getItem('egregore.name') ?? 'Maker';
-  } catch {
-    // The browser blocks storage.
-    return 'Maker';
-  }
-}
 
 async function begin(): Promise<void> {
   try {
     const client = new URL('egregore.js', location.href).href;
     const { join } = await importScript<{ join: (options: object) => Promise<World> }>(client);
-    const world = await join({
-      name: makerName(),
-      early: true,
-      onStatus: showStatus,
-    });
+    const name = readItem('localStorage', 'egregore.name') ?? 'Maker';
+    const world = await join({ name, early: true, onStatus: showStatus });
     if (!world.modules.includes('content')) {
       say('This game has no studio.', 'lost');
       return;
     }
     await connect(world);
     beginMeeting(world, element('meet'));
-    if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabName()))
-      showNotice('This tab is another player than the first tab of this browser, with a library and taste of its own.');
+    if (
+      !location.search.includes('identity=') &&
+      /^tab:(?!1$)/.test(readItem('sessionStorage', 'egregore.identity') ?? '')
+    )
+      showNotice(
+        'This tab is another player than the first tab of this browser, with its own library and preferences.',
+      );
     world.onNotice(showNotice);
     window.studio = { direct: () => world.figures().direct };
   } catch (error) {
     say(error instanceof Error ? error.message : String(error), 'lost');
     return;
   }
-  void findProse();
+  void detectLlmText();
   const rebuildLibrary = () => showLibrary(true);
   await Promise.all([beginMods(rebuildLibrary), beginBlocking(rebuildLibrary), beginEditor(show)]);
   onAsset(update);
   beginMaking();
-  beginTaste();
+  beginPreferences();
   beginLibrary();
   beginContests();
   showAppeals();
   document.querySelector('main')!.hidden = false;
 }
 
-function update(thing: Thing): void {
-  if (afterPress(thing.id, () => update(thing))) return;
-  updateCards(thing);
+function update(asset: AssetInfo): void {
+  if (afterPress(asset.id, () => update(asset))) return;
+  updateCards(asset);
   showAppeals();
 }
 
 function showStatus({ status: now, text }: { status: string; text: string }): void {
   if (now === 'live') {
-    say('The others see what you share.', 'live');
-    // A new version of the server loads this page anew, so this is the one that it has now.
-    kept ??= keepPage().catch((error: Error) => {
-      // That the disk is full may be said already, by what matters more.
-      if (element('notice').hidden)
-        showNotice(`This page cannot be kept for times without a server (${error.message}).`);
+    say('Other players see what you share.', 'live');
+    // A new version of the server reloads the page, so these files are current.
+    cached ??= cachePage().catch((error: Error) => {
+      // A more important notice may have reported the full disk already.
+      if (element('notice').hidden) showNotice(`This page cannot be cached for offline use (${error.message}).`);
     });
-  } else say(now === 'refused' ? text : `${text} You can go on: players judge and share without the server.`, 'lost');
+  } else say(now === 'refused' ? text : `${text} Players can still vote and share without the server.`, 'lost');
 }
 
-function tabName(): string {
+function readItem(storage: 'localStorage' | 'sessionStorage', key: string): string | null {
   try {
-    return sessionStorage.getItem('egregore.identity') ?? '';
+    return window[storage].getItem(key);
   } catch {
-    return '';
+    // The browser blocks storage.
+    return null;
   }
 }
 

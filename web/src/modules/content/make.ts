@@ -2,8 +2,8 @@ import { show } from './actions';
 import { element, h, labelOf, sleep } from './dom';
 import { editNew } from './editor/editor';
 import { own } from './mods';
-import { ask, kindOf, kinds } from './session';
-import { adopt, make, train, type Kind } from './wire';
+import { request, kindOf, kinds } from './session';
+import type { Kind } from './wire';
 
 const drafts = element('drafts');
 const status = element('make-text');
@@ -45,8 +45,8 @@ function showKind(): void {
 }
 
 async function learn(kind: Kind): Promise<void> {
-  for (const request = ++requests; request === requests; await sleep(0)) {
-    const { total, text } = ask(train(kind.name));
+  for (const number = ++requests; number === requests; await sleep(0)) {
+    const { total, text } = request('Train', kind.name);
     status.textContent = text || `Learning from the library: ${total}%`;
     if (text) return;
     if (total >= 100) return generate(kind, true);
@@ -55,20 +55,27 @@ async function learn(kind: Kind): Promise<void> {
 
 /** Four drafts from the game, and one from each of the player's generators that makes this kind. */
 async function generate({ name }: Kind, isLearned: boolean): Promise<void> {
-  const request = ++requests;
-  const { things, text, generatorInput } = ask(
-    make({ kind: name, theme: theme.value, level: Number(level.value), count: 4, isLearned }),
+  const number = ++requests;
+  const seed = crypto.getRandomValues(new BigUint64Array(1))[0]!;
+  const { assets, text, generatorInput } = request(
+    'Generate',
+    name,
+    theme.value,
+    Number(level.value),
+    seed,
+    4,
+    isLearned,
   );
   status.textContent = text;
-  drafts.replaceChildren(...things.map(show));
+  drafts.replaceChildren(...assets.map(show));
   for (const generator of own.all.filter(({ isRule }) => !isRule && generatorInput.length > 0)) {
     const made = await own.run(generator, generatorInput).catch((error: Error) => {
       status.textContent = error.message;
     });
-    if (request !== requests) return;
+    if (number !== requests) return;
     if (!made?.length) continue;
-    const adopted = ask(adopt(generatorInput, made));
-    drafts.append(...adopted.things.map(show));
-    if (adopted.text) status.textContent = `“${generator.name}”: ${adopted.text}`;
+    const imported = request('ImportDraft', generatorInput, made);
+    drafts.append(...imported.assets.map(show));
+    if (imported.text) status.textContent = `“${generator.name}”: ${imported.text}`;
   }
 }

@@ -1,7 +1,7 @@
 import type { World } from '../../client/main';
 import { fromBase64, toBase64Url } from '../../edge/bytes';
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** A code without signals is a player's id. */
 const ID_BYTES = 16;
 
@@ -28,10 +28,10 @@ export function beginMeeting(world: World, panel: HTMLDetailsElement): void {
       code.length > ID_BYTES
         ? 'Your code has changed. Send it to your friend.'
         : `You are linked with ${direct} ${direct === 1 ? 'player' : 'players'}.`;
-    // Writing the same again would end a selection, and be read aloud once more.
+    // Writing the same text would clear a selection, and a screen reader would repeat it.
     if (mine.value !== toBase64Url(code)) mine.value = toBase64Url(code);
     if (status.textContent !== text) status.textContent = text;
-  }, LOOK_MS);
+  }, POLL_MS);
 }
 
 function bytesOf(code: string): Uint8Array {

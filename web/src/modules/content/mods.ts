@@ -1,13 +1,13 @@
 import { withDependencies, type Mod } from './dependencies';
 import { button, element, fileButton, h, sleep } from './dom';
-import { OwnKernels } from './own';
+import { InstalledKernels } from './kernels';
 import { fieldsOf, findAsset, world } from './session';
-import type { Thing } from './wire';
+import type { AssetInfo } from './wire';
 
 const FETCH_MS_MAX = 8_000;
 const POLL_MS = 250;
 const status = element('own-text');
-export const own = new OwnKernels();
+export const own = new InstalledKernels();
 let onChange: () => void;
 
 export async function beginMods(changed: () => void): Promise<void> {
@@ -20,16 +20,16 @@ export async function beginMods(changed: () => void): Promise<void> {
   element('own')
     .querySelector('.actions')!
     .append(
-      adder('Add a generator', false, 'Make something: its things come after the others.'),
-      adder('Add a rule', true, 'It judges what you see from now on.'),
+      adder('Add a generator', false, 'Its drafts will appear after the others.'),
+      adder('Add a validator', true, 'It now hides the assets that it refuses.'),
     );
   await own.restore();
   render();
 }
 
 /** Installs a mod with its dependencies, or rejects with the reason. */
-export async function install(thing: Thing): Promise<void> {
-  const mod = modOf(thing);
+export async function install(asset: AssetInfo): Promise<void> {
+  const mod = modOf(asset);
   if (!mod) throw new Error('This is not a valid mod.');
   const mods = await withDependencies(mod, fetchMod);
   for (const one of mods) await requirePurchase(one);
@@ -37,10 +37,10 @@ export async function install(thing: Thing): Promise<void> {
   element<HTMLDetailsElement>('own').open = true;
 }
 
-/** Hides a card that one of the player's rules refuses. A rule that fails hides nothing. */
-export async function applyRules(card: HTMLElement, thing: Thing): Promise<void> {
+/** Hides a card that one of the player's validators refuses. A validator that fails hides nothing. */
+export async function applyValidators(card: HTMLElement, asset: AssetInfo): Promise<void> {
   for (const rule of own.all.filter(({ isRule }) => isRule)) {
-    const verdict = await own.run(rule, thing.creation).catch((error: Error) => {
+    const verdict = await own.run(rule, asset.bytes).catch((error: Error) => {
       status.textContent = error.message;
     });
     if (!verdict?.length) continue;
@@ -52,7 +52,7 @@ export async function applyRules(card: HTMLElement, thing: Thing): Promise<void>
 export function showHiddenCount(): void {
   const count = element('library').querySelectorAll(':scope > [hidden]').length;
   element('hidden').hidden = count === 0;
-  element('hidden').textContent = `Your own rules hide ${count === 1 ? 'one thing' : `${count} things`}.`;
+  element('hidden').textContent = `Your validators hide ${count === 1 ? 'one asset' : `${count} assets`}.`;
 }
 
 /** Only a game with payments has the reducer. */
@@ -72,19 +72,19 @@ async function fetchMod(id: string): Promise<Mod | null> {
 }
 
 /** Reads the fields of `ContentMod`. */
-function modOf(thing: Thing): Mod | null {
-  const fields = thing.kind === 'mod' && fieldsOf(thing);
+function modOf(asset: AssetInfo): Mod | null {
+  const fields = asset.kind === 'mod' && fieldsOf(asset);
   if (!fields) return null;
   const dependencies = (fields['dependencies'] as string[]).map((id) => id.toLowerCase());
   return {
     name: fields['name'] as string,
     isRule: fields['role'] === 'Validator',
     bytes: fields['code'] as Uint8Array<ArrayBuffer>,
-    manifest: { id: thing.id, author: thing.author || world.self, version: fields['version'] as string, dependencies },
+    manifest: { id: asset.id, author: asset.author || world.self, version: fields['version'] as string, dependencies },
   };
 }
 
-/** The rules that the library's cards were checked with. */
+/** The validators that the library's cards were checked with. */
 let rules: readonly unknown[] = [];
 
 function apply(change: Promise<void>): Promise<void> {
@@ -102,7 +102,7 @@ function render(): void {
     return h(
       'li',
       {},
-      `${kernel.name} ${kernel.manifest?.version ?? ''} (${kernel.isRule ? 'a rule' : 'a generator'}) `,
+      `${kernel.name} ${kernel.manifest?.version ?? ''} (${kernel.isRule ? 'a validator' : 'a generator'}) `,
       button('Remove', remove),
     );
   });

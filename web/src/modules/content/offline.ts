@@ -1,14 +1,14 @@
-/** Names of caches begin so. */
+/** The prefix of the caches' names. */
 const PREFIX = 'studio/';
-/** What a page is made of; answers to questions are not kept. */
+/** The page's static files. API responses are not cached. */
 const FILE = /\.(js|css|wasm|dll|dat|json|svg|webmanifest)$/;
 
 /**
- * Keeps all files of this page, as it runs now, so that it opens without the server. They replace those of the visit
- * before at once, and never mix with them. Rejects where the browser has no room.
+ * Caches all loaded files of this page, so that it opens without the server. They replace those of the previous visit
+ * atomically. Rejects if the browser has no room.
  */
-export async function keepPage(): Promise<void> {
-  // Missing on addresses that the browser does not trust, such as http in a network.
+export async function cachePage(): Promise<void> {
+  // It is missing outside secure contexts, such as HTTP in a local network.
   if (!navigator.serviceWorker) return;
   await navigator.serviceWorker.register('studio-worker.js', { scope: 'studio' });
   const loaded = performance

@@ -1,3 +1,4 @@
+import { button, h } from '../../dashboard/dom';
 import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
 import { labelledValues } from '../../dashboard/model';
 import { showValues } from '../../dashboard/table';
@@ -52,29 +53,26 @@ function item({ id, kind, texts, author, authorWeight, sharedMs, plays, reports 
   const [name = id, ...more] = texts;
   const facts = [`Id ${id}.`, author && `By ${author}.`, sharedMs && `Shared ${new Date(sharedMs).toLocaleString()}.`];
   const cost = sharedMs ? ' If it was sold, its buyers are refunded at its author’s cost.' : '';
-  const [row, details] = [text('li', ''), text('details', '')];
-  details.append(
-    text('summary', `${name} (${kind}, plays: ${plays})`),
-    text('p', [...facts.filter(Boolean), ...more].join(' ')),
+  const vote = authorWeight ? 'Revoke the author’s vote' : 'Give the author a vote';
+  const actions = [
+    action('Take down', 'takedown', { id }, `Remove “${name}” everywhere, for good?${cost}`),
+    reports.length > 0 && action('Dismiss reports', 'dismiss', { id }),
+    author !== null && action(vote, 'voters', { player: author, weight: authorWeight ? 0 : 1 }),
+  ];
+  const summary = h('summary', {}, `${name} (${kind}, plays: ${plays})`);
+  return h(
+    'li',
+    {},
+    h('details', {}, summary, h('p', {}, [...facts.filter(Boolean), ...more].join(' '))),
+    ...reports.map((reason) => h('p', {}, `Reported: ${reason}`)),
+    ...actions.flatMap((one) => [one, ' ']),
   );
-  row.append(details, ...reports.map((reason) => text('p', `Reported: ${reason}`)));
-  row.append(action('Take down', 'takedown', { id }, `Remove “${name}” everywhere, for good?${cost}`));
-  if (reports.length > 0) row.append(' ', action('Dismiss reports', 'dismiss', { id }));
-  const label = authorWeight ? 'Revoke the author’s vote' : 'Give the author a vote';
-  if (author) row.append(' ', action(label, 'voters', { player: author, weight: authorWeight ? 0 : 1 }));
-  return row;
 }
 
 function action(label: string, path: string, posted: object, question?: string): HTMLElement {
-  const button = text('button', label);
-  button.onclick = async () => {
+  return button(label, async () => {
     if ((!question || confirm(question)) && (await ask(path, posted))) await refresh();
-  };
-  return button;
-}
-
-function text(tag: string, textContent: string): HTMLElement {
-  return Object.assign(document.createElement(tag), { textContent });
+  });
 }
 
 function say(status: string): void {

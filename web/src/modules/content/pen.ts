@@ -22,7 +22,7 @@ const PAINTS: Colours = {
   leaves: 0x494,
 };
 
-/** A colour on the way from one to another. */
+/** Interpolates between two colours. */
 function mix(from: number, to: number, share: number): number {
   const channel = (shift: number) => {
     const start = (from >> shift) & 255;
@@ -33,7 +33,7 @@ function mix(from: number, to: number, share: number): number {
 
 type Inside = (x: number, y: number) => boolean;
 
-/** What is inside a shape, and a circle around it. */
+/** A shape's point test, and its bounding circle. */
 type Outline = [isInside: Inside, x: number, y: number, radius: number];
 
 const SHAPES: Record<string, (numbers: number[]) => Outline> = {
@@ -69,11 +69,11 @@ const SHAPES: Record<string, (numbers: number[]) => Outline> = {
   },
 };
 
-// Around the mask, so that a look at a neighbour never leaves it.
+// Around the mask, so that a pixel's neighbours are always inside it.
 const MARGIN = 3;
 
 /**
- * Draws what a text describes: parts from back to front, each a shape, a colour and numbers.
+ * Rasterizes a small drawing language: parts from back to front, each with a shape, a colour and numbers.
  *
  *     oval cloth 0 8 16 12; line+ gold/3 4 0 9 5 2; area- ink 0 0 4 0 4 4
  *
@@ -84,11 +84,11 @@ const MARGIN = 3;
 export class Pen {
   /** Each pixel as 0xRRGGBB, row by row. */
   readonly pixels: Uint32Array;
-  /** Which pixels belong to what was drawn, and not to what was painted behind it. */
+  /** 1 for the pixels of shapes, and 0 for the background. */
   readonly drawn: Uint8Array;
-  /** What its texts can name. */
+  /** The colours that drawings can name. */
   readonly colours: Colours;
-  /** The side of the picture, which is a square. */
+  /** The side of the square image. */
   readonly size: number;
   private readonly mask: Uint8Array;
   private x = 0;
@@ -104,13 +104,13 @@ export class Pen {
     this.mask = new Uint8Array((size + 2 * MARGIN) ** 2);
   }
 
-  /** Puts the origin on a pixel of the picture, and scales and turns what is drawn from now on; pixels stay sharp. */
+  /** Sets the origin, the scale and the rotation of later shapes. */
   at(x: number, y: number, scale = 1, degrees = 0): this {
     [this.x, this.y, this.scale, this.angle] = [x, y, scale, (degrees * Math.PI) / 180];
     return this;
   }
 
-  /** Gives every pixel a colour: one by its name, and how many tenths darker. */
+  /** Paints the background. `shade` gives a named colour, darkened by some tenths. */
   paint(colourOf: (x: number, y: number, shade: (name: string, darker?: number) => number) => number): void {
     const known: Record<string, number[]> = {};
     const shade = (name: string, darker = 0) => ((known[name] ??= [])[darker + 10] ??= this.colour(name, darker));

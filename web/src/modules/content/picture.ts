@@ -1,10 +1,14 @@
-import { Character, type Creation, Dialog, Item, Map as TileMap, Quest, Thing } from './content_generated';
+import { ByteBuffer } from 'flatbuffers';
 import { GOALS, ITEMS, TOPICS } from './art';
+import { Asset, AssetData, Character, Dialog, Item, Map as TileMap, Quest } from './content_generated';
 import { drawFigure, drawHead, mixBody } from './figure';
-import { drawMap } from './map';
-import type { Pen } from './pen';
+import { Pen } from './pen';
 import { type Random, randomOf, viewOf } from './scene';
 
+/** A colour of `Pen` for each `Tile`. */
+const TILES = 'ink metal linen wood green red gold grass leaves blue leather'.split(' ');
+const TILE_PX = 4;
+const SIDE_MAX = 64;
 const RARITIES = [0x89a, 0x5a6, 0x48d, 0x95d, 0xea3];
 const AFFIXES = [0xe63, 0x7ce, 0x67e, 0xfd7, 0x548, 0x7da, 0x59e, 0x6c5, 0xec3, 0xaac];
 /** Swords, axes, bows and staffs are longer than wide. */
@@ -13,30 +17,51 @@ const DIFFICULTIES = ['green', 'blue', 'gold/2', 'red'];
 const STEPS_MAX = 10;
 const TRAITS_MAX = 3;
 
-/** The same bytes give the same picture. Takes any values; what nobody knows looks neutral. */
-export function pictureOf(id: Uint8Array, creation: Creation): Pen {
-  const theme = creation.theme();
+/**
+ * Draws an untrusted asset on a canvas, which gets the image's size. Its id seeds the variations, and unknown values
+ * look neutral. `cutOut` makes the background transparent.
+ */
+export function draw(canvas: HTMLCanvasElement, id: Uint8Array, bytes: Uint8Array, cutOut = false): void {
+  const { size, pixels, drawn } = render(id, Asset.getRootAsAsset(new ByteBuffer(bytes)));
+  const image = new ImageData(size, size);
+  const view = new DataView(image.data.buffer);
+  pixels.forEach((colour, i) => view.setUint32(i * 4, colour * 256 + (cutOut && !drawn[i] ? 0 : 255)));
+  canvas.width = canvas.height = size;
+  canvas.getContext('2d')?.putImageData(image, 0, 0);
+}
+
+function render(id: Uint8Array, asset: Asset): Pen {
+  const theme = asset.theme();
   const random = randomOf(id);
-  switch (creation.thing(new Item()) ? creation.thingType() : Thing.NONE) {
-    case Thing.Character:
-      return drawCharacter(creation.thing(new Character()), theme, random);
-    case Thing.Item:
-      return drawItem(creation.thing(new Item()), theme, random);
-    case Thing.Quest:
-      return drawQuest(creation.thing(new Quest()), theme, random);
-    case Thing.Dialog:
-      return drawDialog(creation.thing(new Dialog()), theme, random);
-    case Thing.Map:
-      return drawMap(creation.thing(new TileMap()), theme);
+  switch (asset.data(new Item()) ? asset.dataType() : AssetData.NONE) {
+    case AssetData.Character:
+      return drawCharacter(asset.data(new Character()), theme, random);
+    case AssetData.Item:
+      return drawItem(asset.data(new Item()), theme, random);
+    case AssetData.Quest:
+      return drawQuest(asset.data(new Quest()), theme, random);
+    case AssetData.Dialog:
+      return drawDialog(asset.data(new Dialog()), theme, random);
+    case AssetData.Map:
+      return drawMap(asset.data(new TileMap()));
     default:
       return viewOf(theme, 50, random);
   }
 }
 
+function drawMap(map: TileMap): Pen {
+  const pen = new Pen(Math.min(Math.max(map.width() || 1, map.height() || 1), SIDE_MAX) * TILE_PX, {});
+  pen.paint((px, py, shade) => {
+    const [x, y] = [Math.floor(px / TILE_PX), Math.floor(py / TILE_PX)];
+    return shade(TILES[x < map.width() && y < map.height() ? map.tiles(y * map.width() + x)! : 0] ?? 'ink');
+  });
+  return pen;
+}
+
 function drawCharacter(character: Character, theme: string | null, random: Random): Pen {
   const length = Math.min(character.traitsLength(), TRAITS_MAX);
   const traits = Array.from({ length }, (_, i) => character.traits(i)!);
-  // Only the story says who it is.
+  // Only the backstory tells the character's gender.
   const shaven = /\bshe\b/i.test(character.backstory() ?? '');
   return drawFigure(viewOf(theme, 50, random), character.class_(), traits, random, shaven);
 }
@@ -58,7 +83,7 @@ function drawItem(item: Item, theme: string | null, random: Random): Pen {
     );
   });
 
-  const drawings = ITEMS[kind] ?? { thing: 'oval cloth 0 0 12' };
+  const drawings = ITEMS[kind] ?? { unknown: 'oval cloth 0 0 12' };
   const name = item.name()?.toLowerCase().split(' ') ?? [];
   const known = Object.keys(drawings);
   const drawing = drawings[known.find((word) => name.includes(word)) ?? known[0]!]!;

@@ -1,4 +1,4 @@
-// A click is lost if its button is replaced or moved between press and release. So news waits for the release.
+// A click is lost if its button is replaced or moved between press and release. So updates wait for the release.
 
 /** A release can get lost, for instance to a context menu. */
 const PRESS_MS_MAX = 10_000;
@@ -6,7 +6,7 @@ const PRESS_MS_MAX = 10_000;
 let waiting: Map<string, () => void> | null = null;
 let timer = 0;
 
-/** While a button is pressed, keeps the newest work of each key for later and says so. */
+/** While a button is pressed, defers the newest work of each key, and returns true. */
 export function afterPress(key: string, work: () => void): boolean {
   waiting?.set(key, work);
   return waiting !== null;

@@ -1,8 +1,8 @@
-import { sleep, tell } from './dom';
-import { ask, findAsset, kindOf, onAsset } from './session';
-import { Standing } from './sharing_generated';
-import { standing } from './standing';
-import { share, type Thing } from './wire';
+import { statusOf } from './card';
+import { sleep, setStatus } from './dom';
+import { request, findAsset, kindOf, onAsset } from './session';
+import { AssetStatus } from './sharing_generated';
+import type { AssetInfo } from './wire';
 
 /** Silent voters can delay the server's decision by half a minute. */
 const WAIT_MS_MAX = 60_000;
@@ -10,23 +10,23 @@ const POLL_MS = 200;
 const waiting = new Set<string>();
 
 /** Shares an asset if necessary, waits until rooms can load it, and opens the game. Reports to a card's status line. */
-export async function play(thing: Thing, card: HTMLElement): Promise<void> {
-  if (waiting.has(thing.id)) return;
-  waiting.add(thing.id);
-  tell(card, 'Sharing it, so that a room can load it…');
-  const problem = await publish(thing).finally(() => waiting.delete(thing.id));
-  tell(card, problem);
-  if (!problem) location.assign(kindOf(thing.kind)!.playUrl.replaceAll('{id}', thing.id));
+export async function play(asset: AssetInfo, card: HTMLElement): Promise<void> {
+  if (waiting.has(asset.id)) return;
+  waiting.add(asset.id);
+  setStatus(card, 'Sharing it, so that a room can load it…');
+  const problem = await publish(asset).finally(() => waiting.delete(asset.id));
+  setStatus(card, problem);
+  if (!problem) location.assign(kindOf(asset.kind)!.playUrl.replaceAll('{id}', asset.id));
 }
 
 /** Returns why it failed, or an empty string. */
-async function publish({ id, creation }: Thing): Promise<string> {
+async function publish({ id, bytes }: AssetInfo): Promise<string> {
   let problem = '';
   const unsubscribe = onAsset((changed) => {
-    if (changed.id === id && changed.standing === Standing.Refused) problem = standing(changed);
+    if (changed.id === id && changed.status === AssetStatus.Refused) problem = statusOf(changed);
   });
   try {
-    if (!findAsset(id)) problem = ask(share(creation)).text || problem;
+    if (!findAsset(id)) problem = request('Share', bytes).text || problem;
     for (let waited = 0; !problem && waited < WAIT_MS_MAX; waited += POLL_MS) {
       if (findAsset(id)?.isPending === false) return '';
       await sleep(POLL_MS);

@@ -1,7 +1,7 @@
 import { Pen } from './pen';
 
-/** The side of a picture; maps have their own. */
-export const PICTURE_PX = 64;
+/** The side of an image, except for maps. */
+const PICTURE_PX = 64;
 
 /** The next number below `count`. */
 export type Random = (count: number) => number;
@@ -12,7 +12,7 @@ export function randomOf(id: Uint8Array): Random {
   return (count) => (id[next++ % id.length] ?? 0) % count;
 }
 
-/** The colours of a theme, and how many pixels something stands above the ground. */
+/** The colours of a theme, and the height of its skyline in pixels. */
 type Scene = readonly [colours: readonly [number, number, number, number, number], skyline: (x: number) => number];
 
 const zigzag = (x: number, width: number) => Math.abs(1 - ((x / width) % 1) * 2);
@@ -30,13 +30,13 @@ const SCENES = new Map<string | null, Scene>([
 
 const DITHER = [0, 8, 2, 10, 12, 4, 14, 6, 3, 11, 1, 9, 15, 7, 13, 5];
 
-/** A picture with a view: sky, what stands far away, and ground from `horizon` on. */
+/** A background: the sky, the skyline, and the ground below `horizon`. */
 export function viewOf(theme: string | null, horizon: number, random: Random): Pen {
   const [[sky, far, ground, cloth, trim], skyline] = SCENES.get(theme) ?? PLAIN;
   const pen = new Pen(PICTURE_PX, { sky, far, ground, cloth, trim });
   const shift = random(64);
   pen.paint((x, y, shade) => {
-    // In steps, with a pattern of pixels between them.
+    // Ordered dithering with a Bayer matrix.
     const step = (share: number) => Math.floor(share + DITHER[(y % 4) * 4 + (x % 4)]! / 16);
     if (y >= horizon) return shade('ground', step((y - horizon) / 6));
     const roof = horizon - skyline(x + shift);

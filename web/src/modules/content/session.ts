@@ -2,30 +2,30 @@ import type { Module, World } from '../../client/main';
 import { showNotice } from './dom';
 import { readFields, type Fields } from './fields';
 import { Order } from './sharing_generated';
-import { browse, listKinds, open, readAnswer, type Kind, type Reply, type Thing } from './wire';
+import { readResponse, writeRequest, type AssetInfo, type Kind, type Reply, type Request } from './wire';
 
 export let world: World;
 export let kinds: Kind[] = [];
 let content: Module;
-const listeners = new Set<(thing: Thing) => void>();
+const listeners = new Set<(asset: AssetInfo) => void>();
 
 export async function connect(joined: World): Promise<void> {
   world = joined;
   content = await world.module('content').load();
-  kinds = ask(listKinds()).kinds;
+  kinds = request('ListKinds').kinds;
   content.onEvent((event) => {
-    const { things, text } = readAnswer(event);
-    for (const listener of listeners) things.forEach(listener);
+    const { assets, text } = readResponse(event);
+    for (const listener of listeners) assets.forEach(listener);
     if (text) showNotice(text);
   });
 }
 
-export function ask(question: Uint8Array): Reply {
-  return readAnswer(content.request(question));
+export function request(...args: Request): Reply {
+  return readResponse(content.request(writeRequest(...args)));
 }
 
 /** Subscribes to changes of assets, and returns a function that unsubscribes. */
-export function onAsset(listener: (thing: Thing) => void): () => void {
+export function onAsset(listener: (asset: AssetInfo) => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
@@ -35,12 +35,12 @@ export function kindOf(name: string): Kind | undefined {
 }
 
 /** Null if the asset is invalid. */
-export function fieldsOf(thing: Thing): Fields | null {
-  const { fields } = ask(open(thing.creation));
+export function fieldsOf(asset: AssetInfo): Fields | null {
+  const { fields } = request('Open', asset.bytes);
   return fields.length ? readFields(fields) : null;
 }
 
 /** An accepted asset. If the library lacks it, this starts to fetch it. */
-export function findAsset(id: string): Thing | undefined {
-  return ask(browse(id, '', Order.Newest, 100)).things.find((thing) => thing.id === id);
+export function findAsset(id: string): AssetInfo | undefined {
+  return request('Browse', id, '', Order.Newest, 100).assets.find((asset) => asset.id === id);
 }

@@ -44,85 +44,85 @@ export enum SyncStep {
   Keys = 2
 }
 
-export enum Word {
+export enum MessageBody {
   NONE = 0,
   Proposal = 1,
   Ballot = 2,
   Certificate = 3,
-  Review = 4,
+  AssetRating = 4,
   Summary = 5,
-  Reviews = 6,
-  Want = 7,
-  Who = 8,
-  Seek = 9,
-  Found = 10,
+  Ratings = 6,
+  Fetch = 7,
+  Beacon = 8,
+  Lookup = 9,
+  LookupResult = 10,
   Roster = 11,
   ContestSync = 12,
   RosterQuery = 13,
   StoreQuery = 14,
   Receipt = 15,
-  Complaint = 16
+  AssetReport = 16
 }
 
-export function unionToWord(
-  type: Word,
-  accessor: (obj:Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who) => Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null
-): Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null {
-  switch(Word[type]) {
+export function unionToMessageBody(
+  type: MessageBody,
+  accessor: (obj:AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary) => AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary|null
+): AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary|null {
+  switch(MessageBody[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(new Proposal())! as Proposal;
     case 'Ballot': return accessor(new Ballot())! as Ballot;
     case 'Certificate': return accessor(new Certificate())! as Certificate;
-    case 'Review': return accessor(new Review())! as Review;
+    case 'AssetRating': return accessor(new AssetRating())! as AssetRating;
     case 'Summary': return accessor(new Summary())! as Summary;
-    case 'Reviews': return accessor(new Reviews())! as Reviews;
-    case 'Want': return accessor(new Want())! as Want;
-    case 'Who': return accessor(new Who())! as Who;
-    case 'Seek': return accessor(new Seek())! as Seek;
-    case 'Found': return accessor(new Found())! as Found;
+    case 'Ratings': return accessor(new Ratings())! as Ratings;
+    case 'Fetch': return accessor(new Fetch())! as Fetch;
+    case 'Beacon': return accessor(new Beacon())! as Beacon;
+    case 'Lookup': return accessor(new Lookup())! as Lookup;
+    case 'LookupResult': return accessor(new LookupResult())! as LookupResult;
     case 'Roster': return accessor(new Roster())! as Roster;
     case 'ContestSync': return accessor(new ContestSync())! as ContestSync;
     case 'RosterQuery': return accessor(new RosterQuery())! as RosterQuery;
     case 'StoreQuery': return accessor(new StoreQuery())! as StoreQuery;
     case 'Receipt': return accessor(new Receipt())! as Receipt;
-    case 'Complaint': return accessor(new Complaint())! as Complaint;
+    case 'AssetReport': return accessor(new AssetReport())! as AssetReport;
     default: return null;
   }
 }
 
-export function unionListToWord(
-  type: Word, 
-  accessor: (index: number, obj:Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who) => Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null, 
+export function unionListToMessageBody(
+  type: MessageBody, 
+  accessor: (index: number, obj:AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary) => AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary|null, 
   index: number
-): Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null {
-  switch(Word[type]) {
+): AssetRating|AssetReport|Ballot|Beacon|Certificate|ContestSync|Fetch|Lookup|LookupResult|Proposal|Ratings|Receipt|Roster|RosterQuery|StoreQuery|Summary|null {
+  switch(MessageBody[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(index, new Proposal())! as Proposal;
     case 'Ballot': return accessor(index, new Ballot())! as Ballot;
     case 'Certificate': return accessor(index, new Certificate())! as Certificate;
-    case 'Review': return accessor(index, new Review())! as Review;
+    case 'AssetRating': return accessor(index, new AssetRating())! as AssetRating;
     case 'Summary': return accessor(index, new Summary())! as Summary;
-    case 'Reviews': return accessor(index, new Reviews())! as Reviews;
-    case 'Want': return accessor(index, new Want())! as Want;
-    case 'Who': return accessor(index, new Who())! as Who;
-    case 'Seek': return accessor(index, new Seek())! as Seek;
-    case 'Found': return accessor(index, new Found())! as Found;
+    case 'Ratings': return accessor(index, new Ratings())! as Ratings;
+    case 'Fetch': return accessor(index, new Fetch())! as Fetch;
+    case 'Beacon': return accessor(index, new Beacon())! as Beacon;
+    case 'Lookup': return accessor(index, new Lookup())! as Lookup;
+    case 'LookupResult': return accessor(index, new LookupResult())! as LookupResult;
     case 'Roster': return accessor(index, new Roster())! as Roster;
     case 'ContestSync': return accessor(index, new ContestSync())! as ContestSync;
     case 'RosterQuery': return accessor(index, new RosterQuery())! as RosterQuery;
     case 'StoreQuery': return accessor(index, new StoreQuery())! as StoreQuery;
     case 'Receipt': return accessor(index, new Receipt())! as Receipt;
-    case 'Complaint': return accessor(index, new Complaint())! as Complaint;
+    case 'AssetReport': return accessor(index, new AssetReport())! as AssetReport;
     default: return null;
   }
 }
 
-export enum Standing {
+export enum AssetStatus {
   Draft = 0,
   Voting = 1,
   Accepted = 2,
   Refused = 3,
-  TakenOut = 4
+  Removed = 4
 }
 
 export enum Order {
@@ -133,20 +133,20 @@ export enum Order {
 
 export enum Request {
   NONE = 0,
-  Make = 1,
+  Generate = 1,
   Share = 2,
   Browse = 3,
-  Review = 4,
+  AssetRating = 4,
   Open = 5,
-  MyTaste = 6,
+  EditProfile = 6,
   Appeal = 7,
   Decide = 8,
-  Appeals = 9,
-  Adopt = 10,
+  ListAppeals = 9,
+  ImportDraft = 10,
   Edit = 11,
   ListKinds = 12,
   Train = 13,
-  Complaint = 14,
+  AssetReport = 14,
   ListContests = 15,
   StartContest = 16,
   EnterContest = 17,
@@ -155,24 +155,24 @@ export enum Request {
 
 export function unionToRequest(
   type: Request,
-  accessor: (obj:Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest) => Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null
-): Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null {
+  accessor: (obj:Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest) => Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest|null
+): Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest|null {
   switch(Request[type]) {
     case 'NONE': return null; 
-    case 'Make': return accessor(new Make())! as Make;
+    case 'Generate': return accessor(new Generate())! as Generate;
     case 'Share': return accessor(new Share())! as Share;
     case 'Browse': return accessor(new Browse())! as Browse;
-    case 'Review': return accessor(new Review())! as Review;
+    case 'AssetRating': return accessor(new AssetRating())! as AssetRating;
     case 'Open': return accessor(new Open())! as Open;
-    case 'MyTaste': return accessor(new MyTaste())! as MyTaste;
+    case 'EditProfile': return accessor(new EditProfile())! as EditProfile;
     case 'Appeal': return accessor(new Appeal())! as Appeal;
     case 'Decide': return accessor(new Decide())! as Decide;
-    case 'Appeals': return accessor(new Appeals())! as Appeals;
-    case 'Adopt': return accessor(new Adopt())! as Adopt;
+    case 'ListAppeals': return accessor(new ListAppeals())! as ListAppeals;
+    case 'ImportDraft': return accessor(new ImportDraft())! as ImportDraft;
     case 'Edit': return accessor(new Edit())! as Edit;
     case 'ListKinds': return accessor(new ListKinds())! as ListKinds;
     case 'Train': return accessor(new Train())! as Train;
-    case 'Complaint': return accessor(new Complaint())! as Complaint;
+    case 'AssetReport': return accessor(new AssetReport())! as AssetReport;
     case 'ListContests': return accessor(new ListContests())! as ListContests;
     case 'StartContest': return accessor(new StartContest())! as StartContest;
     case 'EnterContest': return accessor(new EnterContest())! as EnterContest;
@@ -183,25 +183,25 @@ export function unionToRequest(
 
 export function unionListToRequest(
   type: Request, 
-  accessor: (index: number, obj:Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest) => Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null, 
+  accessor: (index: number, obj:Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest) => Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest|null, 
   index: number
-): Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null {
+): Appeal|AssetRating|AssetReport|Browse|Decide|Edit|EditProfile|EnterContest|Generate|ImportDraft|ListAppeals|ListContests|ListKinds|Open|Share|StartContest|Train|VoteInContest|null {
   switch(Request[type]) {
     case 'NONE': return null; 
-    case 'Make': return accessor(index, new Make())! as Make;
+    case 'Generate': return accessor(index, new Generate())! as Generate;
     case 'Share': return accessor(index, new Share())! as Share;
     case 'Browse': return accessor(index, new Browse())! as Browse;
-    case 'Review': return accessor(index, new Review())! as Review;
+    case 'AssetRating': return accessor(index, new AssetRating())! as AssetRating;
     case 'Open': return accessor(index, new Open())! as Open;
-    case 'MyTaste': return accessor(index, new MyTaste())! as MyTaste;
+    case 'EditProfile': return accessor(index, new EditProfile())! as EditProfile;
     case 'Appeal': return accessor(index, new Appeal())! as Appeal;
     case 'Decide': return accessor(index, new Decide())! as Decide;
-    case 'Appeals': return accessor(index, new Appeals())! as Appeals;
-    case 'Adopt': return accessor(index, new Adopt())! as Adopt;
+    case 'ListAppeals': return accessor(index, new ListAppeals())! as ListAppeals;
+    case 'ImportDraft': return accessor(index, new ImportDraft())! as ImportDraft;
     case 'Edit': return accessor(index, new Edit())! as Edit;
     case 'ListKinds': return accessor(index, new ListKinds())! as ListKinds;
     case 'Train': return accessor(index, new Train())! as Train;
-    case 'Complaint': return accessor(index, new Complaint())! as Complaint;
+    case 'AssetReport': return accessor(index, new AssetReport())! as AssetReport;
     case 'ListContests': return accessor(index, new ListContests())! as ListContests;
     case 'StartContest': return accessor(index, new StartContest())! as StartContest;
     case 'EnterContest': return accessor(index, new EnterContest())! as EnterContest;
@@ -297,17 +297,17 @@ static getSizePrefixedRootAsProposal(bb:flatbuffers.ByteBuffer, obj?:Proposal):P
   return (obj || new Proposal()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -332,7 +332,7 @@ electorsLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-appeal():number {
+stage():number {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
 }
@@ -378,11 +378,11 @@ static startProposal(builder:flatbuffers.Builder) {
   builder.startObject(8);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -390,7 +390,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -410,8 +410,8 @@ static startElectorsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(24, numElems, 8);
 }
 
-static addAppeal(builder:flatbuffers.Builder, appeal:number) {
-  builder.addFieldInt8(4, appeal, 0);
+static addStage(builder:flatbuffers.Builder, stage:number) {
+  builder.addFieldInt8(4, stage, 0);
 }
 
 static addObjection(builder:flatbuffers.Builder, objectionOffset:flatbuffers.Offset) {
@@ -452,7 +452,7 @@ static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
 
 static endProposal(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset
   builder.requiredField(offset, 6) // author
   return offset;
 }
@@ -706,35 +706,35 @@ static createCertificate(builder:flatbuffers.Builder, proposalOffset:flatbuffers
 }
 }
 
-export class Review {
+export class AssetRating {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Review {
+  __init(i:number, bb:flatbuffers.ByteBuffer):AssetRating {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsReview(bb:flatbuffers.ByteBuffer, obj?:Review):Review {
-  return (obj || new Review()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsAssetRating(bb:flatbuffers.ByteBuffer, obj?:AssetRating):AssetRating {
+  return (obj || new AssetRating()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsReview(bb:flatbuffers.ByteBuffer, obj?:Review):Review {
+static getSizePrefixedRootAsAssetRating(bb:flatbuffers.ByteBuffer, obj?:AssetRating):AssetRating {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Review()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new AssetRating()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+assetId(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetIdLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetIdArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -779,15 +779,15 @@ signatureArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startReview(builder:flatbuffers.Builder) {
+static startAssetRating(builder:flatbuffers.Builder) {
   builder.startObject(5);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -795,7 +795,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -839,201 +839,44 @@ static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static endReview(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endAssetRating(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset_id
   return offset;
 }
 
-static createReview(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, stars:number, time:bigint, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Review.startReview(builder);
-  Review.addCreation(builder, creationOffset);
-  Review.addStars(builder, stars);
-  Review.addTime(builder, time);
-  Review.addPublicKey(builder, publicKeyOffset);
-  Review.addSignature(builder, signatureOffset);
-  return Review.endReview(builder);
+static createAssetRating(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, stars:number, time:bigint, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
+  AssetRating.startAssetRating(builder);
+  AssetRating.addAssetId(builder, assetIdOffset);
+  AssetRating.addStars(builder, stars);
+  AssetRating.addTime(builder, time);
+  AssetRating.addPublicKey(builder, publicKeyOffset);
+  AssetRating.addSignature(builder, signatureOffset);
+  return AssetRating.endAssetRating(builder);
 }
 }
 
-export class Summary {
+export class Ratings {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Summary {
+  __init(i:number, bb:flatbuffers.ByteBuffer):Ratings {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsSummary(bb:flatbuffers.ByteBuffer, obj?:Summary):Summary {
-  return (obj || new Summary()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsRatings(bb:flatbuffers.ByteBuffer, obj?:Ratings):Ratings {
+  return (obj || new Ratings()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsSummary(bb:flatbuffers.ByteBuffer, obj?:Summary):Summary {
+static getSizePrefixedRootAsRatings(bb:flatbuffers.ByteBuffer, obj?:Ratings):Ratings {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Summary()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new Ratings()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-digest():bigint {
+all(index: number, obj?:AssetRating):AssetRating|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
-creations(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-creationsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-isAnswer():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-stars(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint32(this.bb!.__vector(this.bb_pos + offset) + index * 4) : 0;
-}
-
-starsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-starsArray():Uint32Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? new Uint32Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-breadth():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
-}
-
-kinds():number {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
-}
-
-trustTime():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 16);
-  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
-}
-
-abstains():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 18);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-static startSummary(builder:flatbuffers.Builder) {
-  builder.startObject(8);
-}
-
-static addDigest(builder:flatbuffers.Builder, digest:bigint) {
-  builder.addFieldInt64(0, digest, BigInt('0'));
-}
-
-static addCreations(builder:flatbuffers.Builder, creationsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, creationsOffset, 0);
-}
-
-static createCreationsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCreationsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static addIsAnswer(builder:flatbuffers.Builder, isAnswer:boolean) {
-  builder.addFieldInt8(2, +isAnswer, +false);
-}
-
-static addStars(builder:flatbuffers.Builder, starsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, starsOffset, 0);
-}
-
-static createStarsVector(builder:flatbuffers.Builder, data:number[]|Uint32Array):flatbuffers.Offset;
-/**
- * @deprecated This Uint8Array overload will be removed in the future.
- */
-static createStarsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset;
-static createStarsVector(builder:flatbuffers.Builder, data:number[]|Uint32Array|Uint8Array):flatbuffers.Offset {
-  builder.startVector(4, data.length, 4);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt32(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStarsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(4, numElems, 4);
-}
-
-static addBreadth(builder:flatbuffers.Builder, breadth:number) {
-  builder.addFieldInt8(4, breadth, 0);
-}
-
-static addKinds(builder:flatbuffers.Builder, kinds:number) {
-  builder.addFieldInt8(5, kinds, 0);
-}
-
-static addTrustTime(builder:flatbuffers.Builder, trustTime:bigint) {
-  builder.addFieldInt64(6, trustTime, BigInt('0'));
-}
-
-static addAbstains(builder:flatbuffers.Builder, abstains:boolean) {
-  builder.addFieldInt8(7, +abstains, +false);
-}
-
-static endSummary(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createSummary(builder:flatbuffers.Builder, digest:bigint, creationsOffset:flatbuffers.Offset, isAnswer:boolean, starsOffset:flatbuffers.Offset, breadth:number, kinds:number, trustTime:bigint, abstains:boolean):flatbuffers.Offset {
-  Summary.startSummary(builder);
-  Summary.addDigest(builder, digest);
-  Summary.addCreations(builder, creationsOffset);
-  Summary.addIsAnswer(builder, isAnswer);
-  Summary.addStars(builder, starsOffset);
-  Summary.addBreadth(builder, breadth);
-  Summary.addKinds(builder, kinds);
-  Summary.addTrustTime(builder, trustTime);
-  Summary.addAbstains(builder, abstains);
-  return Summary.endSummary(builder);
-}
-}
-
-export class Reviews {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Reviews {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsReviews(bb:flatbuffers.ByteBuffer, obj?:Reviews):Reviews {
-  return (obj || new Reviews()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsReviews(bb:flatbuffers.ByteBuffer, obj?:Reviews):Reviews {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Reviews()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-all(index: number, obj?:Review):Review|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new Review()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+  return offset ? (obj || new AssetRating()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
 }
 
 allLength():number {
@@ -1041,7 +884,7 @@ allLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-static startReviews(builder:flatbuffers.Builder) {
+static startRatings(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
@@ -1061,545 +904,15 @@ static startAllVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
-static endReviews(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endRatings(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createReviews(builder:flatbuffers.Builder, allOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Reviews.startReviews(builder);
-  Reviews.addAll(builder, allOffset);
-  return Reviews.endReviews(builder);
-}
-}
-
-export class Want {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Want {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsWant(bb:flatbuffers.ByteBuffer, obj?:Want):Want {
-  return (obj || new Want()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsWant(bb:flatbuffers.ByteBuffer, obj?:Want):Want {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Want()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-creations(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-creationsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-stars(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-starsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-static startWant(builder:flatbuffers.Builder) {
-  builder.startObject(2);
-}
-
-static addCreations(builder:flatbuffers.Builder, creationsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationsOffset, 0);
-}
-
-static createCreationsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCreationsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static addStars(builder:flatbuffers.Builder, starsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, starsOffset, 0);
-}
-
-static createStarsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStarsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static endWant(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createWant(builder:flatbuffers.Builder, creationsOffset:flatbuffers.Offset, starsOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Want.startWant(builder);
-  Want.addCreations(builder, creationsOffset);
-  Want.addStars(builder, starsOffset);
-  return Want.endWant(builder);
-}
-}
-
-export class Who {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Who {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsWho(bb:flatbuffers.ByteBuffer, obj?:Who):Who {
-  return (obj || new Who()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsWho(bb:flatbuffers.ByteBuffer, obj?:Who):Who {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Who()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-players(index: number, obj?:Member):Member|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new Member()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
-}
-
-playersLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-isAnswer():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-kinds(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-kindsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-kindsArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-abstains():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-static startWho(builder:flatbuffers.Builder) {
-  builder.startObject(4);
-}
-
-static addPlayers(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, playersOffset, 0);
-}
-
-static startPlayersVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(16, numElems, 8);
-}
-
-static addIsAnswer(builder:flatbuffers.Builder, isAnswer:boolean) {
-  builder.addFieldInt8(1, +isAnswer, +false);
-}
-
-static addKinds(builder:flatbuffers.Builder, kindsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, kindsOffset, 0);
-}
-
-static createKindsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startKindsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addAbstains(builder:flatbuffers.Builder, abstains:boolean) {
-  builder.addFieldInt8(3, +abstains, +false);
-}
-
-static endWho(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createWho(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset, isAnswer:boolean, kindsOffset:flatbuffers.Offset, abstains:boolean):flatbuffers.Offset {
-  Who.startWho(builder);
-  Who.addPlayers(builder, playersOffset);
-  Who.addIsAnswer(builder, isAnswer);
-  Who.addKinds(builder, kindsOffset);
-  Who.addAbstains(builder, abstains);
-  return Who.endWho(builder);
-}
-}
-
-export class Seek {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Seek {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsSeek(bb:flatbuffers.ByteBuffer, obj?:Seek):Seek {
-  return (obj || new Seek()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsSeek(bb:flatbuffers.ByteBuffer, obj?:Seek):Seek {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Seek()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-number():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
-creation(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-creationLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-creationArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-words(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-wordsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-known(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-knownLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-after():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-static startSeek(builder:flatbuffers.Builder) {
-  builder.startObject(5);
-}
-
-static addNumber(builder:flatbuffers.Builder, number:bigint) {
-  builder.addFieldInt64(0, number, BigInt('0'));
-}
-
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, creationOffset, 0);
-}
-
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addWords(builder:flatbuffers.Builder, wordsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, wordsOffset, 0);
-}
-
-static createWordsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startWordsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static addKnown(builder:flatbuffers.Builder, knownOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, knownOffset, 0);
-}
-
-static createKnownVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startKnownVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static addAfter(builder:flatbuffers.Builder, after:number) {
-  builder.addFieldInt32(4, after, 0);
-}
-
-static endSeek(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createSeek(builder:flatbuffers.Builder, number:bigint, creationOffset:flatbuffers.Offset, wordsOffset:flatbuffers.Offset, knownOffset:flatbuffers.Offset, after:number):flatbuffers.Offset {
-  Seek.startSeek(builder);
-  Seek.addNumber(builder, number);
-  Seek.addCreation(builder, creationOffset);
-  Seek.addWords(builder, wordsOffset);
-  Seek.addKnown(builder, knownOffset);
-  Seek.addAfter(builder, after);
-  return Seek.endSeek(builder);
-}
-}
-
-export class Lead {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Lead {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsLead(bb:flatbuffers.ByteBuffer, obj?:Lead):Lead {
-  return (obj || new Lead()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsLead(bb:flatbuffers.ByteBuffer, obj?:Lead):Lead {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Lead()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-creation(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-creationLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-creationArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-words(index: number):bigint|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
-}
-
-wordsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-static startLead(builder:flatbuffers.Builder) {
-  builder.startObject(2);
-}
-
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
-}
-
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static addWords(builder:flatbuffers.Builder, wordsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, wordsOffset, 0);
-}
-
-static createWordsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
-  builder.startVector(8, data.length, 8);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt64(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startWordsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(8, numElems, 8);
-}
-
-static endLead(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
-  return offset;
-}
-
-static createLead(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, wordsOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Lead.startLead(builder);
-  Lead.addCreation(builder, creationOffset);
-  Lead.addWords(builder, wordsOffset);
-  return Lead.endLead(builder);
-}
-}
-
-export class Found {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Found {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsFound(bb:flatbuffers.ByteBuffer, obj?:Found):Found {
-  return (obj || new Found()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsFound(bb:flatbuffers.ByteBuffer, obj?:Found):Found {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Found()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-number():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
-certificates(index: number, obj?:Certificate):Certificate|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? (obj || new Certificate()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
-}
-
-certificatesLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-leads(index: number, obj?:Lead):Lead|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? (obj || new Lead()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
-}
-
-leadsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-next():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-static startFound(builder:flatbuffers.Builder) {
-  builder.startObject(4);
-}
-
-static addNumber(builder:flatbuffers.Builder, number:bigint) {
-  builder.addFieldInt64(0, number, BigInt('0'));
-}
-
-static addCertificates(builder:flatbuffers.Builder, certificatesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, certificatesOffset, 0);
-}
-
-static createCertificatesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
-  builder.startVector(4, data.length, 4);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addOffset(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startCertificatesVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(4, numElems, 4);
-}
-
-static addLeads(builder:flatbuffers.Builder, leadsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, leadsOffset, 0);
-}
-
-static createLeadsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
-  builder.startVector(4, data.length, 4);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addOffset(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startLeadsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(4, numElems, 4);
-}
-
-static addNext(builder:flatbuffers.Builder, next:number) {
-  builder.addFieldInt32(3, next, 0);
-}
-
-static endFound(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createFound(builder:flatbuffers.Builder, number:bigint, certificatesOffset:flatbuffers.Offset, leadsOffset:flatbuffers.Offset, next:number):flatbuffers.Offset {
-  Found.startFound(builder);
-  Found.addNumber(builder, number);
-  Found.addCertificates(builder, certificatesOffset);
-  Found.addLeads(builder, leadsOffset);
-  Found.addNext(builder, next);
-  return Found.endFound(builder);
+static createRatings(builder:flatbuffers.Builder, allOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Ratings.startRatings(builder);
+  Ratings.addAll(builder, allOffset);
+  return Ratings.endRatings(builder);
 }
 }
 
@@ -1756,6 +1069,699 @@ static createRoster(builder:flatbuffers.Builder, time:bigint, votersOffset:flatb
 }
 }
 
+export class PeerInfo {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):PeerInfo {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+member(obj?:Member):Member|null {
+  return (obj || new Member()).__init(this.bb_pos, this.bb!);
+}
+
+kinds():number {
+  return this.bb!.readUint8(this.bb_pos + 16);
+}
+
+abstains():boolean {
+  return !!this.bb!.readInt8(this.bb_pos + 17);
+}
+
+static sizeOf():number {
+  return 24;
+}
+
+static createPeerInfo(builder:flatbuffers.Builder, member_high: bigint, member_low: bigint, kinds: number, abstains: boolean):flatbuffers.Offset {
+  builder.prep(8, 24);
+  builder.pad(6);
+  builder.writeInt8(+abstains);
+  builder.writeInt8(kinds);
+  builder.prep(8, 16);
+  builder.writeInt64(member_low);
+  builder.writeInt64(member_high);
+  return builder.offset();
+}
+
+}
+
+export class Beacon {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Beacon {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsBeacon(bb:flatbuffers.ByteBuffer, obj?:Beacon):Beacon {
+  return (obj || new Beacon()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsBeacon(bb:flatbuffers.ByteBuffer, obj?:Beacon):Beacon {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Beacon()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+kinds():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+breadth():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+abstains():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+wantsPeers():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+peers(index: number, obj?:PeerInfo):PeerInfo|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? (obj || new PeerInfo()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 24, this.bb!) : null;
+}
+
+peersLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startBeacon(builder:flatbuffers.Builder) {
+  builder.startObject(5);
+}
+
+static addKinds(builder:flatbuffers.Builder, kinds:number) {
+  builder.addFieldInt8(0, kinds, 0);
+}
+
+static addBreadth(builder:flatbuffers.Builder, breadth:number) {
+  builder.addFieldInt8(1, breadth, 0);
+}
+
+static addAbstains(builder:flatbuffers.Builder, abstains:boolean) {
+  builder.addFieldInt8(2, +abstains, +false);
+}
+
+static addWantsPeers(builder:flatbuffers.Builder, wantsPeers:boolean) {
+  builder.addFieldInt8(3, +wantsPeers, +false);
+}
+
+static addPeers(builder:flatbuffers.Builder, peersOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, peersOffset, 0);
+}
+
+static startPeersVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(24, numElems, 8);
+}
+
+static endBeacon(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createBeacon(builder:flatbuffers.Builder, kinds:number, breadth:number, abstains:boolean, wantsPeers:boolean, peersOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Beacon.startBeacon(builder);
+  Beacon.addKinds(builder, kinds);
+  Beacon.addBreadth(builder, breadth);
+  Beacon.addAbstains(builder, abstains);
+  Beacon.addWantsPeers(builder, wantsPeers);
+  Beacon.addPeers(builder, peersOffset);
+  return Beacon.endBeacon(builder);
+}
+}
+
+export class Summary {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Summary {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsSummary(bb:flatbuffers.ByteBuffer, obj?:Summary):Summary {
+  return (obj || new Summary()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsSummary(bb:flatbuffers.ByteBuffer, obj?:Summary):Summary {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Summary()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+digest():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+kinds():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+rosterTime():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+isAnswer():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+keys(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+keysLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+ratingDigests(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint32(this.bb!.__vector(this.bb_pos + offset) + index * 4) : 0;
+}
+
+ratingDigestsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+ratingDigestsArray():Uint32Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? new Uint32Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startSummary(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addDigest(builder:flatbuffers.Builder, digest:bigint) {
+  builder.addFieldInt64(0, digest, BigInt('0'));
+}
+
+static addKinds(builder:flatbuffers.Builder, kinds:number) {
+  builder.addFieldInt8(1, kinds, 0);
+}
+
+static addRosterTime(builder:flatbuffers.Builder, rosterTime:bigint) {
+  builder.addFieldInt64(2, rosterTime, BigInt('0'));
+}
+
+static addIsAnswer(builder:flatbuffers.Builder, isAnswer:boolean) {
+  builder.addFieldInt8(3, +isAnswer, +false);
+}
+
+static addKeys(builder:flatbuffers.Builder, keysOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, keysOffset, 0);
+}
+
+static createKeysVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startKeysVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addRatingDigests(builder:flatbuffers.Builder, ratingDigestsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, ratingDigestsOffset, 0);
+}
+
+static createRatingDigestsVector(builder:flatbuffers.Builder, data:number[]|Uint32Array):flatbuffers.Offset;
+/**
+ * @deprecated This Uint8Array overload will be removed in the future.
+ */
+static createRatingDigestsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset;
+static createRatingDigestsVector(builder:flatbuffers.Builder, data:number[]|Uint32Array|Uint8Array):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt32(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startRatingDigestsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static endSummary(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createSummary(builder:flatbuffers.Builder, digest:bigint, kinds:number, rosterTime:bigint, isAnswer:boolean, keysOffset:flatbuffers.Offset, ratingDigestsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Summary.startSummary(builder);
+  Summary.addDigest(builder, digest);
+  Summary.addKinds(builder, kinds);
+  Summary.addRosterTime(builder, rosterTime);
+  Summary.addIsAnswer(builder, isAnswer);
+  Summary.addKeys(builder, keysOffset);
+  Summary.addRatingDigests(builder, ratingDigestsOffset);
+  return Summary.endSummary(builder);
+}
+}
+
+export class Fetch {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Fetch {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsFetch(bb:flatbuffers.ByteBuffer, obj?:Fetch):Fetch {
+  return (obj || new Fetch()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsFetch(bb:flatbuffers.ByteBuffer, obj?:Fetch):Fetch {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Fetch()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+certificates(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+certificatesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+ratings(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+ratingsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startFetch(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addCertificates(builder:flatbuffers.Builder, certificatesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, certificatesOffset, 0);
+}
+
+static createCertificatesVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCertificatesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addRatings(builder:flatbuffers.Builder, ratingsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, ratingsOffset, 0);
+}
+
+static createRatingsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startRatingsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static endFetch(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createFetch(builder:flatbuffers.Builder, certificatesOffset:flatbuffers.Offset, ratingsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Fetch.startFetch(builder);
+  Fetch.addCertificates(builder, certificatesOffset);
+  Fetch.addRatings(builder, ratingsOffset);
+  return Fetch.endFetch(builder);
+}
+}
+
+export class Lookup {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Lookup {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsLookup(bb:flatbuffers.ByteBuffer, obj?:Lookup):Lookup {
+  return (obj || new Lookup()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsLookup(bb:flatbuffers.ByteBuffer, obj?:Lookup):Lookup {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Lookup()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+number():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+assetId(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+assetIdLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+assetIdArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+words(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+wordsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+known(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+knownLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+offset():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+static startLookup(builder:flatbuffers.Builder) {
+  builder.startObject(5);
+}
+
+static addNumber(builder:flatbuffers.Builder, number:bigint) {
+  builder.addFieldInt64(0, number, BigInt('0'));
+}
+
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, assetIdOffset, 0);
+}
+
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addWords(builder:flatbuffers.Builder, wordsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, wordsOffset, 0);
+}
+
+static createWordsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startWordsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addKnown(builder:flatbuffers.Builder, knownOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, knownOffset, 0);
+}
+
+static createKnownVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startKnownVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addOffset(builder:flatbuffers.Builder, offset:number) {
+  builder.addFieldInt32(4, offset, 0);
+}
+
+static endLookup(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createLookup(builder:flatbuffers.Builder, number:bigint, assetIdOffset:flatbuffers.Offset, wordsOffset:flatbuffers.Offset, knownOffset:flatbuffers.Offset, offset:number):flatbuffers.Offset {
+  Lookup.startLookup(builder);
+  Lookup.addNumber(builder, number);
+  Lookup.addAssetId(builder, assetIdOffset);
+  Lookup.addWords(builder, wordsOffset);
+  Lookup.addKnown(builder, knownOffset);
+  Lookup.addOffset(builder, offset);
+  return Lookup.endLookup(builder);
+}
+}
+
+export class IndexEntry {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):IndexEntry {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsIndexEntry(bb:flatbuffers.ByteBuffer, obj?:IndexEntry):IndexEntry {
+  return (obj || new IndexEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsIndexEntry(bb:flatbuffers.ByteBuffer, obj?:IndexEntry):IndexEntry {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new IndexEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+assetId(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+assetIdLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+assetIdArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+words(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+wordsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startIndexEntry(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
+}
+
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addWords(builder:flatbuffers.Builder, wordsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, wordsOffset, 0);
+}
+
+static createWordsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startWordsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static endIndexEntry(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  builder.requiredField(offset, 4) // asset_id
+  return offset;
+}
+
+static createIndexEntry(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, wordsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  IndexEntry.startIndexEntry(builder);
+  IndexEntry.addAssetId(builder, assetIdOffset);
+  IndexEntry.addWords(builder, wordsOffset);
+  return IndexEntry.endIndexEntry(builder);
+}
+}
+
+export class LookupResult {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):LookupResult {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsLookupResult(bb:flatbuffers.ByteBuffer, obj?:LookupResult):LookupResult {
+  return (obj || new LookupResult()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsLookupResult(bb:flatbuffers.ByteBuffer, obj?:LookupResult):LookupResult {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new LookupResult()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+number():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+certificates(index: number, obj?:Certificate):Certificate|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new Certificate()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+certificatesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+index(index: number, obj?:IndexEntry):IndexEntry|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? (obj || new IndexEntry()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+indexLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+nextOffset():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+static startLookupResult(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addNumber(builder:flatbuffers.Builder, number:bigint) {
+  builder.addFieldInt64(0, number, BigInt('0'));
+}
+
+static addCertificates(builder:flatbuffers.Builder, certificatesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, certificatesOffset, 0);
+}
+
+static createCertificatesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCertificatesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addIndex(builder:flatbuffers.Builder, indexOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, indexOffset, 0);
+}
+
+static createIndexVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startIndexVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addNextOffset(builder:flatbuffers.Builder, nextOffset:number) {
+  builder.addFieldInt32(3, nextOffset, 0);
+}
+
+static endLookupResult(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createLookupResult(builder:flatbuffers.Builder, number:bigint, certificatesOffset:flatbuffers.Offset, indexOffset:flatbuffers.Offset, nextOffset:number):flatbuffers.Offset {
+  LookupResult.startLookupResult(builder);
+  LookupResult.addNumber(builder, number);
+  LookupResult.addCertificates(builder, certificatesOffset);
+  LookupResult.addIndex(builder, indexOffset);
+  LookupResult.addNextOffset(builder, nextOffset);
+  return LookupResult.endLookupResult(builder);
+}
+}
+
 export class Announcement {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -1851,17 +1857,17 @@ static getSizePrefixedRootAsSubmission(bb:flatbuffers.ByteBuffer, obj?:Submissio
   return (obj || new Submission()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -1870,11 +1876,11 @@ static startSubmission(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -1882,7 +1888,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -1891,9 +1897,9 @@ static endSubmission(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createSubmission(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createSubmission(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset):flatbuffers.Offset {
   Submission.startSubmission(builder);
-  Submission.addCreation(builder, creationOffset);
+  Submission.addAsset(builder, assetOffset);
   return Submission.endSubmission(builder);
 }
 }
@@ -2370,17 +2376,17 @@ static getSizePrefixedRootAsReceipt(bb:flatbuffers.ByteBuffer, obj?:Receipt):Rec
   return (obj || new Receipt()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+assetId(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetIdLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetIdArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -2396,11 +2402,11 @@ static startReceipt(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -2408,7 +2414,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -2421,43 +2427,43 @@ static endReceipt(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createReceipt(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, problemOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createReceipt(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, problemOffset:flatbuffers.Offset):flatbuffers.Offset {
   Receipt.startReceipt(builder);
-  Receipt.addCreation(builder, creationOffset);
+  Receipt.addAssetId(builder, assetIdOffset);
   Receipt.addProblem(builder, problemOffset);
   return Receipt.endReceipt(builder);
 }
 }
 
-export class Complaint {
+export class AssetReport {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Complaint {
+  __init(i:number, bb:flatbuffers.ByteBuffer):AssetReport {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsComplaint(bb:flatbuffers.ByteBuffer, obj?:Complaint):Complaint {
-  return (obj || new Complaint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsAssetReport(bb:flatbuffers.ByteBuffer, obj?:AssetReport):AssetReport {
+  return (obj || new AssetReport()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsComplaint(bb:flatbuffers.ByteBuffer, obj?:Complaint):Complaint {
+static getSizePrefixedRootAsAssetReport(bb:flatbuffers.ByteBuffer, obj?:AssetReport):AssetReport {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Complaint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new AssetReport()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+assetId(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetIdLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetIdArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -2469,15 +2475,15 @@ reason(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-static startComplaint(builder:flatbuffers.Builder) {
+static startAssetReport(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -2485,7 +2491,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -2493,122 +2499,89 @@ static addReason(builder:flatbuffers.Builder, reasonOffset:flatbuffers.Offset) {
   builder.addFieldOffset(1, reasonOffset, 0);
 }
 
-static endComplaint(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endAssetReport(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createComplaint(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, reasonOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Complaint.startComplaint(builder);
-  Complaint.addCreation(builder, creationOffset);
-  Complaint.addReason(builder, reasonOffset);
-  return Complaint.endComplaint(builder);
+static createAssetReport(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, reasonOffset:flatbuffers.Offset):flatbuffers.Offset {
+  AssetReport.startAssetReport(builder);
+  AssetReport.addAssetId(builder, assetIdOffset);
+  AssetReport.addReason(builder, reasonOffset);
+  return AssetReport.endAssetReport(builder);
 }
 }
 
-export class Letter {
+export class ContentMessage {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Letter {
+  __init(i:number, bb:flatbuffers.ByteBuffer):ContentMessage {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsLetter(bb:flatbuffers.ByteBuffer, obj?:Letter):Letter {
-  return (obj || new Letter()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsContentMessage(bb:flatbuffers.ByteBuffer, obj?:ContentMessage):ContentMessage {
+  return (obj || new ContentMessage()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsLetter(bb:flatbuffers.ByteBuffer, obj?:Letter):Letter {
+static getSizePrefixedRootAsContentMessage(bb:flatbuffers.ByteBuffer, obj?:ContentMessage):ContentMessage {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Letter()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new ContentMessage()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-wordType():Word {
+bodyType():MessageBody {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : Word.NONE;
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : MessageBody.NONE;
 }
 
-word<T extends flatbuffers.Table>(obj:any):any|null {
+body<T extends flatbuffers.Table>(obj:any):any|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__union(obj, this.bb_pos + offset) : null;
 }
 
-static startLetter(builder:flatbuffers.Builder) {
+static startContentMessage(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addWordType(builder:flatbuffers.Builder, wordType:Word) {
-  builder.addFieldInt8(0, wordType, Word.NONE);
+static addBodyType(builder:flatbuffers.Builder, bodyType:MessageBody) {
+  builder.addFieldInt8(0, bodyType, MessageBody.NONE);
 }
 
-static addWord(builder:flatbuffers.Builder, wordOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, wordOffset, 0);
+static addBody(builder:flatbuffers.Builder, bodyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, bodyOffset, 0);
 }
 
-static endLetter(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endContentMessage(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 6) // word
+  builder.requiredField(offset, 6) // body
   return offset;
 }
 
-static createLetter(builder:flatbuffers.Builder, wordType:Word, wordOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Letter.startLetter(builder);
-  Letter.addWordType(builder, wordType);
-  Letter.addWord(builder, wordOffset);
-  return Letter.endLetter(builder);
+static createContentMessage(builder:flatbuffers.Builder, bodyType:MessageBody, bodyOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ContentMessage.startContentMessage(builder);
+  ContentMessage.addBodyType(builder, bodyType);
+  ContentMessage.addBody(builder, bodyOffset);
+  return ContentMessage.endContentMessage(builder);
 }
 }
 
-export class Stars {
+export class SavedAsset {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Stars {
+  __init(i:number, bb:flatbuffers.ByteBuffer):SavedAsset {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-member(obj?:Member):Member|null {
-  return (obj || new Member()).__init(this.bb_pos, this.bb!);
+static getRootAsSavedAsset(bb:flatbuffers.ByteBuffer, obj?:SavedAsset):SavedAsset {
+  return (obj || new SavedAsset()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-count():number {
-  return this.bb!.readUint8(this.bb_pos + 16);
-}
-
-static sizeOf():number {
-  return 24;
-}
-
-static createStars(builder:flatbuffers.Builder, member_high: bigint, member_low: bigint, count: number):flatbuffers.Offset {
-  builder.prep(8, 24);
-  builder.pad(7);
-  builder.writeInt8(count);
-  builder.prep(8, 16);
-  builder.writeInt64(member_low);
-  builder.writeInt64(member_high);
-  return builder.offset();
-}
-
-}
-
-export class KeptThing {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):KeptThing {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsKeptThing(bb:flatbuffers.ByteBuffer, obj?:KeptThing):KeptThing {
-  return (obj || new KeptThing()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsKeptThing(bb:flatbuffers.ByteBuffer, obj?:KeptThing):KeptThing {
+static getSizePrefixedRootAsSavedAsset(bb:flatbuffers.ByteBuffer, obj?:SavedAsset):SavedAsset {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new KeptThing()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new SavedAsset()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 certificate(index: number):number|null {
@@ -2626,17 +2599,17 @@ certificateArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-reviews(index: number, obj?:Review):Review|null {
+ratings(index: number, obj?:AssetRating):AssetRating|null {
   const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? (obj || new Review()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+  return offset ? (obj || new AssetRating()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
 }
 
-reviewsLength():number {
+ratingsLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 8);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-static startKeptThing(builder:flatbuffers.Builder) {
+static startSavedAsset(builder:flatbuffers.Builder) {
   builder.startObject(4);
 }
 
@@ -2656,11 +2629,11 @@ static startCertificateVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addReviews(builder:flatbuffers.Builder, reviewsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, reviewsOffset, 0);
+static addRatings(builder:flatbuffers.Builder, ratingsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, ratingsOffset, 0);
 }
 
-static createReviewsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+static createRatingsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
   builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addOffset(data[i]!);
@@ -2668,48 +2641,48 @@ static createReviewsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[
   return builder.endVector();
 }
 
-static startReviewsVector(builder:flatbuffers.Builder, numElems:number) {
+static startRatingsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
-static endKeptThing(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endSavedAsset(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // certificate
   return offset;
 }
 
-static createKeptThing(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, reviewsOffset:flatbuffers.Offset):flatbuffers.Offset {
-  KeptThing.startKeptThing(builder);
-  KeptThing.addCertificate(builder, certificateOffset);
-  KeptThing.addReviews(builder, reviewsOffset);
-  return KeptThing.endKeptThing(builder);
+static createSavedAsset(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, ratingsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  SavedAsset.startSavedAsset(builder);
+  SavedAsset.addCertificate(builder, certificateOffset);
+  SavedAsset.addRatings(builder, ratingsOffset);
+  return SavedAsset.endSavedAsset(builder);
 }
 }
 
-export class Shelf {
+export class SavedState {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Shelf {
+  __init(i:number, bb:flatbuffers.ByteBuffer):SavedState {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsShelf(bb:flatbuffers.ByteBuffer, obj?:Shelf):Shelf {
-  return (obj || new Shelf()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsSavedState(bb:flatbuffers.ByteBuffer, obj?:SavedState):SavedState {
+  return (obj || new SavedState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsShelf(bb:flatbuffers.ByteBuffer, obj?:Shelf):Shelf {
+static getSizePrefixedRootAsSavedState(bb:flatbuffers.ByteBuffer, obj?:SavedState):SavedState {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Shelf()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new SavedState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-things(index: number, obj?:KeptThing):KeptThing|null {
+assets(index: number, obj?:SavedAsset):SavedAsset|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new KeptThing()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+  return offset ? (obj || new SavedAsset()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
 }
 
-thingsLength():number {
+assetsLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
@@ -2769,15 +2742,15 @@ outboxLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-static startShelf(builder:flatbuffers.Builder) {
+static startSavedState(builder:flatbuffers.Builder) {
   builder.startObject(7);
 }
 
-static addThings(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, thingsOffset, 0);
+static addAssets(builder:flatbuffers.Builder, assetsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetsOffset, 0);
 }
 
-static createThingsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+static createAssetsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
   builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addOffset(data[i]!);
@@ -2785,7 +2758,7 @@ static createThingsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]
   return builder.endVector();
 }
 
-static startThingsVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
@@ -2857,29 +2830,29 @@ static startOutboxVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
-static endShelf(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endSavedState(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
 }
 
-export class Make {
+export class Generate {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Make {
+  __init(i:number, bb:flatbuffers.ByteBuffer):Generate {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsMake(bb:flatbuffers.ByteBuffer, obj?:Make):Make {
-  return (obj || new Make()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsGenerate(bb:flatbuffers.ByteBuffer, obj?:Generate):Generate {
+  return (obj || new Generate()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsMake(bb:flatbuffers.ByteBuffer, obj?:Make):Make {
+static getSizePrefixedRootAsGenerate(bb:flatbuffers.ByteBuffer, obj?:Generate):Generate {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Make()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new Generate()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 kind():string|null
@@ -2916,7 +2889,7 @@ isLearned():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-static startMake(builder:flatbuffers.Builder) {
+static startGenerate(builder:flatbuffers.Builder) {
   builder.startObject(6);
 }
 
@@ -2944,20 +2917,20 @@ static addIsLearned(builder:flatbuffers.Builder, isLearned:boolean) {
   builder.addFieldInt8(5, +isLearned, +false);
 }
 
-static endMake(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endGenerate(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createMake(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, count:number, isLearned:boolean):flatbuffers.Offset {
-  Make.startMake(builder);
-  Make.addKind(builder, kindOffset);
-  Make.addTheme(builder, themeOffset);
-  Make.addLevel(builder, level);
-  Make.addSeed(builder, seed);
-  Make.addCount(builder, count);
-  Make.addIsLearned(builder, isLearned);
-  return Make.endMake(builder);
+static createGenerate(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, count:number, isLearned:boolean):flatbuffers.Offset {
+  Generate.startGenerate(builder);
+  Generate.addKind(builder, kindOffset);
+  Generate.addTheme(builder, themeOffset);
+  Generate.addLevel(builder, level);
+  Generate.addSeed(builder, seed);
+  Generate.addCount(builder, count);
+  Generate.addIsLearned(builder, isLearned);
+  return Generate.endGenerate(builder);
 }
 }
 
@@ -2979,17 +2952,17 @@ static getSizePrefixedRootAsShare(bb:flatbuffers.ByteBuffer, obj?:Share):Share {
   return (obj || new Share()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -2998,11 +2971,11 @@ static startShare(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3010,19 +2983,19 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
 static endShare(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset
   return offset;
 }
 
-static createShare(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createShare(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset):flatbuffers.Offset {
   Share.startShare(builder);
-  Share.addCreation(builder, creationOffset);
+  Share.addAsset(builder, assetOffset);
   return Share.endShare(builder);
 }
 }
@@ -3064,18 +3037,13 @@ order():Order {
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : Order.Newest;
 }
 
-first():number {
+count():number {
   const offset = this.bb!.__offset(this.bb_pos, 10);
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
-count():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
 static startBrowse(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+  builder.startObject(4);
 }
 
 static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
@@ -3090,12 +3058,8 @@ static addOrder(builder:flatbuffers.Builder, order:Order) {
   builder.addFieldInt8(2, order, Order.Newest);
 }
 
-static addFirst(builder:flatbuffers.Builder, first:number) {
-  builder.addFieldInt16(3, first, 0);
-}
-
 static addCount(builder:flatbuffers.Builder, count:number) {
-  builder.addFieldInt16(4, count, 0);
+  builder.addFieldInt16(3, count, 0);
 }
 
 static endBrowse(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -3103,12 +3067,11 @@ static endBrowse(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createBrowse(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, order:Order, first:number, count:number):flatbuffers.Offset {
+static createBrowse(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, order:Order, count:number):flatbuffers.Offset {
   Browse.startBrowse(builder);
   Browse.addText(builder, textOffset);
   Browse.addKind(builder, kindOffset);
   Browse.addOrder(builder, order);
-  Browse.addFirst(builder, first);
   Browse.addCount(builder, count);
   return Browse.endBrowse(builder);
 }
@@ -3132,17 +3095,17 @@ static getSizePrefixedRootAsOpen(bb:flatbuffers.ByteBuffer, obj?:Open):Open {
   return (obj || new Open()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -3151,11 +3114,11 @@ static startOpen(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3163,19 +3126,19 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
 static endOpen(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset
   return offset;
 }
 
-static createOpen(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createOpen(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset):flatbuffers.Offset {
   Open.startOpen(builder);
-  Open.addCreation(builder, creationOffset);
+  Open.addAsset(builder, assetOffset);
   return Open.endOpen(builder);
 }
 }
@@ -3321,22 +3284,22 @@ static createEdit(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset, fi
 }
 }
 
-export class MyTaste {
+export class EditProfile {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):MyTaste {
+  __init(i:number, bb:flatbuffers.ByteBuffer):EditProfile {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsMyTaste(bb:flatbuffers.ByteBuffer, obj?:MyTaste):MyTaste {
-  return (obj || new MyTaste()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsEditProfile(bb:flatbuffers.ByteBuffer, obj?:EditProfile):EditProfile {
+  return (obj || new EditProfile()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsMyTaste(bb:flatbuffers.ByteBuffer, obj?:MyTaste):MyTaste {
+static getSizePrefixedRootAsEditProfile(bb:flatbuffers.ByteBuffer, obj?:EditProfile):EditProfile {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new MyTaste()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new EditProfile()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 add(index: number):number|null {
@@ -3359,7 +3322,7 @@ erase():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-static startMyTaste(builder:flatbuffers.Builder) {
+static startEditProfile(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
@@ -3383,16 +3346,16 @@ static addErase(builder:flatbuffers.Builder, erase:boolean) {
   builder.addFieldInt8(1, +erase, +false);
 }
 
-static endMyTaste(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endEditProfile(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createMyTaste(builder:flatbuffers.Builder, addOffset:flatbuffers.Offset, erase:boolean):flatbuffers.Offset {
-  MyTaste.startMyTaste(builder);
-  MyTaste.addAdd(builder, addOffset);
-  MyTaste.addErase(builder, erase);
-  return MyTaste.endMyTaste(builder);
+static createEditProfile(builder:flatbuffers.Builder, addOffset:flatbuffers.Offset, erase:boolean):flatbuffers.Offset {
+  EditProfile.startEditProfile(builder);
+  EditProfile.addAdd(builder, addOffset);
+  EditProfile.addErase(builder, erase);
+  return EditProfile.endEditProfile(builder);
 }
 }
 
@@ -3414,17 +3377,17 @@ static getSizePrefixedRootAsAppeal(bb:flatbuffers.ByteBuffer, obj?:Appeal):Appea
   return (obj || new Appeal()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+assetId(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetIdLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetIdArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -3440,11 +3403,11 @@ static startAppeal(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3452,7 +3415,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -3462,13 +3425,13 @@ static addObjection(builder:flatbuffers.Builder, objectionOffset:flatbuffers.Off
 
 static endAppeal(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset_id
   return offset;
 }
 
-static createAppeal(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, objectionOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createAppeal(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, objectionOffset:flatbuffers.Offset):flatbuffers.Offset {
   Appeal.startAppeal(builder);
-  Appeal.addCreation(builder, creationOffset);
+  Appeal.addAssetId(builder, assetIdOffset);
   Appeal.addObjection(builder, objectionOffset);
   return Appeal.endAppeal(builder);
 }
@@ -3492,17 +3455,17 @@ static getSizePrefixedRootAsDecide(bb:flatbuffers.ByteBuffer, obj?:Decide):Decid
   return (obj || new Decide()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-creation(index: number):number|null {
+assetId(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetIdLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetIdArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -3516,11 +3479,11 @@ static startDecide(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, creationOffset, 0);
+static addAssetId(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetIdOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetIdVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3528,7 +3491,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -3538,67 +3501,67 @@ static addYes(builder:flatbuffers.Builder, yes:boolean) {
 
 static endDecide(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // creation
+  builder.requiredField(offset, 4) // asset_id
   return offset;
 }
 
-static createDecide(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, yes:boolean):flatbuffers.Offset {
+static createDecide(builder:flatbuffers.Builder, assetIdOffset:flatbuffers.Offset, yes:boolean):flatbuffers.Offset {
   Decide.startDecide(builder);
-  Decide.addCreation(builder, creationOffset);
+  Decide.addAssetId(builder, assetIdOffset);
   Decide.addYes(builder, yes);
   return Decide.endDecide(builder);
 }
 }
 
-export class Appeals {
+export class ListAppeals {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Appeals {
+  __init(i:number, bb:flatbuffers.ByteBuffer):ListAppeals {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsAppeals(bb:flatbuffers.ByteBuffer, obj?:Appeals):Appeals {
-  return (obj || new Appeals()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsListAppeals(bb:flatbuffers.ByteBuffer, obj?:ListAppeals):ListAppeals {
+  return (obj || new ListAppeals()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsAppeals(bb:flatbuffers.ByteBuffer, obj?:Appeals):Appeals {
+static getSizePrefixedRootAsListAppeals(bb:flatbuffers.ByteBuffer, obj?:ListAppeals):ListAppeals {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Appeals()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new ListAppeals()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static startAppeals(builder:flatbuffers.Builder) {
+static startListAppeals(builder:flatbuffers.Builder) {
   builder.startObject(0);
 }
 
-static endAppeals(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endListAppeals(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAppeals(builder:flatbuffers.Builder):flatbuffers.Offset {
-  Appeals.startAppeals(builder);
-  return Appeals.endAppeals(builder);
+static createListAppeals(builder:flatbuffers.Builder):flatbuffers.Offset {
+  ListAppeals.startListAppeals(builder);
+  return ListAppeals.endListAppeals(builder);
 }
 }
 
-export class Adopt {
+export class ImportDraft {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Adopt {
+  __init(i:number, bb:flatbuffers.ByteBuffer):ImportDraft {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsAdopt(bb:flatbuffers.ByteBuffer, obj?:Adopt):Adopt {
-  return (obj || new Adopt()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsImportDraft(bb:flatbuffers.ByteBuffer, obj?:ImportDraft):ImportDraft {
+  return (obj || new ImportDraft()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsAdopt(bb:flatbuffers.ByteBuffer, obj?:Adopt):Adopt {
+static getSizePrefixedRootAsImportDraft(bb:flatbuffers.ByteBuffer, obj?:ImportDraft):ImportDraft {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Adopt()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new ImportDraft()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 input(index: number):number|null {
@@ -3616,22 +3579,22 @@ inputArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-creation(index: number):number|null {
+output(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+outputLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+outputArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startAdopt(builder:flatbuffers.Builder) {
+static startImportDraft(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
@@ -3651,11 +3614,11 @@ static startInputVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, creationOffset, 0);
+static addOutput(builder:flatbuffers.Builder, outputOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, outputOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createOutputVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3663,20 +3626,20 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startOutputVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static endAdopt(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endImportDraft(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAdopt(builder:flatbuffers.Builder, inputOffset:flatbuffers.Offset, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Adopt.startAdopt(builder);
-  Adopt.addInput(builder, inputOffset);
-  Adopt.addCreation(builder, creationOffset);
-  return Adopt.endAdopt(builder);
+static createImportDraft(builder:flatbuffers.Builder, inputOffset:flatbuffers.Offset, outputOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ImportDraft.startImportDraft(builder);
+  ImportDraft.addInput(builder, inputOffset);
+  ImportDraft.addOutput(builder, outputOffset);
+  return ImportDraft.endImportDraft(builder);
 }
 }
 
@@ -3891,17 +3854,17 @@ contest():bigint {
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -3914,11 +3877,11 @@ static addContest(builder:flatbuffers.Builder, contest:bigint) {
   builder.addFieldInt64(0, contest, BigInt('0'));
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -3926,7 +3889,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -3935,10 +3898,10 @@ static endEnterContest(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createEnterContest(builder:flatbuffers.Builder, contest:bigint, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createEnterContest(builder:flatbuffers.Builder, contest:bigint, assetOffset:flatbuffers.Offset):flatbuffers.Offset {
   EnterContest.startEnterContest(builder);
   EnterContest.addContest(builder, contest);
-  EnterContest.addCreation(builder, creationOffset);
+  EnterContest.addAsset(builder, assetOffset);
   return EnterContest.endEnterContest(builder);
 }
 }
@@ -4006,22 +3969,22 @@ static createVoteInContest(builder:flatbuffers.Builder, contest:bigint, winner:b
 }
 }
 
-export class Question {
+export class StudioRequest {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Question {
+  __init(i:number, bb:flatbuffers.ByteBuffer):StudioRequest {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsQuestion(bb:flatbuffers.ByteBuffer, obj?:Question):Question {
-  return (obj || new Question()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsStudioRequest(bb:flatbuffers.ByteBuffer, obj?:StudioRequest):StudioRequest {
+  return (obj || new StudioRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsQuestion(bb:flatbuffers.ByteBuffer, obj?:Question):Question {
+static getSizePrefixedRootAsStudioRequest(bb:flatbuffers.ByteBuffer, obj?:StudioRequest):StudioRequest {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Question()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new StudioRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 requestType():Request {
@@ -4034,7 +3997,7 @@ request<T extends flatbuffers.Table>(obj:any):any|null {
   return offset ? this.bb!.__union(obj, this.bb_pos + offset) : null;
 }
 
-static startQuestion(builder:flatbuffers.Builder) {
+static startStudioRequest(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
@@ -4046,36 +4009,36 @@ static addRequest(builder:flatbuffers.Builder, requestOffset:flatbuffers.Offset)
   builder.addFieldOffset(1, requestOffset, 0);
 }
 
-static endQuestion(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endStudioRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 6) // request
   return offset;
 }
 
-static createQuestion(builder:flatbuffers.Builder, requestType:Request, requestOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Question.startQuestion(builder);
-  Question.addRequestType(builder, requestType);
-  Question.addRequest(builder, requestOffset);
-  return Question.endQuestion(builder);
+static createStudioRequest(builder:flatbuffers.Builder, requestType:Request, requestOffset:flatbuffers.Offset):flatbuffers.Offset {
+  StudioRequest.startStudioRequest(builder);
+  StudioRequest.addRequestType(builder, requestType);
+  StudioRequest.addRequest(builder, requestOffset);
+  return StudioRequest.endStudioRequest(builder);
 }
 }
 
-export class Listed {
+export class AssetInfo {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Listed {
+  __init(i:number, bb:flatbuffers.ByteBuffer):AssetInfo {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsListed(bb:flatbuffers.ByteBuffer, obj?:Listed):Listed {
-  return (obj || new Listed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsAssetInfo(bb:flatbuffers.ByteBuffer, obj?:AssetInfo):AssetInfo {
+  return (obj || new AssetInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsListed(bb:flatbuffers.ByteBuffer, obj?:Listed):Listed {
+static getSizePrefixedRootAsAssetInfo(bb:flatbuffers.ByteBuffer, obj?:AssetInfo):AssetInfo {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Listed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new AssetInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 id(index: number):number|null {
@@ -4093,17 +4056,17 @@ idArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-creation(index: number):number|null {
+asset(index: number):number|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-creationLength():number {
+assetLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-creationArray():Uint8Array|null {
+assetArray():Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
@@ -4137,118 +4100,113 @@ author(obj?:Member):Member|null {
   return offset ? (obj || new Member()).__init(this.bb_pos + offset, this.bb!) : null;
 }
 
-time():bigint {
+status():AssetStatus {
   const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
-}
-
-standing():Standing {
-  const offset = this.bb!.__offset(this.bb_pos, 16);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : Standing.Draft;
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : AssetStatus.Draft;
 }
 
 yes():number {
-  const offset = this.bb!.__offset(this.bb_pos, 18);
+  const offset = this.bb!.__offset(this.bb_pos, 16);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
 no():number {
-  const offset = this.bb!.__offset(this.bb_pos, 20);
+  const offset = this.bb!.__offset(this.bb_pos, 18);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
 weight():number {
-  const offset = this.bb!.__offset(this.bb_pos, 22);
+  const offset = this.bb!.__offset(this.bb_pos, 20);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
 reasons(index: number):string
 reasons(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
 reasons(index: number,optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 24);
+  const offset = this.bb!.__offset(this.bb_pos, 22);
   return offset ? this.bb!.__string(this.bb!.__vector(this.bb_pos + offset) + index * 4, optionalEncoding) : null;
 }
 
 reasonsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 24);
+  const offset = this.bb!.__offset(this.bb_pos, 22);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
 stars():number {
-  const offset = this.bb!.__offset(this.bb_pos, 26);
+  const offset = this.bb!.__offset(this.bb_pos, 24);
   return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
 }
 
-reviews():number {
-  const offset = this.bb!.__offset(this.bb_pos, 28);
+ratingCount():number {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
 ownStars():number {
-  const offset = this.bb!.__offset(this.bb_pos, 30);
+  const offset = this.bb!.__offset(this.bb_pos, 28);
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
 }
 
 expected():number {
-  const offset = this.bb!.__offset(this.bb_pos, 32);
+  const offset = this.bb!.__offset(this.bb_pos, 30);
   return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
 }
 
 objection():string|null
 objection(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
 objection(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 34);
+  const offset = this.bb!.__offset(this.bb_pos, 32);
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-isAsked():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 36);
+mayVote():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 34);
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
 kind():string|null
 kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
 kind(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 38);
+  const offset = this.bb!.__offset(this.bb_pos, 36);
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
 preview():string|null
 preview(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
 preview(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 40);
+  const offset = this.bb!.__offset(this.bb_pos, 38);
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
 original(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 42);
+  const offset = this.bb!.__offset(this.bb_pos, 40);
   return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
 originalLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 42);
+  const offset = this.bb!.__offset(this.bb_pos, 40);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
 originalArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 42);
+  const offset = this.bb!.__offset(this.bb_pos, 40);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
 originalName():string|null
 originalName(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
 originalName(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 44);
+  const offset = this.bb!.__offset(this.bb_pos, 42);
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
 isPending():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 46);
+  const offset = this.bb!.__offset(this.bb_pos, 44);
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-static startListed(builder:flatbuffers.Builder) {
-  builder.startObject(22);
+static startAssetInfo(builder:flatbuffers.Builder) {
+  builder.startObject(21);
 }
 
 static addId(builder:flatbuffers.Builder, idOffset:flatbuffers.Offset) {
@@ -4267,11 +4225,11 @@ static startIdVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, creationOffset, 0);
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, assetOffset, 0);
 }
 
-static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+static createAssetVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -4279,7 +4237,7 @@ static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
@@ -4319,28 +4277,24 @@ static addAuthor(builder:flatbuffers.Builder, authorOffset:flatbuffers.Offset) {
   builder.addFieldStruct(4, authorOffset, 0);
 }
 
-static addTime(builder:flatbuffers.Builder, time:bigint) {
-  builder.addFieldInt64(5, time, BigInt('0'));
-}
-
-static addStanding(builder:flatbuffers.Builder, standing:Standing) {
-  builder.addFieldInt8(6, standing, Standing.Draft);
+static addStatus(builder:flatbuffers.Builder, status:AssetStatus) {
+  builder.addFieldInt8(5, status, AssetStatus.Draft);
 }
 
 static addYes(builder:flatbuffers.Builder, yes:number) {
-  builder.addFieldInt32(7, yes, 0);
+  builder.addFieldInt32(6, yes, 0);
 }
 
 static addNo(builder:flatbuffers.Builder, no:number) {
-  builder.addFieldInt32(8, no, 0);
+  builder.addFieldInt32(7, no, 0);
 }
 
 static addWeight(builder:flatbuffers.Builder, weight:number) {
-  builder.addFieldInt32(9, weight, 0);
+  builder.addFieldInt32(8, weight, 0);
 }
 
 static addReasons(builder:flatbuffers.Builder, reasonsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(10, reasonsOffset, 0);
+  builder.addFieldOffset(9, reasonsOffset, 0);
 }
 
 static createReasonsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
@@ -4356,39 +4310,39 @@ static startReasonsVector(builder:flatbuffers.Builder, numElems:number) {
 }
 
 static addStars(builder:flatbuffers.Builder, stars:number) {
-  builder.addFieldFloat32(11, stars, 0.0);
+  builder.addFieldFloat32(10, stars, 0.0);
 }
 
-static addReviews(builder:flatbuffers.Builder, reviews:number) {
-  builder.addFieldInt32(12, reviews, 0);
+static addRatingCount(builder:flatbuffers.Builder, ratingCount:number) {
+  builder.addFieldInt32(11, ratingCount, 0);
 }
 
 static addOwnStars(builder:flatbuffers.Builder, ownStars:number) {
-  builder.addFieldInt8(13, ownStars, 0);
+  builder.addFieldInt8(12, ownStars, 0);
 }
 
 static addExpected(builder:flatbuffers.Builder, expected:number) {
-  builder.addFieldFloat32(14, expected, 0.0);
+  builder.addFieldFloat32(13, expected, 0.0);
 }
 
 static addObjection(builder:flatbuffers.Builder, objectionOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(15, objectionOffset, 0);
+  builder.addFieldOffset(14, objectionOffset, 0);
 }
 
-static addIsAsked(builder:flatbuffers.Builder, isAsked:boolean) {
-  builder.addFieldInt8(16, +isAsked, +false);
+static addMayVote(builder:flatbuffers.Builder, mayVote:boolean) {
+  builder.addFieldInt8(15, +mayVote, +false);
 }
 
 static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(17, kindOffset, 0);
+  builder.addFieldOffset(16, kindOffset, 0);
 }
 
 static addPreview(builder:flatbuffers.Builder, previewOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(18, previewOffset, 0);
+  builder.addFieldOffset(17, previewOffset, 0);
 }
 
 static addOriginal(builder:flatbuffers.Builder, originalOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(19, originalOffset, 0);
+  builder.addFieldOffset(18, originalOffset, 0);
 }
 
 static createOriginalVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
@@ -4404,14 +4358,14 @@ static startOriginalVector(builder:flatbuffers.Builder, numElems:number) {
 }
 
 static addOriginalName(builder:flatbuffers.Builder, originalNameOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(20, originalNameOffset, 0);
+  builder.addFieldOffset(19, originalNameOffset, 0);
 }
 
 static addIsPending(builder:flatbuffers.Builder, isPending:boolean) {
-  builder.addFieldInt8(21, +isPending, +false);
+  builder.addFieldInt8(20, +isPending, +false);
 }
 
-static endListed(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endAssetInfo(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
@@ -4701,9 +4655,9 @@ key():bigint {
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
-asset(obj?:Listed):Listed|null {
+asset(obj?:AssetInfo):AssetInfo|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? (obj || new Listed()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
+  return offset ? (obj || new AssetInfo()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
 }
 
 wins():number {
@@ -4877,30 +4831,30 @@ static createContestInfo(builder:flatbuffers.Builder, key:bigint, themeOffset:fl
 }
 }
 
-export class Answer {
+export class StudioResponse {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Answer {
+  __init(i:number, bb:flatbuffers.ByteBuffer):StudioResponse {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsAnswer(bb:flatbuffers.ByteBuffer, obj?:Answer):Answer {
-  return (obj || new Answer()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsStudioResponse(bb:flatbuffers.ByteBuffer, obj?:StudioResponse):StudioResponse {
+  return (obj || new StudioResponse()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsAnswer(bb:flatbuffers.ByteBuffer, obj?:Answer):Answer {
+static getSizePrefixedRootAsStudioResponse(bb:flatbuffers.ByteBuffer, obj?:StudioResponse):StudioResponse {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Answer()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new StudioResponse()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-listed(index: number, obj?:Listed):Listed|null {
+assets(index: number, obj?:AssetInfo):AssetInfo|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new Listed()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+  return offset ? (obj || new AssetInfo()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
 }
 
-listedLength():number {
+assetsLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
@@ -4932,14 +4886,14 @@ profileArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-wishes(index: number):string
-wishes(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
-wishes(index: number,optionalEncoding?:any):string|Uint8Array|null {
+likedTags(index: number):string
+likedTags(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
+likedTags(index: number,optionalEncoding?:any):string|Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.__string(this.bb!.__vector(this.bb_pos + offset) + index * 4, optionalEncoding) : null;
 }
 
-wishesLength():number {
+likedTagsLength():number {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
@@ -5024,15 +4978,15 @@ voterCount():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
-static startAnswer(builder:flatbuffers.Builder) {
+static startStudioResponse(builder:flatbuffers.Builder) {
   builder.startObject(13);
 }
 
-static addListed(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, listedOffset, 0);
+static addAssets(builder:flatbuffers.Builder, assetsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, assetsOffset, 0);
 }
 
-static createListedVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+static createAssetsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
   builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addOffset(data[i]!);
@@ -5040,7 +4994,7 @@ static createListedVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]
   return builder.endVector();
 }
 
-static startListedVector(builder:flatbuffers.Builder, numElems:number) {
+static startAssetsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
@@ -5068,11 +5022,11 @@ static startProfileVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addWishes(builder:flatbuffers.Builder, wishesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(4, wishesOffset, 0);
+static addLikedTags(builder:flatbuffers.Builder, likedTagsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, likedTagsOffset, 0);
 }
 
-static createWishesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+static createLikedTagsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
   builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addOffset(data[i]!);
@@ -5080,7 +5034,7 @@ static createWishesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]
   return builder.endVector();
 }
 
-static startWishesVector(builder:flatbuffers.Builder, numElems:number) {
+static startLikedTagsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
@@ -5188,27 +5142,27 @@ static addVoterCount(builder:flatbuffers.Builder, voterCount:number) {
   builder.addFieldInt32(12, voterCount, 0);
 }
 
-static endAnswer(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endStudioResponse(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, wishesOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, problemsOffset:flatbuffers.Offset, budgetsOffset:flatbuffers.Offset, contestsOffset:flatbuffers.Offset, isEstablished:boolean, voterCount:number):flatbuffers.Offset {
-  Answer.startAnswer(builder);
-  Answer.addListed(builder, listedOffset);
-  Answer.addTotal(builder, total);
-  Answer.addText(builder, textOffset);
-  Answer.addProfile(builder, profileOffset);
-  Answer.addWishes(builder, wishesOffset);
-  Answer.addGeneratorInput(builder, generatorInputOffset);
-  Answer.addKinds(builder, kindsOffset);
-  Answer.addFields(builder, fieldsOffset);
-  Answer.addProblems(builder, problemsOffset);
-  Answer.addBudgets(builder, budgetsOffset);
-  Answer.addContests(builder, contestsOffset);
-  Answer.addIsEstablished(builder, isEstablished);
-  Answer.addVoterCount(builder, voterCount);
-  return Answer.endAnswer(builder);
+static createStudioResponse(builder:flatbuffers.Builder, assetsOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, likedTagsOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, problemsOffset:flatbuffers.Offset, budgetsOffset:flatbuffers.Offset, contestsOffset:flatbuffers.Offset, isEstablished:boolean, voterCount:number):flatbuffers.Offset {
+  StudioResponse.startStudioResponse(builder);
+  StudioResponse.addAssets(builder, assetsOffset);
+  StudioResponse.addTotal(builder, total);
+  StudioResponse.addText(builder, textOffset);
+  StudioResponse.addProfile(builder, profileOffset);
+  StudioResponse.addLikedTags(builder, likedTagsOffset);
+  StudioResponse.addGeneratorInput(builder, generatorInputOffset);
+  StudioResponse.addKinds(builder, kindsOffset);
+  StudioResponse.addFields(builder, fieldsOffset);
+  StudioResponse.addProblems(builder, problemsOffset);
+  StudioResponse.addBudgets(builder, budgetsOffset);
+  StudioResponse.addContests(builder, contestsOffset);
+  StudioResponse.addIsEstablished(builder, isEstablished);
+  StudioResponse.addVoterCount(builder, voterCount);
+  return StudioResponse.endStudioResponse(builder);
 }
 }
 

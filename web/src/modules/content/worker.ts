@@ -1,13 +1,13 @@
-// The studio opens without its server, from what its page has kept (offline.ts). It controls no other page, and while
-// the server answers, nothing comes from here.
+// The studio opens without its server, from the cache that offline.ts fills. This service worker controls no other
+// page, and uses the cache only if the network fails.
 
 interface FetchEvent extends Event {
   readonly request: Request;
   respondWith(response: Promise<Response>): void;
 }
 
-/** A rate limit, and what a proxy says for a server that is away. */
-const AWAY = [429, 502, 503, 504];
+/** A rate limit, and the statuses of a proxy whose server is down. */
+const UNAVAILABLE = [429, 502, 503, 504];
 /** After this long without an answer, a stored file is used. */
 const WAIT_MS = 8_000;
 
@@ -17,11 +17,11 @@ self.addEventListener('fetch', (event) => {
 });
 
 async function answer(request: Request): Promise<Response> {
-  const kept = () => caches.match(request, { ignoreSearch: request.mode === 'navigate', ignoreVary: true });
+  const cached = () => caches.match(request, { ignoreSearch: request.mode === 'navigate', ignoreVary: true });
   const fetched = fetch(request);
-  const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS)).then(async () => (await kept()) ?? fetched);
+  const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS)).then(async () => (await cached()) ?? fetched);
   const response = await Promise.race([fetched, late]).catch(
-    async (error: unknown) => (await kept()) ?? Promise.reject(error as Error),
+    async (error: unknown) => (await cached()) ?? Promise.reject(error as Error),
   );
-  return AWAY.includes(response.status) ? ((await kept()) ?? response) : response;
+  return UNAVAILABLE.includes(response.status) ? ((await cached()) ?? response) : response;
 }

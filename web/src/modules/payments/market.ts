@@ -150,7 +150,7 @@ function preview(asset: AssetView['asset']): Cell {
   if (!asset.bytes) return false;
   const canvas = h('canvas', { ariaHidden: 'true' });
   void importScript<typeof import('../content/content')>(device.address('/content.js')).then((content) =>
-    content.drawThing(canvas, fromBase64(asset.bytes)),
+    content.drawAsset(canvas, fromBase64(asset.bytes)),
   );
   return canvas;
 }

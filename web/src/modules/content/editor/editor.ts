@@ -1,19 +1,23 @@
 import { ByteBuffer } from 'flatbuffers';
-import { preview } from '../card';
-import { Creation } from '../content_generated';
-import { button, element, labelOf, showNotice, tell } from '../dom';
+import { preview, statusOf } from '../card';
+import { Asset } from '../content_generated';
+import { button, element, labelOf, showNotice, setStatus } from '../dom';
 import { leaves, withDefaults, writeFields, type Fields } from '../fields';
 import { play } from '../publish';
-import { ask, fieldsOf, kindOf, onAsset, world } from '../session';
-import { shelfRead, shelfWrite } from '../shelf';
-import { standing } from '../standing';
-import { edit, share, type Header, type Kind, type Thing } from '../wire';
+import { request, fieldsOf, kindOf, onAsset, world } from '../session';
+import { readStored, writeStored } from '../storage';
+import type { AssetInfo, Kind } from '../wire';
 import type { Host } from './binding';
 import { focusField, showBudgets, showProblems } from './feedback';
 import { recordFields } from './form';
 import { History } from './history';
 
-interface Draft extends Header {
+interface Draft {
+  kind: string;
+  theme: string;
+  level: number;
+  seed: bigint;
+  original: Uint8Array;
   fields: Fields;
 }
 
@@ -24,20 +28,20 @@ const undo = button('Undo', () => travel(-1));
 const redo = button('Redo', () => travel(1));
 const playButton = button(
   'Play',
-  ifValid((thing) => void play(thing, section)),
+  ifValid((asset) => void play(asset, section)),
 );
 let draft: Draft;
 let host: Host;
 /** The card that the draft came from. */
 let source: HTMLElement | undefined;
 /** The draft as an asset, while it has no problems. */
-export let validDraft: Thing | undefined;
+export let validDraft: AssetInfo | undefined;
 
 /** Restores the stored draft. `show` makes the card for a finished one. */
-export async function beginEditor(show: (thing: Thing) => HTMLElement): Promise<void> {
-  const shareDraft = ({ creation }: Thing) => {
-    const { text } = ask(share(creation));
-    if (text) tell(section, text);
+export async function beginEditor(show: (asset: AssetInfo) => HTMLElement): Promise<void> {
+  const shareDraft = ({ bytes }: AssetInfo) => {
+    const { text } = request('Share', bytes);
+    if (text) setStatus(section, text);
   };
   section.querySelector('.actions')!.append(
     undo,
@@ -45,7 +49,7 @@ export async function beginEditor(show: (thing: Thing) => HTMLElement): Promise<
     button('Share', ifValid(shareDraft)),
     button(
       'Done',
-      ifValid((thing) => finish(show(thing))),
+      ifValid((asset) => finish(show(asset))),
     ),
     button('Close', close),
   );
@@ -54,8 +58,8 @@ export async function beginEditor(show: (thing: Thing) => HTMLElement): Promise<
     setOpen(true);
     focusField('');
   };
-  onAsset((thing) => thing.id === validDraft?.id && tell(section, standing(thing)));
-  const stored = (await shelfRead(`draft/${world.self}`).catch(() => null)) as {
+  onAsset((asset) => asset.id === validDraft?.id && setStatus(section, statusOf(asset)));
+  const stored = (await readStored(`draft/${world.self}`).catch(() => null)) as {
     draft?: Draft;
     isOpen: boolean;
   } | null;
@@ -73,19 +77,12 @@ export function editNew({ name, themes }: Kind, theme: string, level: number): v
   });
 }
 
-export function editAsset(thing: Thing, card: HTMLElement, isRemix: boolean): void {
-  const fields = fieldsOf(thing);
-  if (!fields) return tell(card, 'This version of the game cannot open it.');
-  const creation = Creation.getRootAsCreation(new ByteBuffer(thing.creation));
-  const original = isRemix ? thing.idBytes : (creation.originalArray()?.slice() ?? new Uint8Array());
-  start({
-    kind: thing.kind,
-    theme: creation.theme() ?? '',
-    level: creation.level(),
-    seed: creation.seed(),
-    original,
-    fields,
-  });
+export function editAsset(asset: AssetInfo, card: HTMLElement, isRemix: boolean): void {
+  const fields = fieldsOf(asset);
+  if (!fields) return setStatus(card, 'This version of the game cannot open it.');
+  const read = Asset.getRootAsAsset(new ByteBuffer(asset.bytes));
+  const original = isRemix ? asset.idBytes : (read.originalArray()?.slice() ?? new Uint8Array());
+  start({ kind: asset.kind, theme: read.theme() ?? '', level: read.level(), seed: read.seed(), original, fields });
   if (!isRemix) source = card;
 }
 
@@ -126,12 +123,14 @@ function commit(group?: string): void {
 }
 
 function validate(): void {
-  const { things, problems, budgets, text } = ask(edit(draft, writeFields(host.form, draft.fields)));
+  const { kind, theme, level, seed, original } = draft;
+  const fields = writeFields(host.form, draft.fields);
+  const { assets, problems, budgets, text } = request('Edit', kind, fields, theme, level, seed, original);
   if (text && problems.length === 0) problems.push({ message: text, path: '' });
-  validDraft = problems.length === 0 ? things[0] : undefined;
+  validDraft = problems.length === 0 ? assets[0] : undefined;
   showProblems(host, problems);
   showBudgets(budgets);
-  tell(section, validDraft ? 'No problems.' : '');
+  setStatus(section, validDraft ? 'No problems.' : '');
   if (validDraft) element('editor-preview').replaceChildren(preview(validDraft, leaves(host.form, draft.fields)));
   undo.ariaDisabled = String(!history.canMove(-1));
   redo.ariaDisabled = String(!history.canMove(1));
@@ -146,7 +145,7 @@ function travel(step: -1 | 1): void {
 }
 
 /** While the draft has problems, the action leads to the first one instead. */
-function ifValid(action: (thing: Thing) => void): () => void {
+function ifValid(action: (asset: AssetInfo) => void): () => void {
   return () => (validDraft ? action(validDraft) : element('problems').querySelector('button')?.click());
 }
 
@@ -169,7 +168,7 @@ function setOpen(isOpen: boolean): void {
 }
 
 function store(): void {
-  shelfWrite(`draft/${world.self}`, { draft, isOpen: !section.hidden }).catch(() =>
+  writeStored(`draft/${world.self}`, { draft, isOpen: !section.hidden }).catch(() =>
     showNotice('The browser cannot store your draft. Share or export it before you leave.'),
   );
 }

@@ -1,0 +1,155 @@
+using Egregore.Modules;
+
+namespace Egregore.Content.Sharing;
+
+/// <summary>
+/// The player's own assets, until the server has stored them. Each is first proposed to peers, with new electors if a
+/// vote fails or stalls. Then it is uploaded, and the server certifies it if the peers have not.
+/// </summary>
+internal sealed class Outbox(
+    IClientHost host,
+    RosterSync roster,
+    ClientRules rules,
+    Library library,
+    Electorate electorate,
+    Voting voting
+)
+{
+    private const int CountMax = 100;
+    private const int UploadMs = 3_000;
+    private const int RedrawMs = 500;
+    private const int RedrawsMax = 8;
+
+    private readonly List<Pending> _pending = [];
+    private long _uploadDueMs;
+
+    /// <summary>Raised when the player has shared an asset.</summary>
+    public event Action<Asset>? Added;
+
+    /// <summary>Raised when the peers have finally refused an asset.</summary>
+    public event Action<ContentId>? Refused;
+
+    public IEnumerable<Proposal> Proposals => _pending.Select(one => one.Proposal);
+
+    public bool Contains(ContentId id) => Find(id) is not null;
+
+    public bool IsInVote(ContentId id) => Find(id)?.Round is not null;
+
+    /// <summary>Returns null, or a sentence that says why the asset cannot be shared.</summary>
+    public string? Share(ReadOnlyMemory<byte> bytes)
+    {
+        // The other clients apply the same rate limit.
+        if (!voting.TryCharge(host.Self))
+            return "You share too much at once. Wait a little.";
+        if (rules.Validate(bytes.Span, out var asset) is { } problem)
+        {
+            voting.Penalize(host.Self);
+            return problem;
+        }
+
+        var id = ContentId.Of(bytes.Span);
+        if (library.Find(id) is { } entry)
+            return entry.IsRemoved ? "Players have removed it from the library." : "It is in the library already.";
+        if (roster.Voters.IsRemoved(id.A))
+            return ContentCatalog.TakenDown;
+        if (Contains(id) || voting.Open.Any(round => round.AssetId == id))
+            return "A vote on it is open already.";
+        if (_pending.Count >= CountMax)
+            return "Too many of your assets are waiting for the server. Try again when it is back.";
+        host.Sign(Signed.Asset(id), signature =>
+        {
+            var pending = Add(
+                new()
+                {
+                    Asset = bytes,
+                    Author = (Member)host.Self,
+                    PublicKey = host.PublicKey,
+                    Signature = signature,
+                }
+            );
+            Added?.Invoke(asset);
+            if (!rules.Catalog.IsServerFirst)
+                Propose(pending);
+            // Otherwise a peer could copy it from the proposal, and become its author on the server.
+            if (pending.Round is not null)
+                Upload(pending);
+        });
+        return null;
+    }
+
+    public void Restore(Proposal signed) => Add(signed);
+
+    /// <summary>Removes an asset that the server has answered, and returns it; null if it was not here.</summary>
+    public Proposal? Remove(ContentId id)
+    {
+        // During a vote, the upload only claims the authorship. It is repeated afterwards.
+        if (Find(id) is not { Round: null } pending)
+            return null;
+        _pending.Remove(pending);
+        _uploadDueMs = 0;
+        return pending.Proposal;
+    }
+
+    public void Tick()
+    {
+        foreach (var pending in _pending)
+        {
+            if (pending.Round is { } round)
+                Supervise(pending, round);
+        }
+        if (host.NowMs >= _uploadDueMs && _pending is [{ Round: null } first, ..])
+        {
+            _uploadDueMs = host.NowMs + UploadMs;
+            Upload(first);
+        }
+    }
+
+    private Pending? Find(ContentId id) => _pending.Find(one => one.Id == id);
+
+    private Pending Add(Proposal signed)
+    {
+        if (Find(signed.AssetId()) is not { } pending)
+            _pending.Add(pending = new(signed.AssetId(), signed));
+        return pending;
+    }
+
+    private void Upload(Pending pending) => host.SendToServer(MessageBody.Proposal(pending.Proposal).Pack());
+
+    private void Propose(Pending pending)
+    {
+        pending.ProposedMs = host.NowMs;
+        var proposal = pending.Proposal with { Time = host.NowMs, Electors = electorate.Draw(pending.Proposal) };
+        pending.Round =
+            proposal.Electors.Length < Electorate.Min ? null : voting.Propose(proposal, out _) ?? pending.Round;
+    }
+
+    private void Supervise(Pending pending, Round round)
+    {
+        var (isAccepted, waitedMs) = (library.Find(pending.Id) is not null, host.NowMs - pending.ProposedMs);
+        if (isAccepted || waitedMs > Voting.VoteMs)
+        {
+            pending.Round = null;
+            if (!isAccepted && round.IsRefused)
+                Refused?.Invoke(pending.Id);
+            return;
+        }
+
+        var isStalled = !round.IsOpen || waitedMs >= RedrawMs * (pending.Redraws + 1);
+        if (!isStalled || pending.Redraws >= RedrawsMax || !voting.TryCharge(host.Self))
+            return;
+        if (round.IsOpen)
+            electorate.ExcludeSilent(round);
+        pending.Redraws++;
+        Propose(pending);
+    }
+
+    private sealed record Pending(ContentId Id, Proposal Proposal)
+    {
+        /// <summary>The latest vote; null when only the server is left to answer.</summary>
+        public Round? Round { get; set; }
+
+        public long ProposedMs { get; set; }
+
+        public int Redraws { get; set; }
+    }
+}
