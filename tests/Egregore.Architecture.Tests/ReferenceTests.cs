@@ -26,7 +26,6 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore",
-            "Egregore.Immunity",
             "Egregore.Language",
         ],
         ["Egregore.Voxels"] = ["Egregore.Wire", "Egregore.World", "Egregore"],
