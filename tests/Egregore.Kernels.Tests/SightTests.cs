@@ -50,9 +50,11 @@ public sealed class SightTests
             byte[] lie = [.. output];
             var row = task.IsPaired ? lie.Length : (task.Targets.Length + 7) >> 3;
             for (var i = 0; i < lie.Length; i++)
+            {
                 lie[i] ^= (byte)(
                     i % row == row - 1 && (task.Targets.Length & 7) != 0 ? (1 << (task.Targets.Length & 7)) - 1 : 0xFF
                 );
+            }
             Assert.Equal("a line of sight is wrong", KernelCase.Invariant("sight").Check([], input, lie).Reason);
             Assert.Equal(
                 "the output is malformed",

@@ -219,7 +219,9 @@ public readonly ref struct GridPathInput
                         set.Reaches(other) != isSmall
                         && (isSmall ? StepCost(cell, dx, dz) : StepCost(other, -dx, -dz)) != 0
                     )
+                    {
                         return "a step leaves the reachable set";
+                    }
                 }
             }
         }

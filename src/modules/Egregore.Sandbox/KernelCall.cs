@@ -31,10 +31,12 @@ internal static class KernelCall
             input.CopyTo(task[shared.Length..]);
             var result = instance.GetFunction<int, int, long>("run")!((int)start, length);
             if (result < 0)
+            {
                 return Fail(WorkFault.Trapped, $"it refused its input with code {-result}") with
                 {
                     RefusalCode = -result,
                 };
+            }
             var (address, count) = (result >> 32, (uint)result);
             if (count > (ulong)outputMax)
                 return Fail(WorkFault.TooLarge, $"its output has {count} bytes; the limit is {outputMax}");

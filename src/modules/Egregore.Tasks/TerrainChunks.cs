@@ -83,12 +83,14 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
         var caves = new TerrainVein(CaveShift, 0, 0, 0, Kind: 0, Low: 2, High: 40, Threshold: 180);
         var (wide, deep) = caves.Points;
         for (var i = 0; i < caves.Values.Length; i++)
+        {
             caves.Values[i] = (byte)Noise(
                 seed,
                 (long)at.X + (i % wide),
                 i / (wide * deep),
                 (long)at.Z + (i / wide % deep)
             );
+        }
         chunk.Veins.Add(caves);
         return chunk;
     }

@@ -40,10 +40,12 @@ internal sealed class WasmRunCommand : WasmFileCommand
         using var module = Wasmtime.Module.FromBytes(engine, "module", bytes);
         var functions = module.Exports.OfType<FunctionExport>().ToList();
         if (functions.FindAll(export => name is null || export.Name == name) is not [var function])
+        {
             return Fail(
                 $"error: pass --invoke with one of: {string.Join(", ", functions.Select(export => export.Name))}",
                 ExitCodes.Usage
             );
+        }
         var arguments = texts.Zip(function.Parameters, Parse).ToArray();
         if (texts.Length != function.Parameters.Count || arguments.Any(argument => argument is null))
             return Fail($"error: the arguments do not match {function.Name}{Signature(function)}", ExitCodes.Usage);

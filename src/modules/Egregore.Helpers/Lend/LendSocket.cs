@@ -86,9 +86,11 @@ internal sealed class LendSocket : IAsyncDisposable
                 var part = await _socket.ReceiveAsync(_buffer.AsMemory(length), silence.Token);
                 length += part.Count;
                 if (part.MessageType == WebSocketMessageType.Close)
+                {
                     throw new IOException(
                         $"the server has closed the connection. {_socket.CloseStatusDescription}".Trim()
                     );
+                }
                 if (part.EndOfMessage)
                     return Unpack(_buffer.AsSpan(0, length));
             }

@@ -158,11 +158,8 @@ internal sealed class Lender
         {
             SetState(LendState.Leaving);
             _leases.SetPause("the helper is leaving");
-            for (
-                var untilMs = Environment.TickCount64 + LeaveMs;
-                !_leases.IsEmpty && Environment.TickCount64 < untilMs;
-
-            )
+            var untilMs = Environment.TickCount64 + LeaveMs;
+            while (!_leases.IsEmpty && Environment.TickCount64 < untilMs)
                 await Task.Delay(TickMs / 4, CancellationToken.None);
             _leases.DeclineAll();
             _leases.Disconnect();
@@ -262,11 +259,13 @@ internal sealed class Lender
         {
             var nowMs = Environment.TickCount64;
             if (tick % IdleCheckTicks == 0 && _status.State != LendState.Leaving)
+            {
                 _leases.SetPause(
                     nowMs < _ban.UntilMs
                         ? $"banned: {_ban.Reason}"
                         : _idle.PauseReason(ProcessTree.Of(Environment.ProcessId).CpuTicks)
                 );
+            }
             if (tick % PingTicks == 0 && _status.State != LendState.Leaving)
                 _session?.Socket.Send(Kind.Ping, new Ping { Id = (uint)tick });
             _leases.Tick();

@@ -130,7 +130,9 @@ internal sealed class WorkerProcess : IDisposable
             && output.Length <= task.OutputMax
             && WorkResult.TryRead(body.Span, out var result) == VerifyError.None
         )
+        {
             return new(WorkFault.None, "", Math.Min(task.Fuel, result!.Fuel), result.RunUs, output);
+        }
         if (type != FrameType.Failure || WorkFailure.TryRead(body.Span, out var failure) != VerifyError.None)
             throw Malformed();
         return failure!.Code is > WorkFault.None and <= WorkFault.Internal

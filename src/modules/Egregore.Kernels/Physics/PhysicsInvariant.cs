@@ -113,7 +113,9 @@ public sealed class PhysicsInvariant : IInvariant
                 || body == other
                 || !task.Bodies[body].ReportsImpacts
             )
+            {
                 return InvariantVerdict.Broken("An impact is not of a body that reports them");
+            }
             if (!float.IsFinite(speed) || speed <= 0 || !(MathF.Abs(normal.Length() - 1) < 0.1f))
                 return Broken(body, "has an impact without a speed or a normal");
         }

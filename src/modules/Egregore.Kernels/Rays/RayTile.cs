@@ -61,7 +61,9 @@ public readonly ref struct RayTile
                 !Vector3.GreaterThanOrEqualAll(light, default)
                 || !Vector3.LessThanOrEqualAll(light, (surfaces + sky) * 1.01f)
             )
+            {
                 return "a pixel's light is out of range";
+            }
         }
 
         var sample = Sample.Of(shared, input, salt);

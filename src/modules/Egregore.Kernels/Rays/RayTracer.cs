@@ -209,6 +209,7 @@ internal ref struct RayTracer
             var kind = cells[(((y * depth) + z) * width) + x];
             var form = (RayForm)looks[(RayLook.Bytes * kind) + 3];
             if (form == RayForm.Solid || (form == RayForm.Clear && !isShadow && kind != within))
+            {
                 return (
                     kind,
                     distance,
@@ -217,6 +218,7 @@ internal ref struct RayTracer
                     : axis == 1 ? y
                     : z
                 );
+            }
         }
 
         return null;

@@ -50,21 +50,17 @@ public static class Meter
         var functions = new FunctionMeter(module, fuel, depth, blockTypes, options.CanonicalizeNaN);
         var output = new ByteWriter();
         output.Bytes(module.Bytes.AsSpan(0, 8));
-        foreach (
-            var (id, start, contents) in WithSection(WithSection(module.Sections, SectionId.Global), SectionId.Export)
-        )
+        var sections = WithSection(WithSection(module.Sections, SectionId.Global), SectionId.Export);
+        foreach (var (id, start, contents) in sections)
         {
             if (id == SectionId.Code)
                 output.Section(id, functions.WriteAll());
-            else if (id == SectionId.Global || id == SectionId.Export || (id == SectionId.Type && types.Count > 0))
-                output.Section(
-                    id,
-                    (
-                        id == SectionId.Type ? types
-                        : id == SectionId.Global ? globals
-                        : exports
-                    ).After(module, contents)
-                );
+            else if (id == SectionId.Global)
+                output.Section(id, globals.After(module, contents));
+            else if (id == SectionId.Export)
+                output.Section(id, exports.After(module, contents));
+            else if (id == SectionId.Type && types.Count > 0)
+                output.Section(id, types.After(module, contents));
             else
                 output.Bytes(module.Bytes.AsSpan(start..contents.End));
         }
