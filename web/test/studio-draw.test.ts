@@ -95,7 +95,7 @@ const mapOf = (width: number, height: number, tiles: number[]) =>
   );
 
 it('gives the same bytes the same picture, and others another', () => {
-  const assets = [...assetsOf(2, 'sea'), ...assetsOf(2, 'forest')].map((asset) => [nextId(), asset] as const);
+  const assets = [...assetsOf(2, 'sea'), ...assetsOf(3, 'forest')].map((asset) => [nextId(), asset] as const);
   const pictures = assets.map((asset) => pixelsOf(...asset));
   expect(new Set(pictures).size).toBe(pictures.length);
   expect(assets.map((asset) => pixelsOf(...asset))).toEqual(pictures);
