@@ -147,7 +147,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
     private static (long Helped, long Transactor) AnswersBetween(JsonElement before, JsonElement after) =>
         (
             Physics(after, "byHelpers") - Physics(before, "byHelpers"),
-            Physics(after, "byTruth") - Physics(before, "byTruth")
+            Physics(after, "byServer") - Physics(before, "byServer")
         );
 
     private static (long Frames, long Late) FramesBetween(JsonElement before, JsonElement after) =>

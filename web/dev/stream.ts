@@ -211,7 +211,7 @@ function physicsAt(second: number): PhysicsInfo {
     tasks: second * 24,
     tasksDiscarded: 5,
     byHelpers: second * 22,
-    byTruth: 2,
+    byServer: 2,
     corrections: 2,
   };
 }

@@ -19,11 +19,11 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     // The fuel of a task besides its dynamic bodies' steps: for the engine, each solid box, and each static body.
     private const double TaskFuel = 300_000,
         BoxFuel = 18_000,
-        HeldFuel = 190_000,
+        StaticBodyFuel = 190_000,
         FuelWeight = 0.1;
 
     // Smaller islands have less weight in the average of the fuel.
-    private const int TellingBodies = 32;
+    private const int FullWeightBodies = 32;
 
     private readonly IWorkHost _work;
     private readonly IWorldHost _world;
@@ -35,7 +35,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     // A moving average. A body's step takes 110,000 in a pile, and 20,000 in flight.
     private double _bodyStepFuel = 80_000;
     private long _byHelpers;
-    private long _byTruth;
+    private long _byServer;
     private string? _failure;
 
     public PhysicsHost(PhysicsModule module, CascadeTuning tuning, IWorkHost work, IWorldHost world)
@@ -49,7 +49,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     public static IslandTask Sample()
     {
         const int Side = 4;
-        const int Held = Side * Side / 2;
+        const int Static = Side * Side / 2;
         // From the top down, so that the static bodies come last.
         var bodies = Enumerable
             .Range(0, Side * Side * Side)
@@ -57,7 +57,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
             .Select(i => new BodyState
             {
                 Id = (ulong)i,
-                Awake = i >= Held,
+                Awake = i >= Static,
                 X = BodyState.BlockUnits * (20 + (i % Side * 9)) / 10,
                 Y = (BodyState.BlockUnits * 3 / 2) + (BodyState.BlockUnits * (i / (Side * Side)) * 8 / 10),
                 Z = BodyState.BlockUnits * (20 + (i / Side % Side * 9)) / 10,
@@ -73,7 +73,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
             0,
             new BlockBounds(0, 0, 0, 8, 12, 8),
             bodies,
-            bodies.Length - Held,
+            bodies.Length - Static,
             [new BlockBounds(0, 0, 0, 8, 0, 8), new BlockBounds(4, 1, 2, 4, 2, 2)],
             6,
             1 / 60f,
@@ -86,19 +86,19 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
 
     public override object Report(long nowMs)
     {
-        var figures = _cascade.Metrics;
+        var metrics = _cascade.Metrics;
         return new PhysicsInfo(
-            figures.Awake,
-            _cascade.IsResting ? 0 : figures.Islands,
-            figures.Frames,
-            figures.FramesLate,
-            figures.LateMsMax,
+            metrics.Awake,
+            _cascade.IsResting ? 0 : metrics.Islands,
+            metrics.Frames,
+            metrics.FramesLate,
+            metrics.LateMsMax,
             _cascade.TakeLateMs(),
-            figures.Tasks,
-            figures.TasksDiscarded,
+            metrics.Tasks,
+            metrics.TasksDiscarded,
             _byHelpers,
-            _byTruth,
-            figures.Corrections
+            _byServer,
+            metrics.Corrections
         );
     }
 
@@ -176,8 +176,8 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
                 Origin = _world.Name,
                 Input = pending.Input,
                 DeadlineMs = deadlineMs - _work.NowMs,
-                // All that follows waits for it: late is better than never, and better than truth computing again what
-                // a helper is about to answer.
+                // The next frame needs this result, so a late one is still useful. Waiting for a helper's answer is
+                // also cheaper than repeating the task on the server.
                 LateMs = LateMs,
                 Priority = TaskPriority.Urgent,
                 IsLocalIfCheaper = true,
@@ -206,11 +206,11 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
         for (var left = _answers.Count; left > 0 && _answers.TryDequeue(out var answer); left--)
         {
             if (_pending.TryGetValue(answer.Key, out var pending))
-                Take(pending, answer, nowMs);
+                Apply(pending, answer, nowMs);
         }
     }
 
-    private void Take(Pending pending, Answer answer, long nowMs)
+    private void Apply(Pending pending, Answer answer, long nowMs)
     {
         switch (answer.Outcome)
         {
@@ -219,7 +219,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
                 {
                     Complete(pending, bodies);
                     Measure(pending.Task, answer.Fuel);
-                    _ = answer.Level == FailoverLevel.Server ? _byTruth++ : _byHelpers++;
+                    _ = answer.Level == FailoverLevel.Server ? _byServer++ : _byHelpers++;
                 }
                 else
                 {
@@ -255,12 +255,12 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
 
     private void Measure(IslandTask task, ulong fuel)
     {
-        var weight = FuelWeight * Math.Min(1, task.Moving / (double)TellingBodies);
+        var weight = FuelWeight * Math.Min(1, task.Moving / (double)FullWeightBodies);
         _bodyStepFuel += ((Math.Max(0, fuel - FixedFuel(task)) / (task.Moving * task.Steps)) - _bodyStepFuel) * weight;
     }
 
     private static double FixedFuel(IslandTask task) =>
-        TaskFuel + (BoxFuel * task.Solids.Count) + (HeldFuel * (task.Bodies.Count - task.Moving));
+        TaskFuel + (BoxFuel * task.Solids.Count) + (StaticBodyFuel * (task.Bodies.Count - task.Moving));
 
     private void Complete(Pending pending, (BodyState[] Bodies, Impact[] Impacts) answer)
     {

@@ -10,7 +10,7 @@ namespace Egregore.Physics.Server;
 /// <param name="Tasks">Tasks submitted.</param>
 /// <param name="TasksDiscarded">Tasks discarded because the game changed a body.</param>
 /// <param name="ByHelpers">Results from helpers.</param>
-/// <param name="ByTruth">Results that the server computed.</param>
+/// <param name="ByServer">Results that the server computed.</param>
 /// <param name="Corrections">Wrong results corrected.</param>
 public sealed record PhysicsInfo(
     int Awake,
@@ -22,6 +22,6 @@ public sealed record PhysicsInfo(
     long Tasks,
     long TasksDiscarded,
     long ByHelpers,
-    long ByTruth,
+    long ByServer,
     long Corrections
 );

@@ -12,7 +12,7 @@ export interface PhysicsInfo {
   tasks: number;
   tasksDiscarded: number;
   byHelpers: number;
-  byTruth: number;
+  byServer: number;
   corrections: number;
 }
 
@@ -23,7 +23,7 @@ export function render(element: HTMLElement, physics: PhysicsInfo): void {
     ['Frames', formatCount(physics.frames)],
     ['Late frames', `${formatCount(physics.framesLate)}, by at most ${formatMs(physics.lateMsMax)}`],
     ['Results from helpers', formatCount(physics.byHelpers)],
-    ['Results from the server', formatCount(physics.byTruth)],
+    ['Results from the server', formatCount(physics.byServer)],
     ['Tasks discarded', formatCount(physics.tasksDiscarded)],
     ['Corrections', formatCount(physics.corrections)],
   ]);
