@@ -14,8 +14,8 @@ const TAB_SOURCES = [
   'src/packages/Egregore/tab',
   'src/sdk/Egregore',
   'src/sdk/Egregore.Generator',
-  ...['Browser', 'Tab'].map((name) => `src/hosts/Egregore.${name}`),
-  ...['Crdt', 'Immunity', 'Mesh', 'Peer', 'Wire', 'World'].map((name) => `src/core/Egregore.${name}`),
+  'src/hosts/Egregore.Tab',
+  ...['Immunity', 'Mesh', 'Peer', 'Wire', 'World'].map((name) => `src/core/Egregore.${name}`),
 ];
 
 export function installNpm(...folders) {

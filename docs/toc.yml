@@ -155,8 +155,6 @@
       href: internals/webrtc.md
     - name: SCTP
       href: internals/webrtc-sctp.md
-    - name: CRDTs
-      href: internals/crdt.md
     - name: WebAssembly
       href: internals/wasm.md
     - name: Benchmarks

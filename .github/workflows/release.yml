@@ -63,7 +63,7 @@ jobs:
       - name: Build and test the cores
         working-directory: engine
         run: |
-          for core in Authority Crdt Mesh Peer World; do
+          for core in Authority Peer World; do
             dotnet test "tests/Egregore.$core.Tests" -c Release --filter 'Suite!=Full'
           done
       - name: Make, test, export and publish a game from the packages

@@ -60,15 +60,10 @@ internal static class Lobby
         var settings = new GameClientOptions
         {
             Name = OptionalText(given.Name) ?? "",
-            Room = OptionalText(given.Room),
+            Room = ChooseRoom(given),
             KeyFile = OptionalText(given.KeyFile),
             Token = OptionalText(given.Token),
             ModulesFolder = OptionalText(given.ModulesFolder),
-            Party = OptionalText(given.Party) is { } party ? new MatchParty(party, given.PartySize) : null,
-            LoadSlot = given.LoadSlot == 0 ? null : At<int>(given.LoadSlot, "load_slot"),
-            Create = given.CreatePublic != 0,
-            Private = given.CreatePrivate != 0,
-            Match = given.Match != 0,
             Spectate = given.Spectate != 0,
             Direct = given.RelayOnly == 0,
             HideAddress = given.HideAddress != 0,
@@ -76,5 +71,16 @@ internal static class Lobby
         };
         client = Sessions.Add(() => new Session(server, settings));
         return Status.Ok;
+    }
+
+    private static RoomChoice? ChooseRoom(COptions given)
+    {
+        var name = OptionalText(given.Room);
+        var party = OptionalText(given.Party) is { } code ? new MatchParty(code, given.PartySize) : null;
+        return given.Match != 0 && name is null ? RoomChoice.Match(party)
+            : given.LoadSlot != 0 ? RoomChoice.FromSlot(At<int>(given.LoadSlot, "load_slot"))
+            : given.CreatePrivate != 0 ? RoomChoice.NewPrivate
+            : given.CreatePublic != 0 ? RoomChoice.NewPublic
+            : (RoomChoice?)name;
     }
 }

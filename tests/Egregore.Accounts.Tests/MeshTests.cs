@@ -30,7 +30,7 @@ public sealed class MeshTests
         Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
 
         List<(PeerId, string)> heard = [];
-        _bob.ClientCore.BroadcastHeard += (from, text) => heard.Add((from, text));
+        _bob.ClientCore.BroadcastReceived += (from, text) => heard.Add((from, text));
         _world.StopServer();
         _phone.ClientCore.Broadcast("hello", _world.NowMs);
         _world.Advance(1);
@@ -41,7 +41,7 @@ public sealed class MeshTests
     public void Gossip_under_a_certificate_that_the_server_did_not_sign_is_dropped()
     {
         List<string> heard = [];
-        _bob.ClientCore.BroadcastHeard += (_, text) => heard.Add(text);
+        _bob.ClientCore.BroadcastReceived += (_, text) => heard.Add(text);
         _phone.ClientCore.Broadcast("true", _world.NowMs);
         _world.Advance(1);
 

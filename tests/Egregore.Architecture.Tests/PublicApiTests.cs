@@ -10,7 +10,6 @@ public sealed class PublicApiTests
 {
     [Theory]
     [InlineData("Egregore.Wire")]
-    [InlineData("Egregore.Crdt")]
     [InlineData("Egregore.Language")]
     [InlineData("Egregore.Wasm")]
     [InlineData("Egregore.WebRtc")]

@@ -13,12 +13,11 @@ public sealed class ReferenceTests
         ["Egregore.Generator"] = [],
         ["Egregore.Weaver"] = [],
         ["Egregore.Wire"] = ["Egregore.Generator"],
-        ["Egregore.Crdt"] = [],
         ["Egregore.Language"] = [],
         ["Egregore.Wasm"] = [],
         ["Egregore.WebRtc"] = [],
         ["Egregore.World"] = ["Egregore.Wire", "Egregore.Generator"],
-        ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.Crdt"],
+        ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Immunity"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Judges"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Immunity"],
         ["Egregore.Content"] =
@@ -46,15 +45,7 @@ public sealed class ReferenceTests
             "Egregore.Sandbox",
         ],
         ["Egregore.Physics"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Peer"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.Crdt",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Immunity",
-        ],
+        ["Egregore.Peer"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Immunity"],
         ["Egregore.Client"] =
         [
             "Egregore",
@@ -189,16 +180,7 @@ public sealed class ReferenceTests
         ["Orchard"] = [],
         ["Skirmish"] = [],
         ["VoxelArena"] = [],
-        ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
-        ["Egregore.Tab"] =
-        [
-            "Egregore",
-            "Egregore.Browser",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-        ],
+        ["Egregore.Tab"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Peer"],
         ["Egregore.Scenarios"] =
         [
             "CoinRush",
@@ -215,7 +197,6 @@ public sealed class ReferenceTests
             "Egregore.Payments.Server",
             "Egregore.Wire",
             "Egregore.Content",
-            "Egregore.Crdt",
             "Egregore.World",
             "Egregore.Immunity",
             "Egregore.Judges",
@@ -247,7 +228,6 @@ public sealed class ReferenceTests
             "Egregore.Client",
             "Egregore.Generator",
             "Egregore.Wire",
-            "Egregore.Crdt",
             "Egregore.Content",
             "Egregore.Immunity",
             "Egregore.World",
@@ -310,7 +290,6 @@ public sealed class ReferenceTests
     private static readonly string[] Cores =
     [
         "Egregore.Wire",
-        "Egregore.Crdt",
         "Egregore.Language",
         "Egregore.Wasm",
         "Egregore.World",

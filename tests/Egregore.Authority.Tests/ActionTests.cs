@@ -68,7 +68,7 @@ public sealed class ActionTests
             }
         );
         var ada = world.Join("Ada");
-        ada.ClientCore.RefusedByTruth += refusal => Assert.Fail(refusal.Text);
+        ada.ClientCore.RefusedByServer += refusal => Assert.Fail(refusal.Text);
         var calls = Enumerable.Range(0, 15).Select(_ => ada.BeginCall(Dice.Calls.Roll(-1))).ToArray();
         world.AdvanceUntil(() => calls.All(call => call.IsDone), secondsMax: 3);
         Assert.All(calls, call => Assert.Equal("A die has sides.", call.Error));

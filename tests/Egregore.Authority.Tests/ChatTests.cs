@@ -52,7 +52,7 @@ public sealed class ChatTests
         {
             Assert.True(ada.ClientCore.Say(text, world.NowMs));
             world.Advance(seconds: 3);
-            Assert.Equal(overMesh, bob.ClientCore.Stats.GossipDelivered);
+            Assert.Equal(overMesh, bob.ClientCore.Mesh.Stats.GossipDelivered);
         }
     }
 
@@ -104,14 +104,14 @@ public sealed class ChatTests
         var (eve, bob) = (world.Join("Eve"), world.Join("Bob"));
         world.AdvanceUntil(() => eve.ClientCore.IsDirect(bob.Id));
         var heard = Listen(bob);
-        eve.ClientCore.Mesh.Publish(ClientCore.SayTopic, "by gossip"u8, world.NowMs);
+        eve.ClientCore.Mesh.Publish(Mesh.GossipTopic.Chat, "by gossip"u8);
         eve.Client.SendLink(bob.Id, LinkChannel.Reliable, Envelopes.Write(Kind.Chat, 1, "by a link"u8));
         var bytes = new byte[1_024];
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "relayed"u8, target: bob.Id)));
         eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "as Ada"u8, sender: new(1, 2))));
         world.Advance(seconds: 2);
         Assert.Equal([(eve.Id, "as Ada")], heard);
-        Assert.Equal(1, bob.ClientCore.Stats.SaysRefused);
+        Assert.Equal(1, bob.ClientCore.Stats.ChatRefused);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class ChatTests
         var world = Start(side: 0, new() { ChatBytesPerSecond = bytesPerSecond });
         var (ada, heard) = (world.Join("Ada"), Listen(world.Join("Bob")));
         var refusals = new List<string>();
-        ada.ClientCore.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+        ada.ClientCore.RefusedByServer += refusal => refusals.Add(refusal.Text);
         for (var i = 0; i < 4; i++)
             Assert.True(ada.ClientCore.Say(new string('x', 1_024), world.NowMs));
         world.Advance(seconds: 2);
@@ -158,7 +158,7 @@ public sealed class ChatTests
     private static List<(PeerId Sender, string Text)> Listen(TestPlayer player)
     {
         var heard = new List<(PeerId, string)>();
-        player.ClientCore.Heard += (sender, text) => heard.Add((sender, text));
+        player.ClientCore.ChatReceived += (sender, text) => heard.Add((sender, text));
         return heard;
     }
 }

@@ -94,7 +94,7 @@ public sealed class EventTests
         Assert.Empty(Texts(ada));
 
         // The same bytes from the server are an event.
-        ada.ClientCore.ReceiveTruth(bytes.AsSpan(0, length), _world.NowMs);
+        ada.ClientCore.ReceiveServer(bytes.AsSpan(0, length), _world.NowMs);
         Assert.Equal(["forged"], Texts(ada));
     }
 

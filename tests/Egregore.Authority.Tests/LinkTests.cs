@@ -69,7 +69,7 @@ public sealed class LinkTests
 
         // Eve's client believes that it was introduced, and sends its offers through Bob and through the server.
         var forged = new Neighbours { Peers = [new() { Peer = ada.Id }] }.ToArray();
-        eve.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Introductions, 1, forged), world.NowMs);
+        eve.ClientCore.ReceiveServer(Envelopes.Write(Kind.Introductions, 1, forged), world.NowMs);
         world.Advance(seconds: 10);
         Assert.True(ada.ClientCore.Stats.OffersForbidden > 0);
         Assert.False(ada.ClientCore.IsDirect(eve.Id));
@@ -208,7 +208,7 @@ public sealed class LinkTests
         );
         var ada = world.Add("Ada", "", null, world.Random.NextKey());
         var relayOnly = new List<bool>();
-        ada.ClientCore.IceServersTold += servers => relayOnly.Add(servers.RelayOnly);
+        ada.ClientCore.IceServersReceived += servers => relayOnly.Add(servers.RelayOnly);
         var bob = world.Join("Bob");
         world.Advance(seconds: 40);
         // The welcome, and the renewed login.

@@ -73,7 +73,7 @@ public sealed class TestWorldTests
             }
 
             var traffic = players.Select(player =>
-                (player.ClientCore.Stats.TruthBytesIn, player.PositionOf(players[0]))
+                (player.ClientCore.Stats.ServerBytesIn, player.PositionOf(players[0]))
             );
             return $"{world.NowMs} {string.Join(' ', world.Rows<Dice.Score>())} {string.Join(' ', traffic)}";
         }

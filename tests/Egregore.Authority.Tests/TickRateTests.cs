@@ -31,7 +31,7 @@ public sealed class TickRateTests
         TestPlayer[] all = [world.Join("Ada"), world.Join("Bob", room: "blue")];
         List<string> refusals = [];
         foreach (var player in all)
-            player.ClientCore.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+            player.ClientCore.RefusedByServer += refusal => refusals.Add(refusal.Text);
 
         // 40 s of play, with four calls a second.
         for (var round = 0; round < 160; round++)

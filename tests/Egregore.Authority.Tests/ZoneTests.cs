@@ -103,7 +103,7 @@ public sealed class ZoneTests
         var ada = _world.Join("Ada");
         Walk(ada, 235);
         ada.Move(new TopDownInput(10, 0));
-        _world.AdvanceUntil(() => ada.ClientCore.TruthMoved is not null);
+        _world.AdvanceUntil(() => ada.ClientCore.MovedTo is not null);
         var from = ada.Position.X;
         ada.IsOffline = true;
         _world.Advance(seconds: 6);
@@ -160,7 +160,7 @@ public sealed class ZoneTests
     {
         var (mallory, bob) = FaceEachOther();
         mallory.Move(new TopDownInput(60, 0));
-        _world.AdvanceUntil(() => mallory.ClientCore.TruthMoved is not null);
+        _world.AdvanceUntil(() => mallory.ClientCore.MovedTo is not null);
         mallory.IsOffline = true;
         mallory.Stop();
         bob.Call(Frontier.Calls.Send(mallory.Id, 320));
@@ -178,7 +178,7 @@ public sealed class ZoneTests
         Walk(mallory, 20);
         _world.AdvanceUntil(() => bob.PositionOf(mallory) is null);
         mallory.BeginCall(Frontier.Calls.Send(mallory.Id, 300));
-        _world.AdvanceUntil(() => mallory.ClientCore.TruthMoved is not null);
+        _world.AdvanceUntil(() => mallory.ClientCore.MovedTo is not null);
         mallory.IsOffline = true;
         _world.Advance(seconds: 2);
 

@@ -43,7 +43,7 @@ public sealed partial class CheatTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Whoever_is_too_fast_is_removed_and_the_honest_play_on()
+    public async Task A_speed_hacker_is_removed_and_honest_players_continue()
     {
         await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada");

@@ -8,7 +8,7 @@ namespace Egregore.Client.Tests;
 public sealed class GameClientTests
 {
     [Fact]
-    public async Task Whoever_has_joined_has_a_place_a_name_and_all_rows()
+    public async Task A_joined_player_has_a_position_a_name_and_all_rows()
     {
         await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada");
@@ -106,7 +106,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task Whoever_leaves_is_gone_at_once()
+    public async Task A_player_who_leaves_is_gone_at_once()
     {
         await using var server = await GameServer.StartAsync(() => new Football());
         await using var ada = await server.JoinAsync("Ada");
@@ -172,7 +172,7 @@ public sealed class GameClientTests
     public async Task A_private_room_is_entered_by_its_code()
     {
         await using var server = await GameServer.StartAsync();
-        await using var ada = await server.JoinAsync("Ada", new GameClientOptions { Private = true });
+        await using var ada = await server.JoinAsync("Ada", new GameClientOptions { Room = RoomChoice.NewPrivate });
         await using var bob = await server.JoinAsync("Bob", new GameClientOptions { Room = ada.Room });
         await using var eve = await server.JoinAsync("Eve");
         await GameServer.UntilAsync(() => ada.Players.Count == 2, [ada, bob, eve]);
@@ -181,7 +181,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task Whoever_cannot_join_is_told_why()
+    public async Task A_player_who_cannot_join_is_told_why()
     {
         var server = await GameServer.StartAsync();
         var other = await Assert.ThrowsAsync<HttpRequestException>(() =>

@@ -17,8 +17,8 @@ public sealed partial class JoinFailureTests
         // Pages have the same client core, and stop when it says that the refusal is final.
         await using var other = await GameServer.StartAsync();
         await using var client = await other.JoinAsync("Bob");
-        client.ClientCore.TruthMissed(new Refusal { Code = RefusalCode.Internal });
-        Assert.Equal(TruthState.Refused, client.ClientCore.TruthState);
+        client.ClientCore.ServerUnreachable(new Refusal { Code = RefusalCode.Internal });
+        Assert.Equal(ConnectionState.Refused, client.ClientCore.ConnectionState);
     }
 
     [Fact]
@@ -34,7 +34,10 @@ public sealed partial class JoinFailureTests
     public async Task A_room_that_was_deleted_during_an_outage_ends_the_session_and_its_calls()
     {
         await using var server = await GameServer.StartAsync();
-        await using var ada = await server.JoinAsync("Ada", new GameClientOptions { Private = true, Direct = false });
+        await using var ada = await server.JoinAsync(
+            "Ada",
+            new GameClientOptions { Room = RoomChoice.NewPrivate, Direct = false }
+        );
         await server.StopAsync();
         Directory.Delete(server.FileOf($"data/rooms/{ada.Room}"), recursive: true);
         var call = ada.CallAsync(CoinRush.Calls.Take(0));
@@ -78,7 +81,7 @@ public sealed partial class JoinFailureTests
     {
         using var site = new Site();
         using var http = new HttpClient(site) { BaseAddress = new Uri("https://play.example/game") };
-        var login = new TruthLogin(http);
+        var login = new ServerLogin(http);
         Assert.Equal(new Uri("wss://play.example/game/ws/blue"), login.Turn("", "/ws/blue"));
         var error = await Assert.ThrowsAsync<HttpRequestException>(() => login.SeedAsync(CancellationToken.None));
         Assert.StartsWith("https://play.example/game/api/world answers with", error.Message, StringComparison.Ordinal);

@@ -7,7 +7,7 @@ public sealed class MatchTests
 {
     private static readonly GameClientOptions Doubles = new()
     {
-        Match = true,
+        Room = RoomChoice.Match(),
         RoomOptions = new Ladder.Mode(TeamSize: 2, Map: "isle"),
         Direct = false,
     };
@@ -16,7 +16,7 @@ public sealed class MatchTests
     public async Task A_party_and_two_strangers_meet_although_one_cancels_and_the_server_restarts()
     {
         await using var server = await GameServer.StartAsync(() => new Ladder());
-        var party = Doubles with { Party = new MatchParty("our-secret", Size: 2) };
+        var party = Doubles with { Room = RoomChoice.Match(new MatchParty("our-secret", Size: 2)) };
         Task<GameClient>[] joins = [server.JoinAsync("Ada", party), server.JoinAsync("Bob", party)];
         using (var cancel = new CancellationTokenSource(TimeSpan.FromSeconds(1)))
         {

@@ -12,14 +12,14 @@ public sealed class RoomTests
     {
         await using var server = await GameServer.StartAsync(() => new Parlour());
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            server.JoinAsync("Ada", Plain with { Create = true, RoomOptions = new Parlour.Rules(11) })
+            server.JoinAsync("Ada", Plain with { Room = RoomChoice.NewPublic, RoomOptions = new Parlour.Rules(11) })
         );
         Assert.Equal("A hand has 1 to 10 cards.", refused.Message);
         await using var ada = await server.JoinAsync(
             "Ada",
             Plain with
             {
-                Create = true,
+                Room = RoomChoice.NewPublic,
                 RoomOptions = new Parlour.Rules(5, "Friday"),
             }
         );

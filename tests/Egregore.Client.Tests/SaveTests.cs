@@ -19,9 +19,9 @@ public sealed class SaveTests
         await server.StartAgainAsync();
 
         Assert.Equal("Day 3", Assert.Single(await GameClient.ListSavesAsync(server.Address, ada)).Title);
-        await using var own = await server.JoinAsync("Ada", ada with { LoadSlot = 1 });
+        await using var own = await server.JoinAsync("Ada", ada with { Room = RoomChoice.FromSlot(1) });
         Assert.Equal(Secret, own.Table<Cellar.Hand, PeerId>().Find(own.Self)?.Card);
-        await using var friend = await server.JoinAsync("Bob", new() { LoadFile = file });
+        await using var friend = await server.JoinAsync("Bob", new() { Room = RoomChoice.FromFile(file) });
         Assert.NotEqual(own.Room, friend.Room);
         Assert.Equal(40, friend.Table<Cellar.Barrel, int>().Count);
         Assert.Equal("loaded by another", friend.Table<Cellar.Note, int>().Find(2)?.Text);
@@ -39,13 +39,22 @@ public sealed class SaveTests
         Assert.DoesNotContain(Secret, Encoding.Latin1.GetString(file));
 
         byte[] changed = [.. file[..^1], (byte)~file[^1]];
-        Assert.Contains("was changed", await ErrorAsync(server, new() { LoadFile = changed }));
-        Assert.Contains("was changed", await ErrorAsync(server, new() { LoadFile = file.AsMemory(..100) }));
-        Assert.Contains("another server", await ErrorAsync(other, new() { LoadFile = file }));
-        Assert.Contains("not sealed", await ErrorAsync(server, new() { LoadFile = plain }));
-        Assert.Contains("not a saved room", await ErrorAsync(server, new() { LoadFile = file.AsMemory(..30) }));
-        Assert.Contains("at most 100064 bytes", await ErrorAsync(server, new() { LoadFile = new byte[100_100] }));
-        Assert.Equal("Save slot 1 is empty.", await ErrorAsync(server, new() { LoadSlot = 1 }));
+        Assert.Contains("was changed", await ErrorAsync(server, new() { Room = RoomChoice.FromFile(changed) }));
+        Assert.Contains(
+            "was changed",
+            await ErrorAsync(server, new() { Room = RoomChoice.FromFile(file.AsMemory(..100)) })
+        );
+        Assert.Contains("another server", await ErrorAsync(other, new() { Room = RoomChoice.FromFile(file) }));
+        Assert.Contains("not sealed", await ErrorAsync(server, new() { Room = RoomChoice.FromFile(plain) }));
+        Assert.Contains(
+            "not a saved room",
+            await ErrorAsync(server, new() { Room = RoomChoice.FromFile(file.AsMemory(..30)) })
+        );
+        Assert.Contains(
+            "at most 100064 bytes",
+            await ErrorAsync(server, new() { Room = RoomChoice.FromFile(new byte[100_100]) })
+        );
+        Assert.Equal("Save slot 1 is empty.", await ErrorAsync(server, new() { Room = RoomChoice.FromSlot(1) }));
 
         using var http = new HttpClient { BaseAddress = server.Address };
         foreach (var path in (string[])["api/saves", "api/saves/1", "api/saves/rooms/a"])
@@ -70,7 +79,10 @@ public sealed class SaveTests
             await server.Worlds.RowsAsync<CoinRush.Coin>("blue"),
             await other.Worlds.RowsAsync<CoinRush.Coin>(room)
         );
-        Assert.Contains("does not allow save files", await ErrorAsync(other, new() { LoadFile = file }));
+        Assert.Contains(
+            "does not allow save files",
+            await ErrorAsync(other, new() { Room = RoomChoice.FromFile(file) })
+        );
         await Assert.ThrowsAsync<RoomNotFoundException>(() => server.Worlds.SaveRoomAsync("red"));
         file[file.Length / 2] ^= 1;
         await Assert.ThrowsAsync<InvalidDataException>(() => other.Worlds.LoadRoomAsync(file));

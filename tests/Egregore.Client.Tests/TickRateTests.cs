@@ -21,7 +21,7 @@ public sealed class TickRateTests
         GameClient[] all = [ada, bob];
         List<string> refusals = [];
         foreach (var client in all)
-            client.ClientCore.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+            client.ClientCore.RefusedByServer += refusal => refusals.Add(refusal.Text);
 
         // 40 s of play. The clock waits for the server four times a second.
         for (var round = 0; round < 160; round++)

@@ -32,7 +32,7 @@ public sealed class TurnTests
         var hidden = new GameClientOptions { HideAddress = true };
         await using var ada = await server.JoinAsync("Ada", hidden);
         IceServers? told = null;
-        ada.ClientCore.IceServersTold += servers => told = servers;
+        ada.ClientCore.IceServersReceived += servers => told = servers;
         time.Advance(TimeSpan.FromSeconds(45));
         await GameServer.UntilAsync(() => told is not null, [ada]);
 

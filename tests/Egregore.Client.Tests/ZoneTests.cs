@@ -97,7 +97,7 @@ public sealed class ZoneTests
         one.Players.Any(player => player.Id == other.Self && Math.Abs(player.X - other.Players[0].X) < 2);
 
     [Fact]
-    public async Task Whoever_says_goodbye_in_full_run_comes_back_where_the_server_had_them()
+    public async Task A_player_who_leaves_while_running_returns_at_the_servers_position()
     {
         await using var server = await GameServer.StartAsync(() => new Quarry());
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };

@@ -10,7 +10,7 @@ namespace Egregore.Cluster.Tests;
 [Trait("Suite", "Full")]
 public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgres>
 {
-    private static readonly GameClientOptions Any = new() { Match = true, Direct = false };
+    private static readonly GameClientOptions Any = new() { Room = RoomChoice.Match(), Direct = false };
 
     [Fact]
     public async Task Matches_form_and_saves_load_across_nodes_also_after_the_queues_node_dies()
@@ -34,9 +34,9 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
             var file = await GameClient.DownloadSaveAsync(nodes[1].Address, owner, slot: 0);
 
             var doubles = Any with { RoomOptions = new Cellar.Rules(TeamSize: 2) };
-            var party = doubles with { Party = new MatchParty("our-secret", Size: 2) };
+            var party = doubles with { Room = RoomChoice.Match(new MatchParty("our-secret", Size: 2)) };
             using var http = new HttpClient { BaseAddress = nodes[0].Address };
-            var main = await new TruthLogin(http).FindAsync("/ws", CancellationToken.None);
+            var main = await new ServerLogin(http).FindAsync("/ws", CancellationToken.None);
             var others = Array.FindAll(nodes, node => node.Address.Port != main.Port);
             List<Task<GameClient>> joins =
             [
@@ -55,8 +55,11 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
             Assert.Single(four.DistinctBy(client => client.Room));
             Array.ForEach(four, client => client.Dispose());
 
-            await using var fromSlot = await JoinAsync(others[0], owner with { LoadSlot = 0 });
-            await using var fromFile = await JoinAsync(others[1], new() { LoadFile = file, Direct = false });
+            await using var fromSlot = await JoinAsync(others[0], owner with { Room = RoomChoice.FromSlot(0) });
+            await using var fromFile = await JoinAsync(
+                others[1],
+                new() { Room = RoomChoice.FromFile(file), Direct = false }
+            );
             Assert.All([fromSlot, fromFile], client => Assert.Equal(40, client.Table<Cellar.Barrel, int>().Count));
         }
         finally

@@ -27,7 +27,7 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
 
     /// <inheritdoc/>
     public override string ToString() =>
-        $"{number} of '{client.Room}' ({client.ClientCore.TruthState}, {client.ClientCore.TruthRefusal?.Text})";
+        $"{number} of '{client.Room}' ({client.ClientCore.ConnectionState}, {client.ClientCore.ServerRefusal?.Text})";
 
     /// <summary>How long the player had no session after each border, in milliseconds.</summary>
     public List<double> Crossings { get; } = [];

@@ -17,7 +17,10 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     {
         using var first = await StartAsync();
         using var second = await StartAsync();
-        var ada = await JoinAsync(first, new() { Create = true, RoomOptions = new Parlour.Rules(5, "Friday") });
+        var ada = await JoinAsync(
+            first,
+            new() { Room = RoomChoice.NewPublic, RoomOptions = new Parlour.Rules(5, "Friday") }
+        );
         var room = ada.Room;
         await JoinAsync(second, new() { Room = room, Spectate = true });
         foreach (var node in (Node[])[first, second])

@@ -24,11 +24,11 @@ public sealed class BenchCommandTests
     [Fact]
     public async Task A_peer_that_is_not_there_is_a_line_that_says_how_to_get_it()
     {
-        (var exit, var output) = await RunAsync("bench", "crdt", "--json");
+        (var exit, var output) = await RunAsync("bench", "rooms", "--json");
 
         Assert.Equal(69, exit);
         var line = JsonSerializer.Deserialize<JsonElement>(output);
-        Assert.Equal("crdt", line.GetProperty("name").GetString());
+        Assert.Equal("rooms", line.GetProperty("name").GetString());
         Assert.Equal(JsonValueKind.Null, line.GetProperty("value").ValueKind);
         Assert.Contains("apt-get install nodejs", line.GetProperty("missing").GetString(), StringComparison.Ordinal);
     }

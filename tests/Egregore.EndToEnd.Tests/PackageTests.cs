@@ -32,7 +32,7 @@ public sealed class PackageTests
     [Fact]
     public void Each_library_is_in_exactly_one_package()
     {
-        string[] programs = ["Egregore.Browser", "Egregore.Cli", "Egregore.Tab"];
+        string[] programs = ["Egregore.Cli", "Egregore.Tab"];
         var projects = "core hosts libs modules testing"
             .Split(' ')
             .SelectMany(layer => Directory.GetDirectories(Path.Combine(ServerProcess.Root(), "src", layer)))

@@ -34,7 +34,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void When_truth_is_gone_a_common_neighbour_carries_signed_signals()
+    public void Without_the_server_a_common_neighbour_carries_signed_signals()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -58,7 +58,7 @@ public sealed class ClientCoreTests
     [InlineData(2_048, 18)]
     public void Neighbours_cannot_provoke_more_votes_and_proofs_than_the_server_takes(int bytes, int inTenSeconds)
     {
-        var guard = new RelayGuard(new ClientCoreOptions(), motionRateHz: 20);
+        var guard = new RelayGuard(motionRateHz: 20);
 
         var sent = Enumerable.Range(0, 1_001).Count(i => guard.MayReport(bytes, nowMs: 10 * i));
 
@@ -70,7 +70,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        var payload = new Heartbeat { Id = 1, Sent = 1 }.ToArray();
+        var payload = new Heartbeat { Id = 1 }.ToArray();
         for (var i = 0; i < 1_000; i++)
             Relay(ada, bob.Id, payload);
         Assert.Equal(800, ada.ClientCore.Stats.RelayedRefused);
@@ -87,33 +87,29 @@ public sealed class ClientCoreTests
         {
             var envelope = new byte[EnvelopeCodec.SizeMax(bytes.Length)];
             var length = EnvelopeCodec.Write(envelope, Kind.Heartbeat, 1, bytes, sender: from);
-            to.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+            to.ClientCore.ReceiveServer(envelope.AsSpan(0, length), arena.NowMs);
         }
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Peers_cannot_have_a_player_answer_more_than_truth_takes(bool areStrangers)
+    public void Peers_cannot_have_a_player_answer_more_than_the_server_accepts(bool areStrangers)
     {
         var arena = new Arena();
         var (ada, eve) = (arena.Add("Ada"), arena.Add("Eve"));
         arena.KeepApart(ada, eve);
         arena.Join(ada, eve);
         arena.Run(2_000);
-        ada.ClientCore.Broadcast("Hello", arena.NowMs);
-        arena.Run(1_000);
-        Gossip.TryRead(ada.Relayed.FindLast(sent => sent.Kind == Kind.Gossip).Payload, out var said);
-        var id = new GossipId(said!.Origin, said.Id);
-        // Eve asks for it again and again; each stranger is told that there is no room.
-        var want = new GossipIds { Ids = [.. Enumerable.Repeat(id, areStrangers ? 0 : 64)] }.ToArray();
-        var envelope = new byte[EnvelopeCodec.SizeMax(want.Length)];
+        // Eve asks for heartbeats again and again; each stranger is told that there is no room.
+        var request = new Heartbeat { Id = 1 }.ToArray();
+        var envelope = new byte[EnvelopeCodec.SizeMax(request.Length)];
         ada.Relayed.Clear();
         for (var i = 1u; i <= 1_000; i++)
         {
             var from = areStrangers ? new PeerId(i, 9) : eve.Id;
-            var length = EnvelopeCodec.Write(envelope, Kind.GossipWant, i, want, sender: from);
-            ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+            var length = EnvelopeCodec.Write(envelope, Kind.Heartbeat, i, request, sender: from);
+            ada.ClientCore.ReceiveServer(envelope.AsSpan(0, length), arena.NowMs);
         }
 
         // A server takes 400 at once, and forgives 100 for a peer that does not read them.
@@ -180,7 +176,7 @@ public sealed class ClientCoreTests
             }.ToArray();
             var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
             var length = EnvelopeCodec.Write(envelope, Kind.Signal, 1, payload, sender: from, target: ada.Id);
-            ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+            ada.ClientCore.ReceiveServer(envelope.AsSpan(0, length), arena.NowMs);
         }
     }
 
@@ -189,9 +185,9 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        ada.ClientCore.Mesh.Publish(9, [1, 2, 3], arena.NowMs);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [1, 2, 3]);
         arena.Run(1_000);
-        Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
+        Assert.Equal(1, bob.ClientCore.Mesh.Stats.GossipDelivered);
 
         // In Ada's name by another: a body that Ada did not sign.
         using var key = EcdsaP256.Create();
@@ -211,14 +207,24 @@ public sealed class ClientCoreTests
             );
             return forged[..length];
         };
-        ada.ClientCore.Mesh.Publish(9, [4, 5, 6], arena.NowMs);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [4, 5, 6]);
         arena.Run(1_000);
-        Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
+        Assert.Equal(1, bob.ClientCore.Mesh.Stats.GossipDelivered);
         Assert.True(bob.ClientCore.Mesh.Stats.Received(ReceiveResult.Forged) > 0);
     }
 
     [Fact]
-    public void Whoever_stands_still_is_seen_until_truth_says_that_they_left()
+    public void Gossip_of_an_unknown_topic_is_dropped()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        ada.ClientCore.Mesh.Publish((GossipTopic)9, [1, 2, 3]);
+        arena.Run(1_000);
+        Assert.Equal(0, bob.ClientCore.Mesh.Stats.GossipDelivered);
+    }
+
+    [Fact]
+    public void A_player_who_stands_still_is_seen_until_the_server_says_that_it_has_left()
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
@@ -245,7 +251,7 @@ public sealed class ClientCoreTests
         Assert.Empty(ada.ClientCore.Neighbours);
         Assert.True(ada.ClientCore.Cache.States.Find(stander).IsEmpty);
 
-        // Without truth nobody says it: silence counts again.
+        // Without the server, a silent player times out.
         ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
         TellRoom(ada, 9, state);
         arena.Run(20_000);
@@ -272,16 +278,16 @@ public sealed class ClientCoreTests
     [Theory]
     [InlineData(300_000)]
     [InlineData(-7_200_000)] // a machine that slept
-    public void A_clock_that_is_wrong_is_corrected_by_truths_and_gossip_goes_both_ways(long aheadMs)
+    public void A_clock_that_is_wrong_is_corrected_by_the_servers_and_gossip_goes_both_ways(long aheadMs)
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena, aheadMs);
-        ada.ClientCore.Mesh.Publish(9, [1, 2, 3], ada.NowMs);
-        bob.ClientCore.Mesh.Publish(9, [4, 5, 6], bob.NowMs);
-        ada.ClientCore.Mesh.SetState("who", [1], ada.NowMs);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [1, 2, 3]);
+        bob.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [4, 5, 6]);
+        ada.ClientCore.Share("who", "Ada", ada.NowMs);
         arena.Run(1_000);
-        Assert.Equal((1L, 1L), (ada.ClientCore.Stats.GossipDelivered, bob.ClientCore.Stats.GossipDelivered));
-        Assert.True(bob.ClientCore.Mesh.TryGetState("who", out _));
+        Assert.Equal((1L, 1L), (ada.ClientCore.Mesh.Stats.GossipDelivered, bob.ClientCore.Mesh.Stats.GossipDelivered));
+        Assert.Equal("Ada", bob.ClientCore.Shared("who"));
         Assert.Equal(0, bob.ClientCore.Mesh.Stats.Received(ReceiveResult.BadTime));
     }
 
@@ -323,7 +329,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Whoever_left_truths_sight_and_has_no_link_is_gone()
+    public void A_player_out_of_sight_and_without_a_link_is_gone()
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
@@ -336,37 +342,37 @@ public sealed class ClientCoreTests
     }
 
     [Theory]
-    [InlineData(RefusalCode.Replaced, true, TruthState.Refused)]
-    [InlineData(RefusalCode.Stopping, true, TruthState.Down)]
-    [InlineData(RefusalCode.Overloaded, true, TruthState.Down)]
-    [InlineData(RefusalCode.RateLimited, true, TruthState.Down)]
-    [InlineData(RefusalCode.VersionMismatch, false, TruthState.Refused)]
-    [InlineData(RefusalCode.Forbidden, false, TruthState.Refused)]
-    [InlineData(RefusalCode.Rejected, false, TruthState.Refused)] // by the game
-    [InlineData(RefusalCode.Overloaded, false, TruthState.Down)]
-    [InlineData(RefusalCode.Unauthenticated, false, TruthState.Down)] // a ticket that ran out on the way
-    public void What_truth_said_last_tells_whether_to_try_again(RefusalCode code, bool live, TruthState state)
+    [InlineData(RefusalCode.Replaced, true, ConnectionState.Refused)]
+    [InlineData(RefusalCode.Stopping, true, ConnectionState.Down)]
+    [InlineData(RefusalCode.Overloaded, true, ConnectionState.Down)]
+    [InlineData(RefusalCode.RateLimited, true, ConnectionState.Down)]
+    [InlineData(RefusalCode.VersionMismatch, false, ConnectionState.Refused)]
+    [InlineData(RefusalCode.Forbidden, false, ConnectionState.Refused)]
+    [InlineData(RefusalCode.Rejected, false, ConnectionState.Refused)] // by the game
+    [InlineData(RefusalCode.Overloaded, false, ConnectionState.Down)]
+    [InlineData(RefusalCode.Unauthenticated, false, ConnectionState.Down)] // a ticket that ran out on the way
+    public void The_servers_last_refusal_tells_whether_to_try_again(RefusalCode code, bool live, ConnectionState state)
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
         if (live)
             arena.Join(ada);
         else
-            ada.ClientCore.TruthOpened("ticket", arena.NowMs);
+            ada.ClientCore.ServerOpened("ticket", arena.NowMs);
         ada.Tell(Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
-        ada.ClientCore.TruthClosed(arena.NowMs);
+        ada.ClientCore.ServerClosed(arena.NowMs);
         Assert.Equal((state, code, "why"), Why(ada));
 
         // No answer after that: a server that stops is not expected to give one.
-        ada.ClientCore.TruthMissed(null);
-        if (state == TruthState.Down)
-            Assert.Equal(code == RefusalCode.Stopping, ada.ClientCore.TruthRefusal is not null);
+        ada.ClientCore.ServerUnreachable(null);
+        if (state == ConnectionState.Down)
+            Assert.Equal(code == RefusalCode.Stopping, ada.ClientCore.ServerRefusal is not null);
 
-        static (TruthState, RefusalCode?, string?) Why(Puppet host) =>
-            (host.ClientCore.TruthState, host.ClientCore.TruthRefusal?.Code, host.ClientCore.TruthRefusal?.Text);
+        static (ConnectionState, RefusalCode?, string?) Why(Puppet host) =>
+            (host.ClientCore.ConnectionState, host.ClientCore.ServerRefusal?.Code, host.ClientCore.ServerRefusal?.Text);
     }
 
-    /// <summary>Truth tells of a neighbour and where it is.</summary>
+    /// <summary>Sends the server's introduction of a neighbour.</summary>
     private static void Place(Puppet to, Puppet who, MoveState state)
     {
         var near = new Wire.Neighbour
@@ -434,13 +440,13 @@ public sealed class ClientCoreTests
             for (var flips = random.Next(4); flips > 0; flips--)
                 envelope[random.Next(length)] ^= (byte)(1 << random.Next(8));
             if (random.Next(2) == 0)
-                ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, random.Next(length)), arena.NowMs);
+                ada.ClientCore.ReceiveServer(envelope.AsSpan(0, random.Next(length)), arena.NowMs);
             else
                 ada.ClientCore.ReceiveLink(bob.Id, envelope.AsSpan(0, length), arena.NowMs);
         }
 
         arena.Run(1_000);
-        Assert.True(ada.ClientCore.Stats.TruthRefused > 0);
+        Assert.True(ada.ClientCore.Stats.ServerMessagesRefused > 0);
     }
 
     private static (Puppet Ada, Puppet Bob) Linked(Arena arena, long adaAheadMs = 0)

@@ -76,7 +76,7 @@ public sealed class ClientModuleTests
     }
 
     [Fact]
-    public void Nobody_floods_the_others()
+    public void A_modules_gossip_is_rate_limited()
     {
         var sent = 0;
         for (var i = 0; i < 100; i++)
@@ -102,7 +102,7 @@ public sealed class ClientModuleTests
     public void Messages_to_the_server_need_a_session_and_stay_within_the_limits_of_calls()
     {
         Assert.False(_adas.Mail.SendToServer([1]));
-        _ada.ClientCore.TruthOpened("ticket", _ada.NowMs);
+        _ada.ClientCore.ServerOpened("ticket", _ada.NowMs);
         var welcome = new Welcome
         {
             Session = 2,

@@ -16,7 +16,7 @@ public sealed class DatagramLinkTests
     {
         var arena = new Arena();
         arena.Join(_ada = arena.Add("Ada"));
-        _link = new DatagramLink(_ada.ClientCore);
+        _link = new DatagramLink(_ada.ClientCore.Context, _ada.ClientCore.Server);
         _link.Restart(new Welcome { TakesDatagrams = true });
         _link.Update();
         _ada.Told.Clear();

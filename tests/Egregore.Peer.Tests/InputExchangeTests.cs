@@ -16,6 +16,7 @@ public sealed class InputExchangeTests
     private readonly TestWorld _world = new TestWorld<Field>();
     private readonly ClientCore _ada;
     private readonly EcdsaP256 _key;
+    private readonly CryptoQueue _crypto;
     private readonly Neighbour _eve;
     private readonly InputExchange _exchange;
 
@@ -23,7 +24,11 @@ public sealed class InputExchangeTests
     {
         (_ada, _key) = (_world.Join("Ada").ClientCore, _world.Random.NextKey());
         _world.Advance(seconds: 3);
-        (_eve, _exchange) = (new Neighbour(_ada, _key.Peer), new InputExchange(_ada, _key.Peer));
+        _crypto = _ada.NewCryptoQueue();
+        (_eve, _exchange) = (
+            new Neighbour(_ada.Context, _key.Peer),
+            new(_ada.Context, _ada.Server, _crypto, _key.Peer)
+        );
         _exchange.Start();
     }
 
@@ -191,15 +196,15 @@ public sealed class InputExchangeTests
         var (lie, exchanges) = (Signed(Tick, ticks: 1, Right, _key), new InputExchange[peers]);
         for (var i = 0; i < peers; i++)
         {
-            (exchanges[i] = new(_ada, _key.Peer)).Start();
+            (exchanges[i] = new(_ada.Context, _ada.Server, _crypto, _key.Peer)).Start();
             exchanges[i].Receive(new InputReader([0, 0, 0, 0, 1, Rest, 0], 2, Tick), _eve, hasServerCopy: true);
             for (var copy = 0; copy < 100 / peers; copy++)
                 exchanges[i].ReceiveSignature(lie);
         }
 
-        Assert.Equal(peers == 1, _ada.Exchanges.Crypto.CanVerify);
+        Assert.Equal(peers == 1, _crypto.CanVerify);
         _world.Advance(seconds: 0.1);
-        Assert.Equal(Math.Min(peers, _ada.Options.CryptoPendingMax), exchanges.Count(one => one.Points == 6));
+        Assert.Equal(Math.Min(peers, CryptoQueue.PendingMax), exchanges.Count(one => one.Points == 6));
     }
 
     [Fact]
@@ -260,7 +265,7 @@ public sealed class InputExchangeTests
     {
         var bob = _world.Join("Bob");
         _world.Advance(seconds: 3);
-        while (_ada.Relay.Guard.MayReport(0, _ada.NowMs)) { }
+        while (_ada.Network.Guard.MayReport(0, _ada.Context.NowMs)) { }
 
         _ada.Exchanges.Receive(bob.Id, Kind.Motion, (uint)Tick + 100, []);
         _world.Advance(seconds: 0.1);
@@ -317,7 +322,7 @@ public sealed class InputExchangeTests
         _world.Players[0].Client.Filter = (_, message, _) =>
             lists += Puppet.KindOf(message) == Kind.LinkedPlayers ? 1 : 0;
 
-        _ada.Exchanges.TellAgain();
+        _ada.Exchanges.RepeatLinkedPlayers();
         _world.Advance(seconds: 0.5);
 
         Assert.Equal(1, lists);

@@ -2,7 +2,7 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>The bounds of talk in docs/guides/client.md, each just below, at and just above its value.</summary>
+/// <summary>The bounds of chat and the shared map in docs/guides/client.md: just below, at and above.</summary>
 public sealed class LimitTests
 {
     private readonly Arena _arena = new();
@@ -24,8 +24,8 @@ public sealed class LimitTests
     public void Bytes_that_are_said_or_broadcast(int bytes, bool fits)
     {
         var heard = new List<string>();
-        _bob.Heard += (_, said) => heard.Add(said);
-        _bob.BroadcastHeard += (_, told) => heard.Add(told);
+        _bob.ChatReceived += (_, said) => heard.Add(said);
+        _bob.BroadcastReceived += (_, told) => heard.Add(told);
         var text = TextOf(bytes);
         Assert.Equal((fits, fits), (_ada.Say(text, _arena.NowMs), _ada.Broadcast(text, _arena.NowMs)));
         _arena.Run(1_000);
@@ -50,12 +50,10 @@ public sealed class LimitTests
     [Fact]
     public void Shared_keys_include_deleted_ones()
     {
-        // Alone, and beside the rate: otherwise these writes take seven minutes.
+        // These writes bypass the rate limit, under which they would take seven minutes.
         var eve = _arena.Add("Eve").ClientCore;
         for (var i = 1; i <= 4_094; i++)
-            eve.Mesh.SetState($"{i}", "x"u8, _arena.NowMs);
-        // Until their signatures are made, nothing else is published.
-        _arena.Run(1_000);
+            eve.Mesh.Shared.Set($"{i}", "x");
         Assert.True(eve.Share("4095", "x", _arena.NowMs));
         Assert.True(eve.Share("4096", "x", _arena.NowMs));
         Assert.False(eve.Share("4097", "x", _arena.NowMs));

@@ -41,7 +41,7 @@ public sealed class MotionTrackTests
             if (frame % 50 == 0)
                 ada.Move(new TopDownInput(Axis(ada.Position.X), Axis(ada.Position.Y)));
             // Her own screen interpolates, so it is one tick behind her clock.
-            path.Add((world.NowMs + own.Lead.OffsetMs - 50, own.Place(world.NowMs)));
+            path.Add((world.NowMs + own.Lead.OffsetMs - 50, own.ShownAt(world.NowMs)));
             var place = Draw(bob);
             drawn.Add((bob.ClientCore.Neighbours[0].Track.DrawnMs(0)!.Value, place));
         }

@@ -2,7 +2,7 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>Nothing that was said to truth waits for ever.</summary>
+/// <summary>No request to the server waits for ever.</summary>
 public sealed class PatienceTests
 {
     [Fact]
@@ -10,10 +10,10 @@ public sealed class PatienceTests
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
-        ada.ClientCore.TruthOpened("ticket", ada.NowMs);
+        ada.ClientCore.ServerOpened("ticket", ada.NowMs);
         arena.Run(6_400);
-        Assert.False(ada.ClientCore.IsTruthSilent);
+        Assert.False(ada.ClientCore.IsServerSilent);
         arena.Run(100);
-        Assert.True(ada.ClientCore.IsTruthSilent);
+        Assert.True(ada.ClientCore.IsServerSilent);
     }
 }

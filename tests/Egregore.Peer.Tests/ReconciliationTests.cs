@@ -29,7 +29,7 @@ public sealed class ReconciliationTests
 
         // The server had her ten units further left before she set off.
         _ada.ClientCore.Rules.Teleport(state, start with { X = start.X - 10 });
-        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)startTick, [.. state, 1]), _ada.Client.NowMs);
+        _ada.ClientCore.ReceiveServer(Envelopes.Write(Kind.Motion, (uint)startTick, [.. state, 1]), _ada.Client.NowMs);
 
         Assert.Equal((startTick + 5, 1), (player.Tick, _ada.Corrections));
         var replayed = Position.FromRaw(
@@ -48,7 +48,7 @@ public sealed class ReconciliationTests
         var correction = Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. player.Now, 1]);
         Walk(Field.Down, ticks: 4);
         var predicted = _ada.Position;
-        _ada.ClientCore.ReceiveTruth(correction, _ada.Client.NowMs);
+        _ada.ClientCore.ReceiveServer(correction, _ada.Client.NowMs);
         Assert.Equal((predicted, 0), (_ada.Position, _ada.Corrections));
     }
 
@@ -80,15 +80,21 @@ public sealed class ReconciliationTests
         var (player, start) = (_ada.ClientCore.Player, _ada.Position);
         var state = player.Now.ToArray();
         // The first correction tells the number of teleports.
-        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]), _ada.Client.NowMs);
+        _ada.ClientCore.ReceiveServer(
+            Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]),
+            _ada.Client.NowMs
+        );
         _ada.ClientCore.Rules.Teleport(state, Position.FromRaw(start.RawX + error, start.RawY, 0));
 
-        _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]), _ada.Client.NowMs);
+        _ada.ClientCore.ReceiveServer(
+            Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]),
+            _ada.Client.NowMs
+        );
 
         Assert.Equal(start.RawX + error, _ada.Position.RawX);
-        Assert.Equal(glides ? start.RawX : start.RawX + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
+        Assert.Equal(glides ? start.RawX : start.RawX + error, player.ShownAt(_ada.Client.NowMs).X, tolerance: 1);
         _world.Advance(seconds: 1);
-        Assert.Equal(start.RawX + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
+        Assert.Equal(start.RawX + error, player.ShownAt(_ada.Client.NowMs).X, tolerance: 1);
     }
 
     [Fact]

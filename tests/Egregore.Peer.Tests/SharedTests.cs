@@ -2,7 +2,7 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>What pages tell each other beside rows.</summary>
+/// <summary>Broadcasts and the shared map.</summary>
 public sealed class SharedTests
 {
     private readonly Arena _arena = new();
@@ -18,7 +18,7 @@ public sealed class SharedTests
     }
 
     [Fact]
-    public void A_shared_value_is_everybodys_also_without_truth()
+    public void A_shared_value_reaches_other_players_without_the_server()
     {
         var changed = new List<string>();
         _bob.ClientCore.SharedChanged += changed.Add;
@@ -36,7 +36,7 @@ public sealed class SharedTests
     public void Broadcasts_are_heard_once_and_too_many_are_not()
     {
         var heard = new List<string>();
-        _bob.ClientCore.BroadcastHeard += (_, text) => heard.Add(text);
+        _bob.ClientCore.BroadcastReceived += (_, text) => heard.Add(text);
         var sent = Enumerable.Range(0, 50).Count(i => _ada.ClientCore.Broadcast($"{i}", _arena.NowMs));
         _arena.Run(1_000);
         Assert.Equal(20, sent);

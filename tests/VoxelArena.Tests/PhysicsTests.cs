@@ -45,7 +45,7 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
         ann.Call(Calls.Blast(0, Floor - 1, 14, 4));
         ann.Call(Calls.Blast(0, Floor - 1, -14, 4));
         _world.AdvanceUntil(() => ann.Rows<Body>().All(body => body.Rigid.MovedAtMs > 0));
-        var (bytes, moves) = (ann.ClientCore.Stats.TruthBytesIn, 0);
+        var (bytes, moves) = (ann.ClientCore.Stats.ServerBytesIn, 0);
         for (var frame = 0; frame < 8; frame++)
         {
             var last = ann.Rows<Body>().Max(body => body.Rigid.MovedAtMs);
@@ -53,7 +53,7 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
             moves += ann.Rows<Body>().Count(body => body.Rigid.MovedAtMs > last);
         }
 
-        bytes = ann.ClientCore.Stats.TruthBytesIn - bytes;
+        bytes = ann.ClientCore.Stats.ServerBytesIn - bytes;
         output.WriteLine($"{moves} moves: {(double)bytes / moves:F1} bytes each");
         Assert.InRange(moves, 1_600, 8 * BodiesMax);
         // Sent whole, they take 31,000 bytes and more.

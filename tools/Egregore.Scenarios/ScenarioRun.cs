@@ -77,12 +77,6 @@ internal sealed class ScenarioRun
                 || _settings is not { Peers: <= 100, LatencyMaxMs: <= 40, Loss: <= 0.02, Drop: <= 0.02 },
             $"99th percentile {report.P99Ms} ms, wanted at most {p99MaxMs}"
         );
-        // On links that lose messages, a few runs in a hundred bring some peer one more copy.
-        var copiesMax = SimulationRunner.CopiesMax + (_settings is { Loss: 0, Drop: 0 } ? 0 : 1);
-        _swarm.Require(
-            report.CopiesMax <= copiesMax || _settings is not { Duplicate: 0, Replay: 0, Liars: 0, ServerGone: false },
-            $"{report.CopiesMax} copies of a message at one peer, wanted at most {copiesMax}"
-        );
         return report;
     }
 
@@ -141,11 +135,11 @@ internal sealed class ScenarioRun
         if (Swarm.IsAmong(_joinedMs.Count, _settings.Liars))
             _liars.Add(player);
         _joinedMs[player] = _swarm.NowMs;
-        player.ClientCore.BroadcastHeard += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
+        player.ClientCore.BroadcastReceived += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
         // After its session has expired, a player is put back to where the server last saw it.
         ulong? session = null;
         player.ClientCore.Welcomed += _ => session ??= player.ClientCore.Session;
-        player.ClientCore.RefusedByTruth += refusal =>
+        player.ClientCore.RefusedByServer += refusal =>
             _swarm.Require(
                 _liars.Contains(player) || (session is not null && session != player.ClientCore.Session),
                 $"{player.Name} is honest, and the server says: {refusal.Text}"
@@ -276,7 +270,7 @@ internal sealed class ScenarioRun
     }
 
     private bool AreEqual() =>
-        _swarm.Players.Except(_liars).DistinctBy(player => player.ClientCore.Mesh.StateDigest()).Take(2).Count() < 2;
+        _swarm.Players.Except(_liars).DistinctBy(player => player.ClientCore.Mesh.Shared.Digest).Take(2).Count() < 2;
 
     private SimulationReport Report()
     {

@@ -23,11 +23,8 @@ public static class SimulationRunner
     /// </summary>
     public const double P99WithLossMaxMs = 350;
 
-    /// <summary>
-    /// Copies of any one message at any one peer (in the gossip scenario, where the network itself adds none); under
-    /// churn and liars, of the mean. Loss may add one.
-    /// </summary>
-    public const int CopiesMax = 4;
+    /// <summary>The mean copies of a message at a peer. Flooding brings at most one for each link.</summary>
+    public const int CopiesMax = 12;
 
     /// <summary>From the end of a partition until all replicas are equal, seconds.</summary>
     public const double HealMaxS = 5;

@@ -14,6 +14,8 @@ internal sealed class Swarm
 {
     private const int FailuresMax = 20;
     private const int CheckMs = 500;
+    private const int LinksMax = 12;
+    private const int SeenMax = 4_096;
 
     // A browser runs the client's timers in every animation frame.
     private const double FrameMs = 1_000.0 / 60;
@@ -25,7 +27,6 @@ internal sealed class Swarm
     private readonly Dictionary<(int, int), TestNetwork?> _paths = [];
     private readonly HashSet<VirtualClient> _vanished = [];
     private readonly List<TestPlayer> _players = [];
-    private readonly MeshMember[] _members = new MeshMember[new MeshOptions().MembersMax];
     private long _bytesOfLeft;
     private bool _isPartitioned;
 
@@ -163,18 +164,14 @@ internal sealed class Swarm
         _cancel.ThrowIfCancellationRequested();
         foreach (var player in _players)
         {
-            var (mesh, options) = (player.ClientCore.Mesh, player.ClientCore.Mesh.Options);
-            Bound(mesh.LinkCount, options.LinksMax, "links");
-            Bound(mesh.SeenCount, options.SeenMax, "remembered messages");
-            Bound(mesh.WantCount, options.WantsMax, "wanted messages");
-            Bound(mesh.MemberCount, options.MembersMax, "members");
-            Bound(mesh.StoreBytes, options.StoreBytesMax + options.EnvelopeBytesMax, "stored bytes");
-            foreach (
-                ref readonly var member in _members.AsSpan(0, _settings.Liars > 0 ? 0 : mesh.CopyMembers(_members))
-            )
+            var mesh = player.ClientCore.Mesh;
+            Bound(mesh.LinkCount, LinksMax, "links");
+            Bound(mesh.SeenCount, SeenMax, "remembered messages");
+            Bound(mesh.MemberCount, MeshNode.MembersMax, "members");
+            foreach (var member in _settings.Liars > 0 ? [] : mesh.Members())
             {
-                if (!Known.Contains(member.Peer))
-                    Require(false, $"{player.Name} knows a member that never existed: {member.Peer}");
+                if (!Known.Contains(member))
+                    Require(false, $"{player.Name} knows a member that never existed: {member}");
             }
 
             void Bound(long count, long max, string what)

@@ -2,264 +2,217 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>
-/// Chooses the peers to link to: all while they fit, else the nearest, with hysteresis, and a few long links. Dials
-/// start here. The peer with the lower id dials at once and the other waits a moment, so that both sides do not dial at
-/// the same time.
-/// </summary>
-internal sealed class LinkChooser(MeshContext context)
+/// <summary>Chooses the peers to link to, and dials them.</summary>
+/// <remarks>
+/// While all members fit, the mesh is fully connected. Beyond that, a node links to its nearest members, with
+/// hysteresis, and to a few random ones. These long links keep the graph connected and its diameter small (Watts and
+/// Strogatz: Collective dynamics of small-world networks, 1998). The peer with the lower id dials at once and the other
+/// waits a moment, so that offers rarely cross.
+/// </remarks>
+/// <param name="self">This peer.</param>
+/// <param name="nearLinksMax">The slots for near links. One is left for peers that dial this node.</param>
+/// <param name="retryMsMax">The longest pause between two dials of one member.</param>
+/// <param name="host">Dials.</param>
+/// <param name="links">The open links.</param>
+/// <param name="members">The candidates.</param>
+/// <param name="random">Draws the long links.</param>
+internal sealed class LinkChooser(
+    PeerId self,
+    int nearLinksMax,
+    int retryMsMax,
+    IMeshHost host,
+    LinkTable links,
+    MemberTable members,
+    DeterministicRandom random
+)
 {
-    private readonly Member[] _nearest = new Member[context.Options.NearLinksWanted];
-    private readonly List<Member> _dials = [];
-    private readonly LongLinks _long = new(context);
+    private const int LongLinksWanted = 4;
+    private const int DialsMax = 4;
 
-    private int _nearestCount;
+    // A new link costs two handshakes. So it replaces only an older link, and one whose peer is twice as far away.
+    private const int ReplaceAgeMs = 20_000;
+    private const int ReplaceSquaredRatio = 4;
+
+    /// <summary>The pause between two near dials of a node that has enough links. Most of them are refused.</summary>
+    private const int NearDialIntervalMs = 8_000;
+
+    /// <summary>How long the peer with the higher id waits for the other one to dial.</summary>
+    private const int WaitForPeerMs = 1_500;
+
+    private const int ConnectTimeoutMs = 10_000;
+    private const int RetryMsMin = 1_000;
+
+    private readonly List<Member> _nearest = [];
+    private readonly List<Member> _dials = [];
     private long _nearDueMs;
 
-    public int DialCount => _dials.Count;
+    public MeshPosition Position { get; set; }
 
-    public bool LacksLongLinks => _long.TooFew;
+    public int LinksMax => nearLinksMax + LongLinksWanted;
 
-    /// <summary>Whether a member is one of the nearest, which get a link anyway.</summary>
-    public bool IsNear(Member member) => Array.IndexOf(_nearest, member, 0, _nearestCount) >= 0;
+    public bool IsFull => links.Count >= LinksMax;
 
-    /// <inheritdoc cref="MeshNode.IsTrial"/>
-    public bool IsTrial(Member member) => member.Dial != DialState.None && member.DialLong && !_long.TooFew;
+    public bool IsLarge => members.All.Count > LinksMax;
 
-    /// <summary>Once each <see cref="MeshOptions.MaintenanceMs"/>.</summary>
-    public void Choose(long nowMs)
+    public bool LacksLongLinks => links.LongCount < LongLinksWanted;
+
+    private int NearLinksWanted => nearLinksMax - 1;
+
+    /// <summary>Starts the dials that are due. Call it once a second.</summary>
+    public void Choose()
     {
-        AdvanceDials(nowMs);
-        var links = context.Links;
-        if (context.Members.Count <= context.Options.LinksMax)
+        AdvanceDials();
+        if (!IsLarge)
         {
-            for (var i = 0; i < context.Members.Count; i++)
-                TryDial(context.Members[i], false, nowMs);
+            foreach (var member in members.All)
+                TryDial(member, asLong: false);
             return;
         }
 
-        _nearestCount = FindNearest(nowMs);
-        var near = links.Count - links.LongCount + _dials.Count;
-        // A newcomer finds its neighbours without a pause.
-        var isSettled =
-            links.DirectCount > context.Options.NearLinksMax
-            && nowMs - links.All[0].OpenedMs >= context.Options.LinkAgeMinMs;
-        for (var i = 0; i < _nearestCount; i++)
-        {
-            var member = _nearest[i];
-            if (member.Link is { Direct: true } || member.Dial != DialState.None)
-                continue;
-
-            // A relayed link has its place already and is only to be upgraded.
-            if (member.Link is null && near >= context.Options.NearLinksWanted && !Replaces(member, nowMs))
-                continue;
-            if (isSettled && member.Link is null && nowMs < _nearDueMs)
-                continue;
-            if (!TryDial(member, false, nowMs) || member.Link is not null)
-                continue;
-            near++;
-            _nearDueMs = nowMs + context.Options.NearDialMs;
-        }
-
-        if (links.Count + _dials.Count < context.Options.LinksMax && LongDials() == 0 && _long.IsDue(nowMs))
-            DialLong(nowMs);
+        DialNearest();
+        var hasRoom = links.Count + _dials.Count < LinksMax;
+        if (hasRoom && LacksLongLinks && !_dials.Exists(static member => member.IsDialledAsLong))
+            DialLong();
     }
 
-    /// <inheritdoc cref="LongLinks.Change"/>
-    public Link? ChangeLong(long nowMs) =>
-        context.Members.Count > context.Options.LinksMax ? _long.Change(nowMs) : null;
+    /// <summary>Whether a link to that peer would be kept. Without a free slot, it has to replace one.</summary>
+    public bool Accepts(PeerId peer) =>
+        members.Find(peer) is { } member
+            ? host.NowMs >= member.BannedUntilMs
+                && (!IsFull || member.Link is not null || FindReplaceable(member) is not null)
+            : !IsFull;
 
-    /// <summary>
-    /// Would a new link to that peer be kept? With no room left it must be nearer than the farthest near link by the
-    /// hysteresis.
-    /// </summary>
-    public bool Accepts(PeerId peer, long nowMs)
-    {
-        var member = context.Members.Find(peer);
-        if (member is not null && nowMs < member.BannedUntilMs)
-            return false;
-        if (!context.Links.Full)
-            return true;
-        return member is not null && (member.Link is not null || Replaces(member, nowMs));
-    }
-
-    /// <summary>The near link that makes room for a nearer peer; null when none is far or old enough.</summary>
-    public Link? Replaceable(Member candidate, long nowMs)
-    {
-        var worst = FarthestNear(nowMs);
-        if (worst is null)
-            return null;
-        var distance = worst.Member.DistanceTo(context.Position);
-        return candidate.DistanceTo(context.Position) < distance / 100 * context.Options.ReplaceBelowPercent
-            ? worst
+    /// <summary>The near link that gives way to a member; null if none is far and old enough.</summary>
+    public PeerLink? FindReplaceable(Member candidate) =>
+        FarthestNear() is { } farthest
+        && candidate.DistanceTo(Position) < farthest.Member.DistanceTo(Position) / ReplaceSquaredRatio
+            ? farthest
             : null;
-    }
 
-    /// <summary>
-    /// A near link too many, the farthest, or a long one in whose place others can be tried; else null.
-    /// </summary>
-    public Link? Surplus(long nowMs)
-    {
-        if (context.Members.Count <= context.Options.LinksMax)
-            return null;
-        return context.Links.Count - context.Links.LongCount > context.Options.NearLinksMax ? FarthestNear(nowMs)
-            : context.Links.Full && _long.IsDue(nowMs) ? _long.Spare()
-            : null;
-    }
+    /// <summary>A near link that takes the slot of a long one, or the reverse; null if there is none.</summary>
+    public PeerLink? FindSurplus() =>
+        !IsLarge ? null
+        : links.Count - links.LongCount > nearLinksMax ? FarthestNear()
+        : IsFull && links.LongCount > LinksMax - NearLinksWanted
+            ? links.All.FindLast(static link => link.IsLong && !link.IsDialledAsLong)
+        : null;
 
-    public void Dialled(Member member)
+    public void EndDial(Member member)
     {
         member.Dial = DialState.None;
         _dials.Remove(member);
     }
 
-    public void Failed(Member member, long nowMs)
+    /// <summary>Ends a dial, and schedules the next with exponential backoff.</summary>
+    public void FailDial(Member member)
     {
         if (member.Dial == DialState.None)
             return;
-        Dialled(member);
-        var options = context.Options;
-        var pause = Math.Min((long)options.RetryMs << Math.Min(member.Failures, 20), options.RetryMaxMs);
-        member.Failures++;
-        member.RetryMs = nowMs + pause + context.Random.Next((int)(pause / 4) + 1);
+        EndDial(member);
+        var pauseMs = (int)Math.Min((long)RetryMsMin << Math.Min(member.Failures++, 20), retryMsMax);
+        member.RetryMs = host.NowMs + pauseMs + random.Next((pauseMs / 4) + 1);
     }
 
-    private bool Replaces(Member candidate, long nowMs) => Replaceable(candidate, nowMs) is not null;
-
-    private Link? FarthestNear(long nowMs)
+    private void DialNearest()
     {
-        Link? farthest = null;
-        foreach (var link in context.Links.All)
+        FindNearest();
+        var near = links.Count - links.LongCount + _dials.Count;
+        // A newcomer finds its neighbours without a pause.
+        var isSettled = links.DirectCount > nearLinksMax && host.NowMs - links.All[0].OpenedMs >= ReplaceAgeMs;
+        foreach (var member in _nearest)
         {
-            if (link.Long || nowMs - link.OpenedMs < context.Options.LinkAgeMinMs)
-                continue;
-            if (
-                farthest is null
-                || link.Member.DistanceTo(context.Position) > farthest.Member.DistanceTo(context.Position)
-            )
+            // A relayed link has its slot already, and only needs an upgrade.
+            if (member.Link is not null)
             {
-                farthest = link;
+                TryDial(member, asLong: false);
+                continue;
             }
+
+            var hasSlot = near < NearLinksWanted || FindReplaceable(member) is not null;
+            if (hasSlot && (!isSettled || host.NowMs >= _nearDueMs) && TryDial(member, asLong: false))
+                (near, _nearDueMs) = (near + 1, host.NowMs + NearDialIntervalMs);
+        }
+    }
+
+    private void FindNearest()
+    {
+        _nearest.Clear();
+        foreach (var member in members.All)
+        {
+            var isUnderWay = member.Link is { IsDirect: true } || member.Dial != DialState.None;
+            if (!member.HasPosition || !(isUnderWay || MayDial(member)))
+                continue;
+            var (at, distance) = (_nearest.Count, member.DistanceTo(Position));
+            while (at > 0 && distance < _nearest[at - 1].DistanceTo(Position))
+                at--;
+            _nearest.Insert(at, member);
+            if (_nearest.Count > NearLinksWanted)
+                _nearest.RemoveAt(NearLinksWanted);
+        }
+    }
+
+    private void DialLong()
+    {
+        var candidates = members.All.FindAll(member =>
+            member is { Link: null, Dial: DialState.None } && MayDial(member) && !_nearest.Contains(member)
+        );
+        if (candidates.Count > 0)
+            TryDial(candidates[random.Next(candidates.Count)], asLong: true);
+    }
+
+    private PeerLink? FarthestNear()
+    {
+        PeerLink? farthest = null;
+        foreach (var link in links.All)
+        {
+            if (link.IsLong || host.NowMs - link.OpenedMs < ReplaceAgeMs)
+                continue;
+            if (farthest is null || link.Member.DistanceTo(Position) > farthest.Member.DistanceTo(Position))
+                farthest = link;
         }
 
         return farthest;
     }
 
-    private int LongDials()
+    private bool MayDial(Member member) =>
+        host.NowMs >= Math.Max(member.RetryMs, member.BannedUntilMs) && host.MayConnect(member.Id);
+
+    private bool TryDial(Member member, bool asLong)
     {
-        var count = 0;
-        foreach (var member in _dials)
-            count += member.DialLong ? 1 : 0;
-        return count;
-    }
-
-    private bool Eligible(Member member, long nowMs) =>
-        nowMs >= member.BannedUntilMs
-        && (member.Link is { Direct: true } || member.Dial != DialState.None || MayDial(member, nowMs));
-
-    private bool MayDial(Member member, long nowMs) => nowMs >= member.RetryMs && context.Output.MayConnect(member.Id);
-
-    private int FindNearest(long nowMs)
-    {
-        var count = 0;
-        for (var i = 0; i < context.Members.Count; i++)
-        {
-            var member = context.Members[i];
-            if (!member.HasPosition || !Eligible(member, nowMs))
-                continue;
-            var distance = member.DistanceTo(context.Position);
-            var at = count;
-            while (at > 0 && distance < _nearest[at - 1].DistanceTo(context.Position))
-                at--;
-            if (at == _nearest.Length)
-                continue;
-            var last = Math.Min(count, _nearest.Length - 1);
-            Array.Copy(_nearest, at, _nearest, at + 1, last - at);
-            _nearest[at] = member;
-            count = Math.Min(count + 1, _nearest.Length);
-        }
-
-        return count;
-    }
-
-    private void DialLong(long nowMs)
-    {
-        Member? chosen = null;
-        var candidates = 0;
-        for (var i = 0; i < context.Members.Count; i++)
-        {
-            var member = context.Members[i];
-            if (
-                member.Link is not null
-                || member.Dial != DialState.None
-                || !Eligible(member, nowMs)
-                || !_long.IsWorthTrying(member)
-                || IsNear(member)
-            )
-            {
-                continue;
-            }
-
-            candidates++;
-            if (context.Random.Next(candidates) == 0)
-                chosen = member;
-        }
-
-        if (chosen is not null && TryDial(chosen, true, nowMs))
-            _long.Tried(nowMs);
-    }
-
-    private bool TryDial(Member member, bool asLong, long nowMs)
-    {
-        if (
-            member.Link is { Direct: true }
-            || member.Dial != DialState.None
-            || !MayDial(member, nowMs)
-            || nowMs < member.BannedUntilMs
-            || _dials.Count >= context.Options.DialsMax
-        )
-        {
+        var isUnderWay = member.Link is { IsDirect: true } || member.Dial != DialState.None;
+        if (isUnderWay || _dials.Count >= DialsMax || !MayDial(member))
             return false;
-        }
-
-        member.DialLong = asLong;
+        member.IsDialledAsLong = asLong;
         _dials.Add(member);
-        // The other end does not know that it is to be a long link, so nobody would dial first.
-        if (asLong || MeshNode.OffersFirst(context.Self, member.Id))
-        {
-            Dial(member, nowMs);
-        }
+        // The other end of a long link has no reason to dial.
+        if (asLong || MeshNode.OffersFirst(self, member.Id))
+            Dial(member);
         else
-        {
-            member.Dial = DialState.Grace;
-            member.DialDueMs = nowMs + context.Options.DialGraceMs;
-        }
-
+            (member.Dial, member.DialDueMs) = (DialState.Waiting, host.NowMs + WaitForPeerMs);
         return true;
     }
 
-    private void Dial(Member member, long nowMs)
+    private void Dial(Member member)
     {
-        member.Dial = DialState.Dialing;
-        member.DialDueMs = nowMs + context.Options.ConnectTimeoutMs;
-        context.Output.Connect(member.Id);
+        (member.Dial, member.DialDueMs) = (DialState.Dialing, host.NowMs + ConnectTimeoutMs);
+        host.Connect(member.Id);
     }
 
-    private void AdvanceDials(long nowMs)
+    private void AdvanceDials()
     {
         for (var i = _dials.Count - 1; i >= 0; i--)
         {
             var member = _dials[i];
-            if (nowMs < member.DialDueMs)
+            if (host.NowMs < member.DialDueMs)
                 continue;
-            if (member.Dial == DialState.Grace)
+            if (member.Dial == DialState.Waiting)
             {
-                Dial(member, nowMs);
+                Dial(member);
                 continue;
             }
 
-            Failed(member, nowMs);
-            context.Output.Disconnect(member.Id, DisconnectReason.ConnectTimeout);
+            FailDial(member);
+            host.Disconnect(member.Id, DisconnectReason.ConnectTimeout);
         }
     }
 }

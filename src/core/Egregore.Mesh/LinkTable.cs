@@ -2,47 +2,53 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>The open links, in order of opening; each has a slot that gossip's masks name.</summary>
-internal sealed class LinkTable(MeshOptions options)
+/// <summary>A node's open links. It encodes and sends the node's envelopes.</summary>
+internal sealed class LinkTable(IMeshHost host, MeshStats stats)
 {
-    private readonly Link[] _links = new Link[options.LinksMax];
-    private readonly Dictionary<PeerId, Link> _byPeer = new(options.LinksMax);
-    private uint _slots;
+    public const int EnvelopeBytesMax = 32 * 1024;
 
-    public int Count { get; private set; }
+    /// <summary>Leaves room for an envelope with all its fields.</summary>
+    public const int PayloadBytesMax = EnvelopeBytesMax - 256;
 
-    public bool Full => Count == _links.Length;
+    /// <summary>Holds one outgoing envelope, until the next is encoded.</summary>
+    public byte[] Buffer { get; } = new byte[EnvelopeCodec.SizeMax(EnvelopeBytesMax)];
 
-    public ReadOnlySpan<Link> All => _links.AsSpan(0, Count);
+    /// <summary>In the order in which they were opened.</summary>
+    public List<PeerLink> All { get; } = [];
 
-    public Link? Find(PeerId peer) => _byPeer.GetValueOrDefault(peer);
+    public int Count => All.Count;
 
-    public Link Add(PeerId peer, long nowMs)
+    public int DirectCount => CountOf(static link => link.IsDirect);
+
+    public int LongCount => CountOf(static link => link.IsLong);
+
+    public PeerLink? Find(PeerId peer)
     {
-        if (Full)
-            throw new InvalidOperationException("links are full");
-        var slot = System.Numerics.BitOperations.TrailingZeroCount(~_slots);
-        _slots |= 1u << slot;
-        var link = new Link(peer, slot, options, nowMs);
-        _links[Count++] = link;
-        _byPeer.Add(peer, link);
-        return link;
+        foreach (var link in All)
+        {
+            if (link.Peer == peer)
+                return link;
+        }
+
+        return null;
     }
 
-    public void Remove(Link link)
+    public void Send(
+        PeerLink link,
+        Kind kind,
+        ReadOnlySpan<byte> payload,
+        Reliability reliability,
+        uint sequence = 0
+    ) => Send(link, Buffer.AsSpan(0, EnvelopeCodec.Write(Buffer, kind, sequence, payload)), reliability);
+
+    public void Send(PeerLink link, ReadOnlySpan<byte> envelope, Reliability reliability = Reliability.Reliable)
     {
-        var at = Array.IndexOf(_links, link, 0, Count);
-        Array.Copy(_links, at + 1, _links, at, Count - at - 1);
-        _links[--Count] = null!;
-        _byPeer.Remove(link.Peer);
-        _slots &= ~link.Bit;
+        link.TrafficBytes += envelope.Length;
+        stats.BytesOut += envelope.Length;
+        host.Send(link.Peer, envelope, reliability);
     }
 
-    public int DirectCount => CountOf(static link => link.Direct);
-
-    public int LongCount => CountOf(static link => link.Long);
-
-    private int CountOf(Func<Link, bool> isCounted)
+    private int CountOf(Func<PeerLink, bool> isCounted)
     {
         var count = 0;
         foreach (var link in All)

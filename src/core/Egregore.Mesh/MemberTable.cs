@@ -2,76 +2,66 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>The members a node knows, in the order it met them, at most <see cref="MeshOptions.MembersMax"/>.</summary>
-internal sealed class MemberTable(MeshContext context)
+/// <summary>The members that a node knows, at most <see cref="MeshNode.MembersMax"/>.</summary>
+internal sealed class MemberTable(IMeshHost host)
 {
-    private readonly List<Member> _list = [];
+    public const int NameLengthMax = 64;
+
+    /// <summary>A member without a link is forgotten after this much silence. Until then, it is redialled.</summary>
+    private const int ForgetMs = 300_000;
+
     private readonly Dictionary<PeerId, Member> _byId = [];
 
-    public int Count => _list.Count;
-
-    public Member this[int index] => _list[index];
+    /// <summary>In the order in which they were met. Only this class changes the list.</summary>
+    public List<Member> All { get; } = [];
 
     public Member? Find(PeerId id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>The member of that id, new when it was not known; the one heard of longest ago makes room.</summary>
-    public Member Meet(PeerId id, string name, long nowMs)
+    /// <summary>Finds or adds a member. A full table evicts the unlinked member that has been silent longest.</summary>
+    public Member Meet(PeerId id, string name)
     {
+        name = name.Length <= NameLengthMax ? name : name[..NameLengthMax];
         if (!_byId.TryGetValue(id, out var member))
         {
-            if (_list.Count >= context.Options.MembersMax)
+            if (All.Count >= MeshNode.MembersMax)
                 ForgetOldest();
-            member = new Member(id, name);
-            _byId.Add(id, member);
-            _list.Add(member);
-            member.HeardMs = nowMs;
-            context.Output.MemberJoined(id, name);
-        }
-        else
-        {
-            member.HeardMs = Math.Max(member.HeardMs, nowMs);
-            if (name.Length > 0)
-                member.Name = name;
+            All.Add(_byId[id] = member = new Member(id, name));
+            host.OnMemberJoined(id, name);
         }
 
+        member.HeardMs = host.NowMs;
+        if (name.Length > 0)
+            member.Name = name;
         return member;
     }
 
     public void Forget(Member member)
     {
         _byId.Remove(member.Id);
-        _list.Remove(member);
-        context.Output.MemberLeft(member.Id);
+        All.Remove(member);
     }
 
-    /// <summary>Forgets members that have been silent for too long.</summary>
-    public void ForgetSilent(long nowMs)
+    public void ForgetSilent()
     {
-        for (var i = _list.Count - 1; i >= 0; i--)
+        var nowMs = host.NowMs;
+        for (var i = All.Count - 1; i >= 0; i--)
         {
-            var member = _list[i];
-            if (
-                member.Link is null
-                && member.Dial == DialState.None
-                && nowMs - member.HeardMs > context.Options.MemberForgetMs
-                && nowMs >= member.BannedUntilMs
-            )
-            {
+            var member = All[i];
+            var isIdle = member is { Link: null, Dial: DialState.None } && nowMs >= member.BannedUntilMs;
+            if (isIdle && nowMs - member.HeardMs > ForgetMs)
                 Forget(member);
-            }
         }
     }
 
     private void ForgetOldest()
     {
         Member? oldest = null;
-        foreach (var member in _list)
+        foreach (var member in All)
         {
             if (member.Link is null && (oldest is null || member.HeardMs < oldest.HeardMs))
                 oldest = member;
         }
 
-        if (oldest is not null)
-            Forget(oldest);
+        Forget(oldest!);
     }
 }

@@ -3,285 +3,389 @@ using Egregore.Wire;
 namespace Egregore.Mesh;
 
 /// <summary>
-/// One peer's part of the mesh: its members, its links, and the messages it receives and forwards. Sans-I/O: the host
-/// brings links, bytes and time, and carries out what the node decides (<see cref="IMeshOutput"/>). Times are the
-/// host's clock in milliseconds since the Unix epoch and never go back.
+/// One peer's part of the mesh. It opens and closes links, checks what they bring, and dispatches it to gossip, the
+/// router, the shared map or the host. It does no I/O. See docs/concepts/mesh.md.
 /// </summary>
-/// <remarks>
-/// Not thread-safe: one host thread. Everything from a link is checked and bounded; nothing a peer sends throws. See
-/// docs/concepts/mesh.md.
-/// </remarks>
-public sealed partial class MeshNode
+/// <remarks>Use it on one thread. Nothing that a peer sends makes it throw.</remarks>
+public sealed class MeshNode
 {
-    private const int NameLengthMax = 64;
+    /// <summary>The most members that a node remembers.</summary>
+    public const int MembersMax = 1_024;
 
-    private readonly MeshContext _context;
+    /// <summary>The slots for near links in most games. A node has four more for long links.</summary>
+    public const int NearLinksDefault = 8;
+
+    /// <summary>The longest pause between two dials of one member in most games, in milliseconds.</summary>
+    public const int RetryMsMaxDefault = 15_000;
+
+    /// <summary>The longest body of a gossip message, in bytes.</summary>
+    public const int GossipBytesMax = GossipFlood.BodyBytesMax;
+
+    /// <summary>The most links that a module's routed message crosses. Among 1,000 peers, it needs about 4.</summary>
+    public const int RouteHopsMax = 8;
+
+    private const int WellLinkedMin = 4;
+    private const int MaintenanceMs = 1_000;
+    private const int LinkTimeoutMs = 30_000;
+    private const int BanMs = 60_000;
+
+    private readonly PeerId _self;
+    private readonly string _name;
+    private readonly IMeshHost _host;
+    private readonly LinkTable _links;
+    private readonly MemberTable _members;
     private readonly LinkChooser _chooser;
-    private readonly GossipEngine _gossip;
-    private readonly SharedState _state;
+    private readonly Heartbeats _heartbeats;
+    private readonly GossipFlood _gossip;
     private readonly Router _router;
     private long _maintenanceDueMs;
-    private long _heartbeatDueMs = long.MaxValue;
-    private long _pushersDueMs = long.MaxValue;
-    private bool _joinAnnounced;
+    private bool _hasAnnouncedJoin;
 
-    /// <param name="self">This peer.</param>
-    /// <param name="name">What others may show, at most 64 characters.</param>
-    /// <param name="options">Parameters and bounds.</param>
-    /// <param name="seed">Seeds every random choice of the node, its replica's id too: a new one for each life of the
-    /// peer.</param>
-    /// <param name="output">The host.</param>
-    /// <param name="nowMs">The host's clock.</param>
-    /// <exception cref="ArgumentException">An option is out of range, or the name is too long.</exception>
-    public MeshNode(PeerId self, string name, MeshOptions options, ulong seed, IMeshOutput output, long nowMs)
+    /// <param name="host">Supplies the peer's key, the time and the links.</param>
+    /// <param name="name">The peer's name, of at most 64 characters.</param>
+    /// <param name="seed">Seeds every random choice. Use a new one each time that the peer starts.</param>
+    /// <param name="nearLinksMax">The slots for near links.</param>
+    /// <param name="retryMsMax">The longest pause between two dials of one member.</param>
+    /// <exception cref="ArgumentException">The name is too long.</exception>
+    public MeshNode(IMeshHost host, string name, ulong seed, int nearLinksMax, int retryMsMax)
     {
-        options.Validate();
-        if (self.IsNone)
-            throw new ArgumentException("a node has an id", nameof(self));
-        if (name.Length > NameLengthMax)
-            throw new ArgumentException($"a name has at most {NameLengthMax} characters", nameof(name));
-        Name = name;
-        _context = new MeshContext(self, options, seed, output);
-        _chooser = new LinkChooser(_context);
-        _state = new SharedState(_context, nowMs);
-        _gossip = new GossipEngine(_context, nowMs) { Handler = new Handler(this) };
-        _router = new Router(_context);
-        _maintenanceDueMs = nowMs + 1 + _context.Random.Next(Math.Min(200, options.MaintenanceMs));
+        if (name.Length > MemberTable.NameLengthMax)
+            throw new ArgumentException($"A name has at most {MemberTable.NameLengthMax} characters.", nameof(name));
+        (_self, _name, _host) = (PeerId.FromPublicKey(host.PublicKey.Span), name, host);
+        var random = new DeterministicRandom(seed);
+        _links = new LinkTable(host, Stats);
+        _members = new MemberTable(host);
+        _chooser = new LinkChooser(_self, nearLinksMax, retryMsMax, host, _links, _members, random);
+        _heartbeats = new Heartbeats(host, _links, _chooser, random);
+        _gossip = new GossipFlood(_self, host, _links, DeliverGossip, link => Count(link, ReceiveResult.Forged));
+        // Forwarders may still remember the sequences of this peer's last run.
+        _router = new Router(_self, (uint)random.Next(1 << 30), host, _links, _members);
+        Shared = new SharedMap(host, _links, _gossip, random);
+        _maintenanceDueMs = host.NowMs + 1 + random.Next(200);
     }
 
-    /// <summary>This peer.</summary>
-    public PeerId Self => _context.Self;
-
-    /// <summary>What others may show.</summary>
-    public string Name { get; }
-
-    /// <summary>Parameters and bounds.</summary>
-    public MeshOptions Options => _context.Options;
+    /// <summary>The map that all members share.</summary>
+    public SharedMap Shared { get; }
 
     /// <summary>Counters.</summary>
-    public MeshStats Stats => _context.Stats;
+    public MeshStats Stats { get; } = new();
 
-    /// <summary>Where this peer stands; links are chosen by it and heartbeats carry it.</summary>
+    /// <summary>This peer's position, by which it chooses its near links.</summary>
     public MeshPosition Position
     {
-        get => _context.Position;
-        set => _context.Position = value;
+        get => _chooser.Position;
+        set => _chooser.Position = value;
     }
 
-    /// <summary>
-    /// Truth's clock minus the host's, milliseconds. Messages and writes are dated by truth's clock, so that a host
-    /// whose clock is wrong, or that slept, agrees with the others. Timers go by the host's. Default 0.
-    /// </summary>
-    public long TimeOffsetMs
-    {
-        get => _context.TimeOffsetMs;
-        set => _context.TimeOffsetMs = value;
-    }
+    /// <summary>The open links, in the order in which they were opened. The list changes with the node.</summary>
+    public IReadOnlyList<PeerLink> Links => _links.All;
 
-    /// <summary>Timers: heartbeats, timeouts, dials, announcements, comparisons. Cheap when nothing is due.</summary>
-    public void Tick(long nowMs)
-    {
-        _gossip.Tick(nowMs);
-        _state.Tick(nowMs);
-        if (nowMs >= _heartbeatDueMs)
-            SendHeartbeats(nowMs);
-        if (nowMs >= _pushersDueMs)
-            ReplacePushers(nowMs);
-        if (nowMs >= _maintenanceDueMs)
-        {
-            _maintenanceDueMs = nowMs + Options.MaintenanceMs;
-            Maintain(nowMs);
-        }
-    }
+    /// <summary>The number of open links.</summary>
+    public int LinkCount => _links.Count;
 
-    private void Maintain(long nowMs)
-    {
-        CloseSilent(nowMs);
-        CloseSpareRelays(nowMs);
-        _context.Members.ForgetSilent(nowMs);
-        if (_chooser.Surplus(nowMs) is { } surplus)
-        {
-            _context.Stats.LinksReplaced++;
-            Close(surplus, DisconnectReason.Replaced, nowMs);
-        }
+    /// <summary>The number of known members, without this peer.</summary>
+    public int MemberCount => _members.All.Count;
 
-        if (_chooser.ChangeLong(nowMs) is { } changed)
-        {
-            if (changed.Long || _chooser.IsNear(changed.Member))
-                WriteHeartbeat(changed, 0, 0, 0, nowMs);
-            else
-                Close(changed, DisconnectReason.Replaced, nowMs);
-        }
-
-        _chooser.Choose(nowMs);
-        ChoosePushers(nowMs);
-        if (!_joinAnnounced && _context.Links.Count > 0)
-        {
-            _joinAnnounced = true;
-            var body = new byte[512];
-            var length = Announcement().Write(body);
-            _gossip.Publish((byte)Kind.PeerJoin, body.AsSpan(0, length), nowMs);
-        }
-    }
-
-    /// <summary>
-    /// Adds a peer reported by the server or another source that the host trusts. Repeat to refresh its position.
-    /// A peer without a position counts as far away.
-    /// </summary>
-    public void AddKnownPeer(PeerId peer, string name, MeshPosition? position, long nowMs)
-    {
-        if (peer == Self || peer.IsNone)
-            return;
-        var member = _context.Members.Meet(peer, Trim(name), nowMs);
-        if (position is { } known)
-            (member.Position, member.HasPosition) = (known, true);
-    }
-
-    /// <summary>Spread a message to every member. Topics 20 to 39 are reserved.</summary>
-    public SendResult Publish(byte topic, ReadOnlySpan<byte> body, long nowMs) =>
-        IsReserved(topic) ? SendResult.Reserved : _gossip.Publish(topic, body, nowMs);
-
-    /// <summary>
-    /// The host signed what <see cref="IMeshOutput.SignGossip"/> asked for; an empty signature: it could not, and the
-    /// message is dropped and counted.
-    /// </summary>
-    public void GossipSigned(uint request, ReadOnlySpan<byte> signature, long nowMs) =>
-        _gossip.Signed(request, signature, nowMs);
-
-    /// <summary>
-    /// The host verified what <see cref="IMeshOutput.VerifyGossip"/> asked for. A forged message counts against the
-    /// link that brought it: who passes on has verified.
-    /// </summary>
-    public void GossipVerified(uint request, bool valid, long nowMs)
-    {
-        if (_gossip.Verified(request, valid, nowMs) is { } link)
-            Refuse(link, ReceiveResult.Forged, nowMs);
-    }
-
-    /// <summary>Set a key of the shared state: last writer wins, spread by gossip, kept equal by comparison.</summary>
-    /// <param name="key">1 to 256 bytes in UTF-8.</param>
-    /// <param name="value">At most <see cref="MeshOptions.StateValueBytesMax"/>.</param>
-    /// <param name="nowMs">The host's clock.</param>
-    public SendResult SetState(string key, ReadOnlySpan<byte> value, long nowMs) =>
-        Spread(_state.Map.Set(key, value, nowMs + TimeOffsetMs), nowMs);
-
-    /// <summary>Remove a key of the shared state.</summary>
-    public SendResult RemoveState(string key, long nowMs) =>
-        Spread(_state.Map.Remove(key, nowMs + TimeOffsetMs), nowMs);
-
-    /// <summary>Read a key of the shared state; the span is valid until the state changes.</summary>
-    public bool TryGetState(string key, out ReadOnlySpan<byte> value) => _state.Map.TryGet(key, out value);
-
-    /// <summary>Keys of the shared state, in ordinal order. Sorts.</summary>
-    public string[] StateKeys() => _state.Map.Keys();
-
-    /// <summary>Equal for replicas that hold the same keys and values. Reads everything: for checks.</summary>
-    public ulong StateDigest() => _state.ContentDigest();
-
-    /// <summary>
-    /// A message (a Signal, as a rule) to a peer without a link, through neighbours, up to
-    /// <see cref="MeshOptions.RouteTtl"/> hops. Best effort.
-    /// </summary>
-    /// <param name="target">The recipient.</param>
-    /// <param name="payload">A Signal table.</param>
-    /// <param name="signature">Over the envelope's signing bytes, when the host signs; relays pass it on.</param>
-    public SendResult SendRouted(PeerId target, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature = default) =>
-        _router.Send(target, payload, signature);
-
-    /// <summary>
-    /// A ContentShare to any peer whose way is known, through neighbours, up to
-    /// <see cref="MeshOptions.FarRouteTtl"/> hops. Best effort, and only the last neighbour is certain, not the sender.
-    /// </summary>
-    public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload) =>
-        _router.Send(target, payload, default, Kind.ContentShare);
-
-    /// <summary>Say goodbye to all links and close them. The node can be used again when links open.</summary>
-    public void Leave(long nowMs)
-    {
-        var goodbye = new PeerLeave { Peer = Self, Reason = "" };
-        if (_gossip.SpreadsAtOnce)
-            _gossip.Publish((byte)Kind.PeerLeave, goodbye.ToArray(), nowMs);
-        var envelope = _context.Encode(Kind.PeerLeave, goodbye);
-        foreach (var link in _context.Links.All)
-            _context.Send(link, envelope, Reliability.Reliable);
-        while (_context.Links.Count > 0)
-            Close(_context.Links.All[^1], DisconnectReason.Leaving, nowMs);
-        _joinAnnounced = false;
-    }
-
-    /// <summary>
-    /// Our clock corrected by the median of the links' offsets, ours (0) among them, milliseconds. A minority of liars
-    /// cannot move it beyond honest clocks.
-    /// </summary>
-    public long MeshTimeMs(long nowMs)
-    {
-        Span<long> offsets = stackalloc long[33];
-        offsets[0] = 0;
-        var count = 1;
-        foreach (var link in _context.Links.All)
-        {
-            if (link.Clock.HasSample)
-                offsets[count++] = link.Clock.OffsetMs;
-        }
-
-        offsets = offsets[..count];
-        offsets.Sort();
-        return nowMs + (count % 2 == 1 ? offsets[count / 2] : (offsets[(count / 2) - 1] + offsets[count / 2]) / 2);
-    }
-
-    /// <summary>Message ids remembered, at most <see cref="MeshOptions.SeenMax"/>.</summary>
+    /// <summary>The number of gossip ids in the cache, at most 4,096.</summary>
     public int SeenCount => _gossip.SeenCount;
 
-    /// <summary>Announced messages that are waited for, at most <see cref="MeshOptions.WantsMax"/>.</summary>
-    public int WantCount => _gossip.WantCount;
+    /// <summary>Whether the node has four direct links, and so needs no server to relay or to signal.</summary>
+    public bool IsWellLinked => _links.DirectCount >= WellLinkedMin;
 
-    /// <summary>Bytes of kept messages, at most <see cref="MeshOptions.StoreBytesMax"/> and one message.</summary>
-    public long StoreBytes => _gossip.StoreBytes;
+    /// <summary>Whether there are too many members to link to all, so that the node also makes long links.</summary>
+    public bool IsLarge => _chooser.IsLarge;
 
-    /// <summary>Members known, without self.</summary>
-    public int MemberCount => _context.Members.Count;
+    /// <summary>Whether the node has fewer than four long links.</summary>
+    public bool LacksLongLinks => _chooser.LacksLongLinks;
 
-    /// <summary>Copies the members, in the order they were met; returns how many.</summary>
-    public int CopyMembers(Span<MeshMember> destination)
+    /// <summary>Whether this peer's offer stands when two offers cross. The lower id wins.</summary>
+    public static bool OffersFirst(PeerId self, PeerId other) => self < other;
+
+    /// <summary>A copy of the members' ids, in the order in which they were met.</summary>
+    public PeerId[] Members() => Array.ConvertAll(_members.All.ToArray(), static member => member.Id);
+
+    /// <summary>The open link to a peer, or null.</summary>
+    public PeerLink? FindLink(PeerId peer) => _links.Find(peer);
+
+    /// <summary>Whether a link of that kind is open; null stands for either kind.</summary>
+    public bool IsLinked(PeerId peer, LinkKind? kind = null) =>
+        _links.Find(peer) is { } link && (kind is null || (kind == LinkKind.Direct ? link.IsDirect : link.HasRelay));
+
+    /// <summary>Whether a link to that peer would be kept. The host asks before it answers an offer.</summary>
+    public bool AcceptsLink(PeerId peer) => peer != _self && !peer.IsNone && _chooser.Accepts(peer);
+
+    /// <summary>Runs the timers. Call it once per frame.</summary>
+    public void Tick()
     {
-        var count = Math.Min(destination.Length, _context.Members.Count);
-        for (var i = 0; i < count; i++)
+        Shared.Tick();
+        _heartbeats.Tick();
+        if (_host.NowMs < _maintenanceDueMs)
+            return;
+        _maintenanceDueMs = _host.NowMs + MaintenanceMs;
+        for (var i = _links.Count - 1; i >= 0; i--)
         {
-            var member = _context.Members[i];
-            destination[i] = new MeshMember(
-                member.Id,
-                member.Name,
-                member.Position,
-                member.HeardMs,
-                member.Link is not null
-            );
+            var link = _links.All[i];
+            if (_host.NowMs - link.HeardMs > LinkTimeoutMs)
+                Close(link, DisconnectReason.Timeout);
+            else if (!link.IsDirect && link.Member.Dial == DialState.None && NeedsNoRelay(link.Member))
+                Close(link, DisconnectReason.Replaced);
         }
 
-        return count;
+        _members.ForgetSilent();
+        _gossip.Expire();
+        if (_chooser.FindSurplus() is { } surplus)
+            Close(surplus, DisconnectReason.Replaced);
+        _chooser.Choose();
+        if (!_hasAnnouncedJoin && _links.Count > 0)
+            _hasAnnouncedJoin = _gossip.Publish(GossipTopic.Join, Heartbeats.Introduction(_self, _name, Position));
     }
 
-    internal static bool IsReserved(byte topic) => topic is >= (byte)Kind.PeerJoin and < (byte)Kind.Batch;
-
-    private SendResult Spread(Crdt.WriteResult result, long nowMs)
+    /// <summary>Adds or updates a member that the server has named. Without a position, it counts as far.</summary>
+    public void AddKnownPeer(PeerId peer, string name, MeshPosition? position)
     {
-        if (result == Crdt.WriteResult.ValueTooLarge)
-            return SendResult.TooLarge;
-        if (result != Crdt.WriteResult.Written)
-            return SendResult.Refused;
-        var body = new byte[Options.GossipBodyBytesMax];
-        var length = _state.TakeWrites(body);
-        return _gossip.Publish((byte)Kind.StateSync, body.AsSpan(0, length), nowMs);
+        if (peer == _self || peer.IsNone)
+            return;
+        var member = _members.Meet(peer, name);
+        if (position is { } known)
+            member.MoveTo(known);
     }
 
-    private PeerJoin Announcement() =>
-        new()
+    /// <summary>A link has opened, dialled by either side. A direct link upgrades a relay.</summary>
+    /// <returns>
+    /// False if there is no slot, the peer is banned, or neither end needs the relay. The host then closes it.
+    /// </returns>
+    public bool LinkOpened(PeerId peer, LinkKind kind)
+    {
+        if (!AcceptsLink(peer))
+            return false;
+        var member = _members.Meet(peer, "");
+        if (member.Link is not { } link)
         {
-            Peer = Self,
-            Name = Name,
-            X = Position.X,
-            Y = Position.Y,
-            Z = Position.Z,
-        };
+            if (kind == LinkKind.Relay && NeedsNoRelay(member))
+                return false;
+            if (_chooser.IsFull)
+                Close(_chooser.FindReplaceable(member)!, DisconnectReason.Replaced);
+            link = member.Link = new PeerLink(member, _host.NowMs);
+            link.IsDialledAsLong = member.Dial != DialState.None && member.IsDialledAsLong;
+            _links.All.Add(link);
+        }
 
-    private static string Trim(string name) => name.Length <= NameLengthMax ? name : name[..NameLengthMax];
+        if (kind == LinkKind.Direct)
+        {
+            (link.IsDirect, link.IsConfirmed, link.RttMs, member.Failures) = (true, false, -1, 0);
+            _chooser.EndDial(member);
+        }
+
+        link.HasRelay |= kind == LinkKind.Relay;
+        _links.Send(link, Kind.PeerJoin, Heartbeats.Introduction(_self, _name, Position), Reliability.Reliable);
+        _heartbeats.Request(link);
+        return true;
+    }
+
+    /// <summary>A link has closed. If the peer has a link of the other kind, that one takes over.</summary>
+    public void LinkClosed(PeerId peer, LinkKind kind)
+    {
+        if (_links.Find(peer) is not { } link)
+            return;
+        link.IsDirect &= kind != LinkKind.Direct;
+        link.HasRelay &= kind != LinkKind.Relay;
+        if (!link.IsDirect && !link.HasRelay)
+            Forget(link);
+    }
+
+    /// <summary>A dial has failed. It is repeated later, and a relay stays open meanwhile.</summary>
+    /// <param name="peer">The dialled peer.</param>
+    /// <param name="refused">Whether the peer has no free slot, which also closes the relay.</param>
+    public void ConnectFailed(PeerId peer, bool refused = false)
+    {
+        if (_members.Find(peer) is not { } member)
+            return;
+        _chooser.FailDial(member);
+        if (refused && member.Link is { IsDirect: false } link)
+            Close(link, DisconnectReason.Full);
+    }
+
+    /// <summary>A peer has returned, so earlier failures say nothing. It is dialled again without a pause.</summary>
+    public void ResetBackoff(PeerId peer)
+    {
+        if (_members.Find(peer) is not { Link: not { IsDirect: true } } member)
+            return;
+        _chooser.EndDial(member);
+        (member.Failures, member.RetryMs) = (0, 0);
+    }
+
+    /// <summary>Sends a goodbye over all links, and closes them. The node can be used again.</summary>
+    public void Leave()
+    {
+        var goodbye = new PeerLeave { Peer = _self }.ToArray();
+        foreach (var link in _links.All)
+            _links.Send(link, Kind.PeerLeave, goodbye, Reliability.Reliable);
+        while (_links.Count > 0)
+            Close(_links.All[^1], DisconnectReason.Leaving);
+        _hasAnnouncedJoin = false;
+    }
+
+    /// <summary>Signs a message, and spreads it to all members. Links that open within 4 s get it too.</summary>
+    /// <returns>False if it is longer than <see cref="GossipBytesMax"/>, or 64 wait for their signature.</returns>
+    public bool Publish(GossipTopic topic, ReadOnlySpan<byte> body) => _gossip.Publish(topic, body);
+
+    /// <summary>Sends inputs or a module's message to the host of a linked peer. It does not allocate.</summary>
+    /// <returns>False if the peer is not linked, the payload is too long, or the kind is not for hosts.</returns>
+    public bool Send(PeerId peer, Kind kind, uint sequence, ReadOnlySpan<byte> payload, Reliability reliability)
+    {
+        if (!IsForHost(kind) || payload.Length > LinkTable.PayloadBytesMax || _links.Find(peer) is not { } link)
+            return false;
+        _links.Send(link, kind, payload, reliability, sequence);
+        return true;
+    }
+
+    /// <summary>Sends a signal or a module's message to any member, through other peers. It may be lost.</summary>
+    /// <returns>False if the payload is too long, or there is no link.</returns>
+    public bool Route(PeerId target, Kind kind, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature = default) =>
+        _router.Send(target, kind, payload, signature);
+
+    /// <summary>Handles one envelope from the authenticated peer at the other end of a link.</summary>
+    public ReceiveResult Receive(PeerId from, ReadOnlySpan<byte> raw)
+    {
+        if (_links.Find(from) is not { } link)
+        {
+            Stats.Count(ReceiveResult.UnknownLink);
+            return ReceiveResult.UnknownLink;
+        }
+
+        var nowMs = _host.NowMs;
+        link.TrafficBytes += raw.Length;
+        if (!link.Bytes.TryTake(raw.Length, nowMs) || !link.Messages.TryTake(1, nowMs))
+            return Count(link, ReceiveResult.RateLimited);
+        if (raw.Length > LinkTable.EnvelopeBytesMax)
+            return Count(link, ReceiveResult.TooLarge);
+        if (EnvelopeCodec.TryRead(raw, out var envelope) != VerifyError.None)
+            return Count(link, ReceiveResult.Malformed);
+        link.HeardMs = link.Member.HeardMs = nowMs;
+        var result = Count(link, Dispatch(link, envelope, raw));
+        if (!link.IsConfirmed && link.Member.Link == link)
+        {
+            link.IsConfirmed = true;
+            _gossip.SendBacklog(link);
+            Shared.Compare(link);
+        }
+
+        return result;
+    }
+
+    private static bool IsForHost(Kind kind) =>
+        kind is Kind.Inputs or Kind.Motion or Kind.SignedInputs or Kind.ContentShare;
+
+    private ReceiveResult Dispatch(PeerLink link, in EnvelopeView envelope, ReadOnlySpan<byte> raw)
+    {
+        var kind = envelope.Header.Kind;
+        // A message that the server has relayed has a target too, but no hops left.
+        if (envelope.HasTarget && (kind == Kind.Signal || (kind == Kind.ContentShare && envelope.Header.Ttl > 0)))
+            return _router.Receive(link, envelope, raw);
+        if (envelope.HasSender && envelope.Sender != link.Peer)
+            return ReceiveResult.Forged;
+        if (envelope.HasTarget && envelope.Target != _self)
+            return ReceiveResult.Ignored;
+        if (IsForHost(kind))
+        {
+            _host.ReceiveDirect(link.Peer, kind, envelope.Header.Sequence, envelope.Payload);
+            return ReceiveResult.Accepted;
+        }
+
+        return kind switch
+        {
+            Kind.Gossip => _gossip.Receive(link, envelope),
+            Kind.Heartbeat => _heartbeats.Receive(link, envelope.Payload),
+            Kind.StateSync => Shared.Receive(link, envelope.Payload),
+            Kind.PeerJoin => ReceiveIntroduction(link, envelope.Payload),
+            Kind.PeerLeave => ReceiveGoodbye(link, envelope.Payload),
+            _ => ReceiveResult.UnexpectedKind,
+        };
+    }
+
+    private ReceiveResult ReceiveIntroduction(PeerLink link, ReadOnlySpan<byte> payload)
+    {
+        if (PeerJoinView.TryRead(payload, out var join) != VerifyError.None)
+            return ReceiveResult.Malformed;
+        if (join.NameUtf8.Length > 4 * MemberTable.NameLengthMax)
+            return ReceiveResult.TooLarge;
+        if (join.Peer == _self || join.Peer.IsNone)
+            return ReceiveResult.Ignored;
+        if (!link.Introductions.TryTake(1, _host.NowMs))
+            return ReceiveResult.RateLimited;
+        // A linked peer speaks for itself.
+        if (join.Peer == link.Peer || !IsLinked(join.Peer))
+            AddKnownPeer(join.Peer, join.Name, new MeshPosition(join.X, join.Y, join.Z));
+        if (join.Peer != link.Peer)
+            _members.Find(join.Peer)!.IntroducedBy = link.Peer;
+        return ReceiveResult.Accepted;
+    }
+
+    private ReceiveResult ReceiveGoodbye(PeerLink link, ReadOnlySpan<byte> payload)
+    {
+        if (PeerLeaveView.TryRead(payload, out var view) != VerifyError.None)
+            return ReceiveResult.Malformed;
+        if (view.Peer != link.Peer)
+            return ReceiveResult.Forged;
+        Close(link, DisconnectReason.Leaving);
+        _chooser.EndDial(link.Member);
+        _members.Forget(link.Member);
+        return ReceiveResult.Accepted;
+    }
+
+    /// <summary>Returns whether to forward the message.</summary>
+    private bool DeliverGossip(Gossip gossip, PeerLink from)
+    {
+        var topic = (GossipTopic)gossip.Topic;
+        var body = gossip.Body.Span;
+        if (!_host.ReceiveGossip(gossip.Origin, topic, body))
+            return false;
+        _router.Learn(gossip.Origin, from.Peer);
+        if (topic == GossipTopic.SharedWrite)
+            return Shared.ReceiveWrite(body);
+        if (topic == GossipTopic.Join)
+            return ReceiveJoin(gossip.Origin, body, from);
+        Stats.GossipDelivered++;
+        return true;
+    }
+
+    private bool ReceiveJoin(PeerId origin, ReadOnlySpan<byte> body, PeerLink from)
+    {
+        // The name takes up to four bytes for each character.
+        const int BodyBytesMax = 512;
+        if (body.Length > BodyBytesMax || PeerJoinView.TryRead(body, out var join) != default || join.Peer != origin)
+            return false;
+        if (!IsLinked(origin) && from.Introductions.TryTake(1, _host.NowMs))
+            AddKnownPeer(origin, join.Name, new MeshPosition(join.X, join.Y, join.Z));
+        return true;
+    }
+
+    /// <summary>Counts a result, and bans a peer that has sent too many invalid envelopes.</summary>
+    private ReceiveResult Count(PeerLink link, ReceiveResult result)
+    {
+        Stats.Count(result);
+        // Excess is cheap to drop, and an honest burst must not cost the link.
+        var isInvalid = result is >= ReceiveResult.Malformed and not ReceiveResult.RateLimited;
+        if (isInvalid && link.Penalize(_host.NowMs) && link.Member.Link == link)
+        {
+            link.Member.BannedUntilMs = _host.NowMs + BanMs;
+            Close(link, DisconnectReason.Misbehaving);
+        }
+
+        return result;
+    }
+
+    private bool NeedsNoRelay(Member member) => IsWellLinked && member.DirectLinks >= WellLinkedMin;
+
+    private void Close(PeerLink link, DisconnectReason reason)
+    {
+        Forget(link);
+        _host.Disconnect(link.Peer, reason);
+    }
+
+    private void Forget(PeerLink link)
+    {
+        link.Member.Link = null;
+        _links.All.Remove(link);
+    }
 }

@@ -1,19 +1,18 @@
 namespace Egregore.Mesh;
 
-/// <summary>
-/// Where a peer stands, in 1/256 of a block. Sent by peers, so any value may occur: distances never overflow.
-/// </summary>
-public readonly record struct MeshPosition(int X, int Y, int Z)
+/// <summary>A peer's position, in 1/256 unit. Peers can send any value, so distances never overflow.</summary>
+public readonly struct MeshPosition(int x, int y, int z)
 {
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
-    public override string ToString() => nameof(MeshPosition);
+    internal int X => x;
 
-    /// <summary>Squared distance in whole blocks (fraction dropped), at most 3 * 2^50.</summary>
-    public long DistanceSquared(MeshPosition other)
+    internal int Y => y;
+
+    internal int Z => z;
+
+    /// <summary>The squared distance in whole units, at most 3 * 2^50.</summary>
+    internal long DistanceSquared(MeshPosition other)
     {
-        var x = ((long)X - other.X) >> 8;
-        var y = ((long)Y - other.Y) >> 8;
-        var z = ((long)Z - other.Z) >> 8;
-        return (x * x) + (y * y) + (z * z);
+        var (dx, dy, dz) = (((long)x - other.X) >> 8, ((long)y - other.Y) >> 8, ((long)z - other.Z) >> 8);
+        return (dx * dx) + (dy * dy) + (dz * dz);
     }
 }

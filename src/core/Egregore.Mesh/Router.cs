@@ -2,162 +2,129 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>
-/// Messages to a peer without a link, through neighbours: over the link to the target where there is one, else back
-/// the way that its last gossip came, as a network's switch learns where machines are. Else over the link whose peer
-/// introduced the target, and over the links nearest to it. Relays lower the TTL in place and never look at the
-/// payload.
-/// </summary>
-internal sealed class Router(MeshContext context)
+/// <summary>Carries signals and modules' messages through other peers, to a peer without a link.</summary>
+/// <remarks>
+/// A message takes the link to its target if there is one. Otherwise it follows the reverse path of the target's last
+/// gossip, as a learning switch does. Failing that, the first hops guess: the link whose peer has introduced the
+/// target, and the links nearest to it. Forwarders lower the TTL, and never read the payload.
+/// </remarks>
+internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, LinkTable links, MemberTable members)
 {
-    private const int SeenMax = 256;
-    private const int WaysMax = 4_096;
+    /// <summary>The hops of a signal. Only so many hops of any message may be guesses, or it would flood.</summary>
+    private const int NearHopsMax = 3;
 
-    private readonly (PeerId Sender, uint Sequence)[] _seen = new (PeerId, uint)[SeenMax];
-    private int _next;
+    private const int GuessedCopies = 2;
+    private const int RoutesMax = 4_096;
 
-    private readonly Dictionary<PeerId, PeerId> _ways = [];
-    private readonly Queue<PeerId> _waysFirst = new();
+    private readonly (PeerId Sender, uint Sequence)[] _seen = new (PeerId, uint)[256];
+    private readonly Dictionary<PeerId, PeerId> _routes = [];
+    private readonly Queue<PeerId> _routesOldestFirst = new();
+    private readonly List<PeerLink> _chosen = [];
+    private int _nextSeen;
+    private uint _sequence = firstSequence;
 
-    /// <summary>News of a peer came over this link: there is a way back.</summary>
-    public void Learn(PeerId origin, PeerId link)
+    /// <summary>Gossip from an origin has arrived over the link to a neighbour.</summary>
+    public void Learn(PeerId origin, PeerId neighbour)
     {
-        if (!_ways.ContainsKey(origin))
+        if (!_routes.ContainsKey(origin))
         {
-            if (_waysFirst.Count >= WaysMax)
-                _ways.Remove(_waysFirst.Dequeue());
-            _waysFirst.Enqueue(origin);
+            if (_routesOldestFirst.Count >= RoutesMax)
+                _routes.Remove(_routesOldestFirst.Dequeue());
+            _routesOldestFirst.Enqueue(origin);
         }
 
-        _ways[origin] = link;
+        _routes[origin] = neighbour;
     }
 
-    /// <summary>A message of our own.</summary>
-    public SendResult Send(
-        PeerId target,
-        ReadOnlySpan<byte> payload,
-        ReadOnlySpan<byte> signature,
-        Kind kind = Kind.Signal
-    )
+    public bool Send(PeerId target, Kind kind, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature)
     {
-        if (payload.Length + 256 > context.Options.EnvelopeBytesMax)
-            return SendResult.TooLarge;
-        var sequence = context.NextSequence();
-        Remember(context.Self, sequence);
+        if (payload.Length > LinkTable.PayloadBytesMax)
+            return false;
         var length = EnvelopeCodec.Write(
-            context.Envelope,
+            links.Buffer,
             kind,
-            sequence,
+            ++_sequence,
             payload,
-            (byte)TtlOf(kind),
-            sender: context.Self,
-            target: target,
-            signature: signature
+            TtlOf(kind),
+            self,
+            target,
+            0,
+            signature
         );
-        return Forward(target, context.Envelope.AsSpan(0, length), from: null, mayGuess: true, kind)
-            ? SendResult.Sent
-            : SendResult.NoLink;
+        return Forward(target, kind, links.Buffer.AsSpan(0, length), from: null, mayGuess: true);
     }
 
-    /// <summary>A message from a link with a sender and a target.</summary>
-    public ReceiveResult Receive(Link from, in EnvelopeView envelope, ReadOnlySpan<byte> raw, long nowMs)
+    public ReceiveResult Receive(PeerLink from, in EnvelopeView envelope, ReadOnlySpan<byte> raw)
     {
-        var sender = envelope.HasSender ? envelope.Sender : from.Peer;
-
-        var ttlMax = TtlOf(envelope.Header.Kind);
-
-        // The first hop vouches for its neighbour: with all hops left, the sender is the link's own peer.
-        if (envelope.Header.Ttl > ttlMax)
+        var (kind, ttl, sequence) = (envelope.Header.Kind, envelope.Header.Ttl, envelope.Header.Sequence);
+        var (sender, hops) = (envelope.HasSender ? envelope.Sender : from.Peer, TtlOf(kind) - ttl);
+        if (hops < 0)
             return ReceiveResult.Malformed;
-        if (sender == context.Self || (envelope.Header.Ttl == ttlMax && sender != from.Peer))
-            return sender == context.Self ? ReceiveResult.Ignored : ReceiveResult.Forged;
-        if (!from.Routed.TryTake(1, nowMs))
-            return ReceiveResult.RateLimited;
-        if (Array.IndexOf(_seen, (sender, envelope.Header.Sequence)) >= 0)
+        if (sender == self)
             return ReceiveResult.Ignored;
-        Remember(sender, envelope.Header.Sequence);
-        if (envelope.Target == context.Self)
+        // Only the first hop can check the sender: it is the link's own peer.
+        if (hops == 0 && sender != from.Peer)
+            return ReceiveResult.Forged;
+        if (!from.Routed.TryTake(1, host.NowMs))
+            return ReceiveResult.RateLimited;
+        if (Array.IndexOf(_seen, (sender, sequence)) >= 0)
+            return ReceiveResult.Ignored;
+        (_seen[_nextSeen], _nextSeen) = ((sender, sequence), (_nextSeen + 1) % _seen.Length);
+        if (envelope.Target == self)
         {
-            context.Output.DeliverRouted(sender, from.Peer, envelope.Header.Kind, envelope.Payload, raw);
+            host.ReceiveRouted(sender, kind, envelope.Payload, envelope.Signature);
             return ReceiveResult.Accepted;
         }
 
-        raw.CopyTo(context.Envelope);
-        var forward = context.Envelope.AsSpan(0, raw.Length);
-        if (!EnvelopeCodec.TryDecrementTtl(forward) || envelope.Header.Ttl <= 1)
+        var forward = links.Buffer.AsSpan(0, raw.Length);
+        raw.CopyTo(forward);
+        if (ttl <= 1 || !EnvelopeCodec.TryDecrementTtl(forward))
             return ReceiveResult.Ignored;
-        var mayGuess = ttlMax - envelope.Header.Ttl < context.Options.RouteTtl;
-        if (Forward(envelope.Target, forward, from, mayGuess, envelope.Header.Kind))
-            context.Stats.Routed++;
+        Forward(envelope.Target, kind, forward, from, mayGuess: hops < NearHopsMax);
         return ReceiveResult.Accepted;
     }
 
-    private void Remember(PeerId sender, uint sequence)
-    {
-        _seen[_next] = (sender, sequence);
-        _next = (_next + 1) % SeenMax;
-    }
+    private static byte TtlOf(Kind kind) => kind == Kind.Signal ? (byte)NearHopsMax : (byte)MeshNode.RouteHopsMax;
 
-    private int TtlOf(Kind kind) => kind == Kind.Signal ? context.Options.RouteTtl : context.Options.FarRouteTtl;
-
-    /// <param name="target">The recipient.</param>
-    /// <param name="envelope">As it is sent.</param>
-    /// <param name="from">Where it came from.</param>
-    /// <param name="mayGuess">Whether it goes on where no way is known: only near its sender, or it spreads.</param>
-    /// <param name="kind">A signal goes several ways.</param>
-    private bool Forward(PeerId target, ReadOnlySpan<byte> envelope, Link? from, bool mayGuess, Kind kind)
+    private bool Forward(PeerId target, Kind kind, ReadOnlySpan<byte> envelope, PeerLink? from, bool mayGuess)
     {
-        // A relayed link is truth's work: neighbours go before it.
-        var straight = context.Links.Find(target);
-        if (straight is not null && (straight.Direct || context.Links.DirectCount == 0))
+        // A relay costs the server work, so direct links to other neighbours go first.
+        var straight = links.Find(target);
+        if (straight is not null && (straight.IsDirect || links.DirectCount == 0))
         {
-            context.Send(straight, envelope, Reliability.Reliable);
+            links.Send(straight, envelope);
             return true;
         }
 
-        var sent = 0u;
-        if (_ways.TryGetValue(target, out var way) && context.Links.Find(way) is { Direct: true } back && back != from)
-        {
-            context.Send(back, envelope, Reliability.Reliable);
-            // Signals are small and few, and worth more than one try.
-            if (kind != Kind.Signal)
-                return true;
-            sent |= back.Bit;
-        }
+        _chosen.Clear();
+        if (_routes.TryGetValue(target, out var next) && links.Find(next) is { IsDirect: true } back && back != from)
+            _chosen.Add(back);
+        // Signals are small and few, so they take several routes.
+        if (mayGuess && (kind == Kind.Signal || _chosen.Count == 0))
+            Guess(members.Find(target), from, straight);
+        foreach (var link in _chosen)
+            links.Send(link, envelope);
+        return _chosen.Count > 0;
+    }
 
-        if (!mayGuess)
-            return sent != 0;
-        var member = context.Members.Find(target);
-        if (
-            member is not null
-            && context.Links.Find(member.IntroducedBy) is { } introducer
-            && introducer != from
-            && (sent & introducer.Bit) == 0
-        )
+    private void Guess(Member? target, PeerLink? from, PeerLink? straight)
+    {
+        if (target is not null && links.Find(target.IntroducedBy) is { } by && by != from && !_chosen.Contains(by))
+            _chosen.Add(by);
+        for (var copies = Math.Min(1, _chosen.Count); copies < GuessedCopies; copies++)
         {
-            context.Send(introducer, envelope, Reliability.Reliable);
-            sent |= introducer.Bit;
-        }
-
-        for (var copies = sent == 0 ? 0 : 1; copies < context.Options.RouteFanout; copies++)
-        {
-            Link? nearest = null;
-            foreach (var link in context.Links.All)
+            PeerLink? nearest = null;
+            foreach (var link in links.All)
             {
-                if (link == from || link == straight || (sent & link.Bit) != 0)
-                    continue;
-                if (nearest is null || (member is not null && Distance(link, member) < Distance(nearest, member)))
+                var isFree = link != from && link != straight && !_chosen.Contains(link);
+                if (isFree && (nearest is null || Distance(link) < Distance(nearest)))
                     nearest = link;
             }
 
-            if (nearest is null)
-                break;
-            context.Send(nearest, envelope, Reliability.Reliable);
-            sent |= nearest.Bit;
+            if (nearest is not null)
+                _chosen.Add(nearest);
         }
 
-        return sent != 0;
+        long Distance(PeerLink link) => target is null ? 0 : link.Member.DistanceTo(target.Position);
     }
-
-    private static long Distance(Link link, Member target) => link.Member.DistanceTo(target.Position);
 }

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using System.Text;
 using Egregore.Immunity;
 using Egregore.Mesh;
@@ -18,31 +16,23 @@ namespace Egregore.Peer;
 /// </summary>
 /// <remarks>
 /// Use it on one thread. Times are the host's clock in milliseconds since the Unix epoch, and never decrease. This
-/// class only connects its parts, each of which owns its state. See docs/internals/peer.md.
+/// class creates its parts in the order in which they depend on each other, and gives each the parts that it uses. See
+/// docs/internals/peer.md.
 /// </remarks>
 public sealed class ClientCore
 {
-    /// <summary>The gossip topic of chat while the server is down. The body is the text in UTF-8.</summary>
-    public const byte SayTopic = 1;
-
-    private const int RollbackRedialMsMax = 120_000;
-
-    // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
-    private const int ExtrapolatedMsMax = 150;
-
-    // Drawn players wait this much longer than their next state usually takes, in milliseconds.
-    private const int JitterMs = 10;
-
-    private readonly MeshOutput _meshOutput;
-    private uint? _wantedReplaySeconds;
+    private readonly HostCrypto _crypto;
+    private readonly NeighbourTable _neighbours;
+    private readonly NeighbourView _view;
+    private readonly Broadcasts _broadcasts;
     private readonly ServerMessages _serverMessages;
-    private uint _request;
+    private uint? _wantedReplaySeconds;
     private long _second;
 
     /// <param name="publicKey">Gives the player's id; see <see cref="PlayerKeys"/>.</param>
     /// <param name="name">The player's name, at most 64 bytes of UTF-8.</param>
     /// <param name="world">The game's definition.</param>
-    /// <param name="options">Parameters and bounds.</param>
+    /// <param name="options">How the client joins.</param>
     /// <param name="seed">Seeds every random choice; take it from a cryptographic source.</param>
     /// <param name="host">Performs the I/O.</param>
     /// <param name="nowMs">The host's clock.</param>
@@ -57,67 +47,53 @@ public sealed class ClientCore
         long nowMs
     )
     {
-        Rules =
-            world.Motion as IMotion
-            ?? throw new ArgumentException($"the game {world.Name} has no motion", nameof(world));
-        Host = host;
-        Options = options;
-        NowMs = nowMs;
-        PublicKey = publicKey.ToArray();
-        Self = PeerId.FromPublicKey(publicKey.Span);
         Name = name;
-        World = world;
-        Cache = new ClientCache(world, Self, options.Cache);
-        Events = new GameEvents(world);
-        var crowd = UncompressedStates.Of(Rules);
-        Server = new ServerSession(this);
-        Datagrams = new DatagramLink(this);
-        Certificates = new KeyCertificates(this);
-        Pacer = new RequestPacer(this);
-        Signalling = new Signalling(this, (uint)(seed >> 32) | 1);
-        Permissions = new LinkPermissions(this);
-        Relay = new ServerRelay(this);
-        Probes = new LinkProbes(this);
-        Nearby = new NeighbourTable(this);
-        Interest = new Interest(this, crowd);
-        Player = new OwnMotion(this);
-        Inputs = new InputSender(this);
-        Exchanges = new InputExchanges(this);
-        Rollback = world.IsRollback && !options.IsSpectator ? new RollbackClient(this) : null;
-        Chat = new Chat(this, options);
-        Modules = new ClientModules(this, seed);
+        var context = Context = new ClientContext(host, publicKey.ToArray(), world, options) { NowMs = nowMs };
+        var prediction = new Prediction(context.Motion);
+        (Events, _crypto, _neighbours) = (new GameEvents(world), new HostCrypto(host), new NeighbourTable(context));
+
+        Server = new ServerSession(context, prediction, name);
+        Datagrams = new DatagramLink(context, Server);
+        Pacer = new RequestPacer(context, Server);
+
+        Network = new PeerNetwork(context, Server, _crypto, _neighbours, name, ~seed, key =>
+            SharedChanged?.Invoke(key)
+        );
+        Chat = new Chat(context, Server, Network, (sender, text) => ChatReceived?.Invoke(sender, text));
+        _broadcasts = new Broadcasts(context, Network, (sender, text) => BroadcastReceived?.Invoke(sender, text));
+        Modules = new ClientModules(context, Server, Pacer, Network, _neighbours, NewCryptoQueue(), seed);
+
+        Exchanges = new InputExchanges(context, Server, Network, _neighbours, prediction, NewCryptoQueue(), Modules);
+        // The trimmer removes rollback from a game that has none, and needs to see this property for it.
+        if (world.IsRollback && !options.IsSpectator)
+            Rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
+        Inputs = new InputSender(context, Server, Datagrams, prediction, Rollback);
+        Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges, Rollback);
+        var compression = UncompressedStates.Of(context.Motion);
+        Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
+        _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, Rollback);
+
+        Network.Messages = new PeerMessages(context, Exchanges, Modules, Chat, _broadcasts);
         _serverMessages = new ServerMessages(this);
-        _meshOutput = new MeshOutput(this);
-        // In a rollback room, everybody needs everybody's inputs. Offers to a player who cannot link take the server.
-        var mesh = world.IsRollback
-            ? options.Mesh with
-            {
-                LinksMax = InputDigest.SlotsMax + 4,
-                NearLinksMax = InputDigest.SlotsMax,
-                NearLinksWanted = InputDigest.SlotsMax - 1,
-                RetryMaxMs = RollbackRedialMsMax,
-            }
-            : options.Mesh;
-        Mesh = new MeshNode(Self, name, mesh, seed, _meshOutput, nowMs);
     }
 
     /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
     public event Action<Welcome>? Welcomed;
 
     /// <summary>Raised with the STUN and TURN servers: before <see cref="Welcomed"/>, and with new logins.</summary>
-    public event Action<IceServers>? IceServersTold;
+    public event Action<IceServers>? IceServersReceived;
 
     /// <summary>Raised when the server refuses a message that is not a reducer call.</summary>
-    public event Action<Refusal>? RefusedByTruth;
+    public event Action<Refusal>? RefusedByServer;
 
     /// <summary>
     /// Raised with each chat message, including this player's: the sender, and the text without control characters.
     /// The text is untrusted, so never show it as markup.
     /// </summary>
-    public event Action<PeerId, string>? Heard;
+    public event Action<PeerId, string>? ChatReceived;
 
     /// <summary>Raised with another player's broadcast. The text is untrusted.</summary>
-    public event Action<PeerId, string>? BroadcastHeard;
+    public event Action<PeerId, string>? BroadcastReceived;
 
     /// <summary>Raised when any player has changed a key of the shared map. <see cref="Shared"/> reads it.</summary>
     public event Action<string>? SharedChanged;
@@ -128,61 +104,61 @@ public sealed class ClientCore
     public event Action<byte[]>? ReplayReceived;
 
     /// <summary>The player's id.</summary>
-    public PeerId Self { get; }
+    public PeerId Self => Context.Self;
 
     /// <summary>The key that goes with the player's signatures; see <see cref="PlayerKeys"/>.</summary>
-    public ReadOnlyMemory<byte> PublicKey { get; }
+    public ReadOnlyMemory<byte> PublicKey => Context.PublicKey;
 
     /// <summary>The name that other players see.</summary>
     public string Name { get; }
 
     /// <summary>Whether this client only watches.</summary>
-    public bool IsSpectator => Options.IsSpectator;
+    public bool IsSpectator => Context.Options.IsSpectator;
 
     /// <summary>The game.</summary>
-    public WorldDefinition World { get; }
+    public WorldDefinition World => Context.World;
 
     /// <summary>The subscribed rows, with the player's predicted calls applied.</summary>
-    public ClientCache Cache { get; }
+    public ClientCache Cache => Context.Cache;
 
     /// <summary>The events that the game's reducers emit.</summary>
     public GameEvents Events { get; }
 
-    /// <summary>The mesh, for its metrics, its shared state and its gossip.</summary>
-    public MeshNode Mesh { get; }
+    /// <summary>The mesh, for its links and its metrics.</summary>
+    public MeshNode Mesh => Network.Mesh;
 
     /// <summary>The client parts of the game's modules, and messages to and from their server parts.</summary>
     public ClientModules Modules { get; }
 
     /// <summary>Counters.</summary>
-    public ClientCoreStats Stats { get; } = new();
+    public ClientCoreStats Stats => Context.Stats;
 
     /// <summary>The state of the session.</summary>
-    public TruthState TruthState => Server.State;
+    public ConnectionState ConnectionState => Server.State;
 
     /// <summary>Whether the session is live.</summary>
-    public bool TruthLive => Server.IsLive;
+    public bool IsLive => Server.IsLive;
 
     /// <summary>Whether inputs and snapshots travel as datagrams. Otherwise they take the WebSocket.</summary>
     public bool UsesDatagrams => Datagrams.IsOpen;
 
     /// <summary>The server's reason why there is no session. Null if there is one, or if it did not answer.</summary>
-    public Refusal? TruthRefusal => Server.Refusal;
+    public Refusal? ServerRefusal => Server.Refusal;
 
     /// <summary>The zone that has taken over the session, or null. The host connects there at once.</summary>
-    public Handoff? TruthMoved => Server.Moved;
+    public Handoff? MovedTo => Server.Moved;
 
     /// <summary>
-    /// Whether the server has not answered for <see cref="ClientCoreOptions.TruthSilenceMs"/> although the socket is
-    /// open. The host then closes it and reconnects.
+    /// Whether the server has not answered for 6.5 s although the socket is open. The host then closes it and
+    /// reconnects.
     /// </summary>
-    public bool IsTruthSilent => Server.IsSilent;
+    public bool IsServerSilent => Server.IsSilent;
 
     /// <summary>The server's clock minus the host's, in milliseconds.</summary>
-    public long TruthOffsetMs => Mesh.TimeOffsetMs;
+    public long ServerOffsetMs => Server.OffsetMs;
 
     /// <summary>The smoothed round trip to the server, in milliseconds; -1 before the first answer.</summary>
-    public double TruthRttMs => Server.RttMs;
+    public double ServerRttMs => Server.RttMs;
 
     /// <summary>The session's number; 0 before the first welcome.</summary>
     public ulong Session => Server.Id;
@@ -191,7 +167,7 @@ public sealed class ClientCore
     public ulong Seed => Server.Seed;
 
     /// <summary>The players nearby, in the order in which they were met.</summary>
-    public IReadOnlyList<Neighbour> Neighbours => Nearby.All;
+    public IReadOnlyList<Neighbour> Neighbours => _neighbours.All;
 
     /// <summary>The player's own movement. The host advances it once per frame.</summary>
     public OwnMotion Player { get; }
@@ -199,88 +175,60 @@ public sealed class ClientCore
     /// <summary>The simulation of a rollback room. Null in a replicated game, and for a spectator.</summary>
     public RollbackClient? Rollback { get; }
 
-    internal IClientCoreHost Host { get; }
+    internal ClientContext Context { get; }
 
-    internal ClientCoreOptions Options { get; }
+    internal IMotion Rules => Context.Motion;
 
-    internal IMotion Rules { get; }
-
-    internal MotionClock Clock => new(Rules.TickRateHz);
-
-    /// <summary>A call runs at the start of the next tick, and so sees the state that the player has now.</summary>
-    private uint CallTick => (uint)(Player.Tick + 1);
-
-    internal Simulation Simulation => Cache.Simulation;
-
-    /// <summary>The host's clock at its latest call, for callbacks that get no time.</summary>
-    internal long NowMs { get; set; }
-
-    /// <summary>Room for one envelope, valid until the next call of another part.</summary>
-    internal byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
+    internal MotionClock Clock => Context.Clock;
 
     internal ServerSession Server { get; }
 
     internal DatagramLink Datagrams { get; }
 
-    internal KeyCertificates Certificates { get; }
-
     internal RequestPacer Pacer { get; }
 
-    internal Signalling Signalling { get; }
+    internal PeerNetwork Network { get; }
 
-    internal LinkPermissions Permissions { get; }
-
-    internal ServerRelay Relay { get; }
-
-    internal LinkProbes Probes { get; }
-
-    internal NeighbourTable Nearby { get; }
-
-    internal Interest Interest { get; }
-
-    internal InputSender Inputs { get; }
+    internal Chat Chat { get; }
 
     internal InputExchanges Exchanges { get; }
 
-    internal Chat Chat { get; }
+    internal InputSender Inputs { get; }
+
+    internal Interest Interest { get; }
 
     /// <summary>Runs the timers: heartbeats, pings and timeouts. Call it at least once for each motion tick.</summary>
     public void Tick(long nowMs)
     {
-        NowMs = nowMs;
-        var second = nowMs / 1_000;
-        var isNewSecond = second != _second;
-        _second = second;
-        Permissions.Tick(nowMs);
+        Context.NowMs = nowMs;
         Chat.SendWaiting();
-        Mesh.Tick(nowMs);
-        Relay.OpenRelays(nowMs);
-        Signalling.FailDials(nowMs);
-        Server.Listen(nowMs);
-        // Not in Act: the caller must know the request's number before it is settled.
+        Network.Tick();
+        Server.Listen();
+        // Not in Call: the caller must know the request's number before it is settled.
         Cache.RejectTooLarge();
-        Pacer.SendPaced(nowMs);
-        Server.PingIfDue(nowMs);
+        Pacer.SendPaced();
+        if (Server.PingIfDue())
+            SendReports();
         Datagrams.Update();
         Modules.Tick();
-        Probes.Probe(nowMs);
-        Exchanges.Update();
-        if (!isNewSecond)
+        Exchanges.Update(isLoading: Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 });
+        if (nowMs / 1_000 == _second)
             return;
-        Interest.ForgetNeighbours(nowMs);
-        Signalling.Sweep(nowMs);
+        _second = nowMs / 1_000;
+        _neighbours.ForgetSilent();
+        Network.Signalling.Sweep();
     }
 
     /// <summary>The socket to the server is open. Sends the hello, with the ticket.</summary>
-    public void TruthOpened(string ticket, long nowMs)
+    public void ServerOpened(string ticket, long nowMs)
     {
-        NowMs = nowMs;
-        Server.OnOpened(ticket, nowMs);
+        Context.NowMs = nowMs;
+        Server.OnOpened(ticket);
     }
 
     /// <summary>
-    /// Continues the live session of a thin client on its open socket, in place of <see cref="TruthOpened"/>. Subscribe
-    /// to the same rows first.
+    /// Continues the live session of a thin client on its open socket, in place of <see cref="ServerOpened"/>.
+    /// Subscribe to the same rows first.
     /// </summary>
     /// <param name="session">The state of the session.</param>
     /// <param name="known">A batch of messages that repeat the server's rows, results and players.</param>
@@ -290,44 +238,44 @@ public sealed class ClientCore
     {
         if (Welcome.TryRead(session.Welcome.Span, out var welcome) != VerifyError.None)
             throw new ArgumentException("The session has no valid welcome.", nameof(session));
-        NowMs = nowMs;
+        Context.NowMs = nowMs;
         Server.Send(Kind.Upgrade, []);
         OnWelcome(welcome! with { Resumed = false, State = default });
         Server.TakeOver(session);
         Cache.TakeOver(session);
         for (var messages = new BatchReader(known); messages.TryNext(out var message); )
-            _serverMessages.Receive(message, nowMs);
+            _serverMessages.Receive(message);
         // Last, since steps read rows.
         Player.TakeOver(session.StateTick, session.State.Span, session.Inputs.Span);
     }
 
     /// <summary>The host could not connect. The refusal is null if the server did not answer.</summary>
-    public void TruthMissed(Refusal? refusal) => Server.OnMissed(refusal);
+    public void ServerUnreachable(Refusal? refusal) => Server.OnUnreachable(refusal);
 
     /// <summary>The socket to the server has closed. Direct links stay open, and calls wait.</summary>
-    public void TruthClosed(long nowMs)
+    public void ServerClosed(long nowMs)
     {
-        NowMs = nowMs;
+        Context.NowMs = nowMs;
         Server.OnClosed();
         Datagrams.Restart(null);
         _serverMessages.OnClosed();
         Rollback?.Replica.Disconnect();
-        Interest.LoseSight(nowMs);
-        Relay.CloseAll(nowMs);
+        Interest.LoseSight();
+        Network.Relay.CloseAll();
     }
 
     /// <summary>Handles one message from the server's socket.</summary>
-    public void ReceiveTruth(ReadOnlySpan<byte> message, long nowMs)
+    public void ReceiveServer(ReadOnlySpan<byte> message, long nowMs)
     {
-        NowMs = nowMs;
-        _serverMessages.Receive(message, nowMs);
+        Context.NowMs = nowMs;
+        _serverMessages.Receive(message);
     }
 
     /// <summary>
     /// Returns the zone that may take over the session soon, once for each announcement; otherwise null. The host may
-    /// open a socket there, and use it after <see cref="TruthMoved"/>.
+    /// open a socket there, and use it after <see cref="MovedTo"/>.
     /// </summary>
-    public Handoff? TakeTruthAhead() => Server.TakeAhead();
+    public Handoff? TakeNextZone() => Server.TakeNextZone();
 
     /// <summary>
     /// Closes all links and says goodbye to the server. The host closes the socket when its queue is empty.
@@ -336,8 +284,8 @@ public sealed class ClientCore
     /// <param name="mayReturn">Whether the player only drops, because its page may be reloading.</param>
     public void Leave(long nowMs, bool mayReturn = false)
     {
-        NowMs = nowMs;
-        Mesh.Leave(nowMs);
+        Context.NowMs = nowMs;
+        Mesh.Leave();
         Datagrams.Restart(null);
         Server.Leave(mayReturn);
     }
@@ -345,16 +293,15 @@ public sealed class ClientCore
     /// <summary>
     /// Calls a reducer. A predicted one shows in <see cref="Cache"/> at once. Without a session, the call waits.
     /// </summary>
-    /// <returns>False if too many calls wait already.</returns>
-    public bool Act<TArgs>(string reducer, TArgs arguments, long nowMs)
-        where TArgs : class, IFlatTable<TArgs> =>
-        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, CallTick)) != 0;
-
-    /// <summary>The same for a generated call, or one whose arguments are bytes already.</summary>
     /// <returns>The request's number, which <see cref="ClientCache.Settled"/> names; 0 if too many wait.</returns>
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
-    public uint Act(ReducerCall call, long nowMs) =>
-        Send(Cache.Act(call, nowMs + TruthOffsetMs, CallTick, DrawnPlayers(call, nowMs)));
+    public uint Call(ReducerCall call, long nowMs)
+    {
+        // A call runs at the start of the next tick, and so sees the state that the player has now.
+        var request = Cache.Act(call, nowMs + ServerOffsetMs, (uint)(Player.Tick + 1), _view.DrawnPlayers(call, nowMs));
+        Pacer.SendPaced();
+        return request?.Request ?? 0;
+    }
 
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
     public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscriptions.Add(subscription));
@@ -374,24 +321,16 @@ public sealed class ClientCore
     }
 
     /// <summary>The neighbour with that id, or null.</summary>
-    public Neighbour? FindNeighbour(PeerId peer) => Nearby.Find(peer);
+    public Neighbour? FindNeighbour(PeerId peer) => _neighbours.Find(peer);
 
     /// <summary>Where to draw a neighbour in this frame.</summary>
     /// <param name="neighbour">One of <see cref="Neighbours"/>.</param>
     /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
-    /// <param name="place">The position.</param>
+    /// <param name="position">The position.</param>
     /// <param name="state">The state that it is moving towards; valid until the next call.</param>
     /// <returns>False while its position is unknown.</returns>
-    public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition place, out ReadOnlySpan<byte> state)
-    {
-        place = default;
-        state = default;
-        if (neighbour.Track.IsEmpty)
-            return false;
-        var offsetMs = Rollback?.DrawnOffsetMs(nowMs) ?? TruthOffsetMs - DrawDelayMs(neighbour);
-        place = neighbour.Track.Show(nowMs, offsetMs, out state);
-        return true;
-    }
+    public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition position, out ReadOnlySpan<byte> state) =>
+        _view.TryShow(neighbour, nowMs, out position, out state);
 
     /// <summary>Reports a cheater to the operator. A report never leads to a sanction by itself.</summary>
     /// <param name="peer">The player.</param>
@@ -401,7 +340,7 @@ public sealed class ClientCore
     {
         var isValid =
             !string.IsNullOrWhiteSpace(reason) && Encoding.UTF8.GetByteCount(reason) <= ProtocolLimits.ReasonBytesMax;
-        if (!isValid || !Server.IsLive || Nearby.Find(peer) is null)
+        if (!isValid || !Server.IsLive || _neighbours.Find(peer) is null)
             return false;
         Server.Send(
             Kind.Vote,
@@ -416,10 +355,7 @@ public sealed class ClientCore
     }
 
     /// <summary>Whether a direct link to that peer is open.</summary>
-    public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
-
-    /// <summary>Copies the metrics of the open links, at most 32, and returns their number.</summary>
-    public int CopyLinks(Span<LinkStats> destination) => Mesh.CopyLinks(destination);
+    public bool IsDirect(PeerId peer) => Network.IsDirect(peer);
 
     /// <summary>Sends a description or a candidate of the host's peer connection to the other side.</summary>
     /// <param name="peer">The other side.</param>
@@ -430,45 +366,55 @@ public sealed class ClientCore
     /// <param name="nowMs">The host's clock.</param>
     public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs)
     {
+        Context.NowMs = nowMs;
+        var signal = new Signal
+        {
+            Type = type,
+            Connection = connection,
+            Data = data,
+            Mid = mid,
+        };
         if (peer.IsNone)
             Datagrams.OnLocalSignal(connection, type, data);
         else
-            Signalling.LocalSignal(peer, connection, type, data, mid, nowMs);
+            Network.Signalling.OnLocalSignal(peer, signal);
     }
 
     /// <summary>Both channels of a direct link are open.</summary>
     public void LinkOpened(PeerId peer, uint connection, long nowMs)
     {
+        Context.NowMs = nowMs;
         if (peer.IsNone)
             Datagrams.OnOpened(connection);
         else
-            Signalling.LinkOpened(peer, connection, nowMs);
+            Network.Signalling.OnOpened(peer, connection);
     }
 
     /// <summary>A direct link has closed, or an attempt to open it has failed.</summary>
     public void LinkClosed(PeerId peer, uint connection, long nowMs)
     {
+        Context.NowMs = nowMs;
         if (peer.IsNone)
             Datagrams.OnClosed(connection);
         else
-            Signalling.LinkClosed(peer, connection, nowMs);
+            Network.Signalling.OnClosed(peer, connection);
     }
 
     /// <summary>Handles one message from a direct link.</summary>
     public void ReceiveLink(PeerId from, ReadOnlySpan<byte> message, long nowMs)
     {
-        NowMs = nowMs;
+        Context.NowMs = nowMs;
         if (from.IsNone && Datagrams.IsOpen)
-            _serverMessages.ReceiveDatagram(message, nowMs);
+            _serverMessages.ReceiveDatagram(message);
         else if (IsDirect(from))
-            Mesh.Receive(from, message, nowMs);
+            Mesh.Receive(from, message);
     }
 
     /// <summary>
     /// The code that another player passes to <see cref="Meet"/>: this player's id, and its signals for the player
     /// whose code it entered last. The code grows for a moment after that, up to 8 KiB.
     /// </summary>
-    public byte[] MeetingCode() => Signalling.MeetingCode();
+    public byte[] MeetingCode() => Network.Signalling.MeetingCode();
 
     /// <summary>
     /// Enters another player's <see cref="MeetingCode"/>. Three codes within five minutes open a link without a
@@ -479,89 +425,80 @@ public sealed class ClientCore
     /// </returns>
     public bool Meet(ReadOnlySpan<byte> code, long nowMs)
     {
-        NowMs = nowMs;
-        return Signalling.Meet(code);
+        Context.NowMs = nowMs;
+        return Network.Signalling.Meet(code);
     }
 
     /// <summary>Completes <see cref="IClientCoreHost.Sign"/>. An empty signature means that it failed.</summary>
     public void Signed(uint request, ReadOnlySpan<byte> signature, long nowMs)
     {
-        NowMs = nowMs;
-        _meshOutput.OnSigned(request, signature);
-        Signalling.Crypto.OnSigned(request, signature);
-        Exchanges.Crypto.OnSigned(request, signature);
-        Modules.Crypto.OnSigned(request, signature);
+        Context.NowMs = nowMs;
+        _crypto.OnSigned(request, signature);
     }
 
     /// <summary>Completes <see cref="IClientCoreHost.Verify"/>.</summary>
     public void Verified(uint request, bool valid, long nowMs)
     {
-        NowMs = nowMs;
-        Certificates.OnVerified(request, valid);
-        _meshOutput.OnVerified(request, valid);
-        Signalling.Crypto.OnVerified(request, valid);
-        Exchanges.Crypto.OnVerified(request, valid);
-        Modules.Crypto.OnVerified(request, valid);
+        Context.NowMs = nowMs;
+        _crypto.OnVerified(request, valid);
     }
 
     /// <summary>
     /// Sends a chat message to all players: through the server, or over the mesh while it is down. It is not stored.
     /// </summary>
     /// <returns>
-    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, over the rate limit, or there is
-    /// neither a server nor a mesh.
+    /// False if it is empty, longer than 1,024 bytes, over the rate limit, or there is neither
+    /// a server nor a mesh.
     /// </returns>
     public bool Say(string text, long nowMs)
     {
-        NowMs = nowMs;
+        Context.NowMs = nowMs;
         return Chat.Say(text);
     }
 
     /// <summary>Sends a text to all other players, over the mesh. It is not stored.</summary>
     /// <returns>
-    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, over the rate limit, or there is
-    /// no mesh (see <see cref="Game.NeedsMesh"/>).
+    /// False if it is empty, longer than 1,024 bytes, over the rate limit, or there is no mesh (see
+    /// <see cref="Game.NeedsMesh"/>).
     /// </returns>
     public bool Broadcast(string text, long nowMs)
     {
-        NowMs = nowMs;
-        return Chat.Broadcast(text);
+        Context.NowMs = nowMs;
+        return _broadcasts.Send(text);
     }
 
     /// <summary>A value of the shared map, or null.</summary>
-    public string? Shared(string key) => Mesh.TryGetState(key, out var value) ? Encoding.UTF8.GetString(value) : null;
+    public string? Shared(string key) => Mesh.Shared.Get(key);
 
     /// <summary>
     /// Sets a value of the map that all players share, or removes it with null. The last write wins. Any player may
     /// write any key, also while the server is down. The map ends when the last player leaves.
     /// </summary>
     /// <returns>
-    /// False if the key is empty or longer than 256 bytes, the value is longer than
-    /// <see cref="MeshOptions.StateValueBytesMax"/>, the map is full, the rate limit is reached, or there is no mesh.
+    /// False if the key is empty or longer than 256 bytes, the value is longer than 4,096 bytes, the map is full,
+    /// the rate limit is reached, or there is no mesh.
     /// </returns>
     public bool Share(string key, string? value, long nowMs)
     {
-        NowMs = nowMs;
-        return Chat.Share(key, value);
+        Context.NowMs = nowMs;
+        return _broadcasts.Share(key, value);
     }
-
-    /// <summary>Numbers a request to the host for a signature or a verification.</summary>
-    internal uint NextRequest() => ++_request;
 
     internal void OnWelcome(Welcome welcome)
     {
-        var isSameSession = Server.OnWelcome(welcome, NowMs);
+        var isSameSession = Server.OnWelcome(welcome);
+        _crypto.ServerKey = welcome.ServerKey;
         Datagrams.Restart(welcome);
         Exchanges.OnWelcome(welcome);
         if (welcome.State.Length == Rules.StateSizeBytes)
             Stats.Corrections += Player.OnWelcome(welcome) ? 1 : 0;
         Chat.IsFiltered = welcome.FiltersChat;
-        Interest.OnWelcome(NowMs);
-        Pacer.OnWelcome(welcome, isSameSession, NowMs);
+        Interest.OnWelcome();
+        Pacer.OnWelcome(welcome, isSameSession);
         Modules.AskForTrust();
         if (_wantedReplaySeconds is { } seconds)
             RequestReplay(seconds);
-        RaiseIceServers(Permissions.OnWelcome(welcome));
+        RaiseIceServers(Network.Permissions.OnWelcome(welcome));
         Welcomed?.Invoke(welcome);
     }
 
@@ -577,7 +514,7 @@ public sealed class ClientCore
         Server.DoubtClock();
     }
 
-    internal void RaiseIceServers(IceServers servers) => IceServersTold?.Invoke(servers);
+    internal void RaiseIceServers(IceServers servers) => IceServersReceived?.Invoke(servers);
 
     internal void RaiseReplayReceived(byte[] file)
     {
@@ -585,76 +522,23 @@ public sealed class ClientCore
         ReplayReceived?.Invoke(file);
     }
 
-    internal void RaiseRefused(Refusal refusal) => RefusedByTruth?.Invoke(refusal);
+    internal void RaiseRefused(Refusal refusal) => RefusedByServer?.Invoke(refusal);
 
-    internal void RaiseHeard(PeerId player, string text) => Heard?.Invoke(player, text);
-
-    internal void RaiseBroadcastHeard(PeerId player, string text) => BroadcastHeard?.Invoke(player, text);
-
-    internal void RaiseSharedChanged(string key) => SharedChanged?.Invoke(key);
-
-    /// <summary>How far behind the server's clock a neighbour is drawn, in milliseconds.</summary>
-    /// <remarks>
-    /// A shot is tested against the server's history. So with lag compensation, a neighbour is drawn as late as its
-    /// true states take to arrive, as far as the server rewinds. Other games extrapolate players to the present.
-    /// </remarks>
-    private double DrawDelayMs(Neighbour neighbour)
+    /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
+    internal void GiveUp(RefusalCode code, string text)
     {
-        var tickMs = 1_000.0 / Rules.TickRateHz;
-        var knownMs =
-            Math.Max(0, TruthRttMs / 2) + (Math.Ceiling((double)Rules.TickRateHz / Server.SendRateHz) * tickMs);
-        // The peer chooses when its inputs arrive, so that can only shorten the delay.
-        if (neighbour.Path == NeighbourPath.Direct)
-            knownMs = Math.Min(knownMs, Exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs);
-        knownMs += JitterMs;
-        var leadMs = Player.Lead.OffsetMs - TruthOffsetMs;
-        return Math.Max(
-            0,
-            Rules.RewindMs > 0
-                ? Math.Min(knownMs, Rules.RewindMs - leadMs)
-                : knownMs - (neighbour.IsNpc ? 0 : ExtrapolatedMsMax)
-        );
+        Leave(Context.NowMs);
+        Server.GiveUp(code, text);
     }
 
-    /// <summary>
-    /// For lag compensation: the moments at which the last frame showed the players that a call names, and the nearest.
-    /// </summary>
-    private ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
+    internal CryptoQueue NewCryptoQueue() => new(_crypto);
+
+    /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
+    private void SendReports()
     {
-        const int FrameMsMax = 100;
-        if (Rules.RewindMs == 0 || Rollback is not null)
-            return [];
-        var seen = new List<(double Distance, SeenPlayer Player)>();
-        foreach (var neighbour in Nearby.All)
-        {
-            var track = neighbour.Track;
-            if (
-                neighbour.Handle == 0
-                || (track.DrawnMs(nowMs - FrameMsMax) is null && !TryShow(neighbour, nowMs, out _, out _))
-            )
-            {
-                continue;
-            }
-            var agoMs = Clock.TimeOf(Player.Tick + 1) - track.DrawnMs(0)!.Value;
-            // A crowd must not push the target out of the list.
-            var isNamed = call.Arguments.Span.IndexOf(MemoryMarshal.AsBytes([neighbour.Peer.Low])) >= 0;
-            var distance = isNamed ? -1 : Player.Position.DistanceTo(Rules.Position(track.Newest));
-            var index = seen.FindIndex(other => other.Distance > distance);
-            var player = Seen(neighbour.Handle, agoMs);
-            seen.Insert(index < 0 ? seen.Count : index, (distance, player));
-        }
-
-        // Handle 0 stands for the rows.
-        var rowsAgoMs = Clock.TimeOf(Player.Tick + 1) - (nowMs + TruthOffsetMs) + (TruthRttMs / 2);
-        return [Seen(0, rowsAgoMs), .. seen.Take(ProtocolLimits.SeenPlayersMax - 1).Select(one => one.Player)];
-
-        static SeenPlayer Seen(ushort handle, double agoMs) =>
-            new(handle, (short)Math.Clamp(Math.Round(agoMs), 0, short.MaxValue));
-    }
-
-    private uint Send(ActionRequest? action)
-    {
-        Pacer.SendPaced(NowMs);
-        return action?.Request ?? 0;
+        Network.ReportLinksIfDue(peer => Exchanges.Find(peer) is { Points: > 0 });
+        Modules.RenewTrust();
+        if (Pacer.RepeatDropped())
+            Exchanges.RepeatLinkedPlayers();
     }
 }

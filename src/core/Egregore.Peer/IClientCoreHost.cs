@@ -4,21 +4,20 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>
-/// What a client core decides, carried out by its host: sockets, peer connections and keys are the host's. Called only
-/// from inside a call to the client core, on the host's own thread. Spans are valid until the method returns. A host
-/// must not call back into the client core from here.
+/// Performs a client core's I/O: its socket, its peer connections and its signatures. The core calls it only from
+/// within a call to the core, and the host must not call back from there. Spans are valid until the method returns.
 /// </summary>
 /// <remarks>The link to the peer without an id leads to the server. It needs no STUN or TURN server.</remarks>
 public interface IClientCoreHost
 {
-    /// <summary>Send one message to truth over the open socket.</summary>
-    void SendTruth(ReadOnlySpan<byte> message);
+    /// <summary>Sends one message to the server over the open socket.</summary>
+    void SendServer(ReadOnlySpan<byte> message);
 
-    /// <summary>Send one message to a peer over its open direct link.</summary>
+    /// <summary>Sends one message to a peer over its open direct link.</summary>
     void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message);
 
     /// <summary>
-    /// Make an offer for a direct link. Local descriptions and candidates come back through
+    /// Makes an offer for a direct link. Local descriptions and candidates come back through
     /// <see cref="ClientCore.LocalSignal"/>.
     /// </summary>
     /// <param name="peer">The peer to dial.</param>
@@ -26,17 +25,17 @@ public interface IClientCoreHost
     void Dial(PeerId peer, uint connection);
 
     /// <summary>
-    /// A remote description or candidate. An offer starts an attempt of its own; <see cref="SignalType.Bye"/> ends one.
+    /// Applies a remote description or candidate. An offer starts an attempt, and a bye ends one.
     /// </summary>
     void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid);
 
-    /// <summary>Close the peer connection, open or not.</summary>
+    /// <summary>Closes the peer connection, open or not.</summary>
     void HangUp(PeerId peer);
 
-    /// <summary>Sign with the client core's key; the answer comes through <see cref="ClientCore.Signed"/>.</summary>
+    /// <summary>Signs with the player's key. The host must answer with <see cref="ClientCore.Signed"/>.</summary>
     void Sign(uint request, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Verify a signature; the answer comes through <see cref="ClientCore.Verified"/>.</summary>
+    /// <summary>Verifies a signature. The host must answer with <see cref="ClientCore.Verified"/>.</summary>
     void Verify(uint request, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes);
 
     /// <summary>Whether the host runs kernels for client modules.</summary>

@@ -61,7 +61,7 @@ public sealed class Leaderboard : IDisposable
     }
 }
 
-/// <summary>The leaderboards that one client watches. The host's thread, as for <see cref="ClientCore"/>.</summary>
+/// <summary>The leaderboards that one client watches. Use it on the thread of its client core.</summary>
 /// <param name="core">The client.</param>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class Leaderboards(ClientCore core)
@@ -115,7 +115,7 @@ public sealed class Leaderboards(ClientCore core)
                 if (view!.Count >= 0)
                     board.Show(view);
             }
-            else if (core.TruthLive && nowMs >= board.AskAtMs)
+            else if (core.IsLive && nowMs >= board.AskAtMs)
             {
                 board.AskAtMs = nowMs + AskEveryMs;
                 Send(watch);
@@ -132,5 +132,5 @@ public sealed class Leaderboards(ClientCore core)
     }
 
     private void Send(LeaderboardWatch watch) =>
-        core.Act(new ReducerCall(LeaderboardViews.ReducerName, watch.ToArray()), _nowMs);
+        core.Call(new ReducerCall(LeaderboardViews.ReducerName, watch.ToArray()), _nowMs);
 }

@@ -3,16 +3,14 @@ using Egregore.World;
 
 namespace Egregore.Peer;
 
-/// <summary>
-/// Asks truth for the rows that a player sees: all of a table, or those around the player where rows have a cell.
-/// </summary>
-/// <remarks>The host's thread, as for <see cref="ClientCore"/>.</remarks>
+/// <summary>Subscribes to whole tables, or to the area around the player if a table's rows have cells.</summary>
+/// <remarks>Use it on the thread of its <see cref="ClientCore"/>.</remarks>
 public sealed class RelevantRows
 {
-    /// <summary>Cells around the player's own whose rows are asked for, unless the host wants others.</summary>
+    /// <summary>The default radius of the area, in cells around the player's own.</summary>
     public const int RadiusDefault = 6;
 
-    // So far a player goes before the area follows; it is larger by as much.
+    // The player moves this far before the area follows. The area is larger by as much.
     private const int SlackCells = 2;
 
     private readonly ClientCore _core;
@@ -20,13 +18,13 @@ public sealed class RelevantRows
     private Cell? _middle;
     private int _radius;
 
-    /// <param name="core">Who asks.</param>
-    /// <param name="tables">Which tables, none of them hidden.</param>
+    /// <param name="core">The client.</param>
+    /// <param name="tables">The tables, none of which may be hidden.</param>
     public RelevantRows(ClientCore core, IEnumerable<TableDefinition> tables)
     {
         _core = core;
         _tables = [.. tables];
-        core.RefusedByTruth += Refused;
+        core.RefusedByServer += OnRefused;
         for (var i = 0; i < _tables.Length; i++)
         {
             if (!_tables[i].HasCells && !IsSimulated(i))
@@ -34,8 +32,8 @@ public sealed class RelevantRows
         }
     }
 
-    /// <summary>Whether everything that was asked for is here.</summary>
-    public bool AreHere
+    /// <summary>Whether the initial rows of all subscriptions have arrived.</summary>
+    public bool IsComplete
     {
         get
         {
@@ -49,13 +47,13 @@ public sealed class RelevantRows
         }
     }
 
-    /// <summary>The player is there now: the area follows, one step at a time.</summary>
-    /// <param name="place">As the game's motion has it.</param>
+    /// <summary>Moves the area with the player, once the rows of its last move have arrived.</summary>
+    /// <param name="position">The player's position.</param>
     /// <param name="radius">Cells around the player's own, 0 to 14; more counts as 14.</param>
-    public void Follow(Position place, int radius = RadiusDefault)
+    public void Follow(Position position, int radius = RadiusDefault)
     {
-        var here = Cell.Of(place, _core.World.Motion!.IsFlat);
-        if (_middle is { } middle && ((radius == _radius && middle.DistanceTo(here) < SlackCells) || !AreHere))
+        var here = Cell.Of(position, _core.World.Motion!.IsFlat);
+        if (_middle is { } middle && ((radius == _radius && middle.DistanceTo(here) < SlackCells) || !IsComplete))
             return;
         (_middle, _radius) = (here, radius);
         for (var i = 0; i < _tables.Length; i++)
@@ -97,12 +95,12 @@ public sealed class RelevantRows
     private bool IsSimulated(int table) => _core.Rollback is not null && _tables[table].IsSimulated;
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>
-    private void Refused(Refusal refusal)
+    private void OnRefused(Refusal refusal)
     {
         if (refusal.Subscription == 0 || refusal.Subscription > _tables.Length)
             return;
         var table = _tables[refusal.Subscription - 1].Name;
-        _core.Server.GiveUp(RefusalCode.Rejected, $"The server does not send the table {table}: {refusal.Text}.");
+        _core.GiveUp(RefusalCode.Rejected, $"The server does not send the table {table}: {refusal.Text}.");
     }
 
     private static uint IdOf(int table) => (uint)table + 1;

@@ -15,7 +15,7 @@ public sealed class ReplayViewer
     private readonly IMotionRules _motion;
     private readonly MotionClock _clock;
     private readonly Replica _replica;
-    private readonly GameEvents _unheard;
+    private readonly GameEvents _skipped;
     private readonly List<ReplayedPlayer> _players = [];
     private int _next;
 
@@ -27,7 +27,7 @@ public sealed class ReplayViewer
     {
         file.Check(game);
         (_parts, _motion, _clock) = ([.. file.Parts], game.Motion!, new MotionClock(game.Motion!.TickRateHz));
-        (Cache, Events, _unheard) = (new ClientCache(game, viewer), new GameEvents(game), new GameEvents(game));
+        (Cache, Events, _skipped) = (new ClientCache(game, viewer), new GameEvents(game), new GameEvents(game));
         _replica = Cache.BeginRollback();
         _replica.Stepped = OnStepped;
     }
@@ -69,7 +69,7 @@ public sealed class ReplayViewer
         Cache.RaiseChanges(isSeek ? 0 : _clock.TimeOf(tick));
         if (_replica.State != ReplicaState.Synchronized)
             throw new InvalidDataException("The rules have changed since this replay was recorded.");
-        _replica.RaiseEvents(isSeek ? _unheard : Events);
+        _replica.RaiseEvents(isSeek ? _skipped : Events);
         _players.RemoveAll(player => player.Tick != _replica.Tick);
         TimeMs = _replica.Tick > tick ? _clock.TimeOf(_replica.Tick) : timeMs;
     }
@@ -91,7 +91,7 @@ public sealed class ReplayViewer
     }
 
     /// <summary>Where to draw a player.</summary>
-    public ShownPosition PlaceOf(ReplayedPlayer player) =>
+    public ShownPosition PositionOf(ReplayedPlayer player) =>
         ShownPosition.Between(
             player.Before,
             _motion.Position(player.State),

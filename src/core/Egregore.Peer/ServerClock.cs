@@ -34,9 +34,9 @@ public sealed class ServerClock(ClientCore core, int delayMs)
     {
         var stepMs = _isSet ? SlewRate * Math.Max(0, nowMs - _nowMs) : SlewMsMax;
         _nowMs = nowMs;
-        _isSet |= core.TruthLive;
-        Follow(ref _offsetMs, core.TruthOffsetMs, stepMs);
-        Follow(ref _smoothOffsetMs, core.TruthOffsetMs - (Math.Max(0, core.TruthRttMs) / 2) - delayMs, stepMs);
+        _isSet |= core.IsLive;
+        Follow(ref _offsetMs, core.ServerOffsetMs, stepMs);
+        Follow(ref _smoothOffsetMs, core.ServerOffsetMs - (Math.Max(0, core.ServerRttMs) / 2) - delayMs, stepMs);
     }
 
     private static void Follow(ref double value, double target, double stepMs) =>

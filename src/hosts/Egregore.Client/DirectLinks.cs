@@ -41,9 +41,9 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     /// <summary>Returns the messages and bytes received over links since the last call.</summary>
     public (long Messages, long Bytes) TakeMetrics()
     {
-        var figures = (_messagesIn, _bytesIn);
+        var metrics = (_messagesIn, _bytesIn);
         _messagesIn = _bytesIn = 0;
-        return figures;
+        return metrics;
     }
 
     private long _messagesIn;
@@ -55,7 +55,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     /// <summary>Starts a connection to a peer, replacing any existing link to it.</summary>
     public void Offer(PeerId peer, uint connection)
     {
-        if (Make(peer, connection) is not { } link)
+        if (CreateLink(peer, connection) is not { } link)
             return;
         Describe(link, SignalType.Offer, link.Connection.CreateOffer());
     }
@@ -65,7 +65,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     {
         if (type == SignalType.Offer)
         {
-            if (Make(peer, connection) is { } made)
+            if (CreateLink(peer, connection) is { } made)
                 Answer(made, data);
             return;
         }
@@ -129,7 +129,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         {
             Interlocked.Decrement(ref _waiting);
             if (_links.GetValueOrDefault(one.Link.Peer) == one.Link)
-                Take(core, one, nowMs);
+                Deliver(core, one, nowMs);
             if (one.Message is not null)
                 ArrayPool<byte>.Shared.Return(one.Message);
         }
@@ -149,7 +149,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         _links.Clear();
     }
 
-    private void Take(ClientCore core, in LinkEvent one, long nowMs)
+    private void Deliver(ClientCore core, in LinkEvent one, long nowMs)
     {
         var link = one.Link;
         switch (one.Type)
@@ -177,7 +177,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         }
     }
 
-    private Link? Make(PeerId peer, uint connection)
+    private Link? CreateLink(PeerId peer, uint connection)
     {
         HangUp(peer);
         if (_links.Count >= LinksMax)
@@ -203,7 +203,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         }
         catch (RtcException)
         {
-            // The host is full: the relay does.
+            // The host has no room for another connection, so the server's relay is used.
             _failed.Enqueue((peer, connection));
             return null;
         }
@@ -253,8 +253,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     }
 
     /// <summary>
-    /// Sends the description with all addresses that are known at once: without ICE servers that is all of them, and
-    /// one message does. Later ones follow it, since they mean nothing to a peer without it.
+    /// Sends the description with the candidates that are known now; without ICE servers, those are all. Later
+    /// candidates must follow the description, since a peer cannot use them without it.
     /// </summary>
     private void Describe(Link link, SignalType type, RtcSessionDescription description)
     {
@@ -310,7 +310,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         }
         else if (channel == link.Reliable)
         {
-            // A lost reflex is normal; a gap in the reliable channel is not.
+            // A lost input is normal; a gap in the reliable channel is not.
             Push(new LinkEvent(EventType.Closed, link));
         }
     }

@@ -1,4 +1,3 @@
-using Egregore.Peer;
 using Egregore.Wire;
 
 namespace Egregore.Client;
@@ -6,14 +5,12 @@ namespace Egregore.Client;
 /// <content>The server's time, events and smoothed rows.</content>
 public sealed partial class GameClient
 {
-    private readonly ServerClock _clock;
-    private readonly SmoothRows _smooth;
     private readonly Queue<(object Value, bool IsCancelled)> _events = new();
 
     private event Action<object, bool>? Emitted;
 
     /// <summary>The estimated time of the server, in milliseconds since the Unix epoch.</summary>
-    public double TimeMs => _clock.TimeMs;
+    public double TimeMs => _loop.Clock.TimeMs;
 
     /// <summary>
     /// The rows of a table for drawing, in key order: its <c>[Smooth]</c> fields are interpolated, and all others are
@@ -22,7 +19,7 @@ public sealed partial class GameClient
     /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
     public IReadOnlyList<TRow> Smoothed<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => _smooth.Of<TRow, TKey>();
+        where TKey : notnull, IComparable<TKey> => _loop.Smooth.Of<TRow, TKey>();
 
     /// <summary>
     /// Calls a listener with each later event of one type, in <see cref="Update"/>, after the rows of its transaction

@@ -43,17 +43,17 @@ public sealed partial class GameClient
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
     /// <exception cref="InvalidOperationException">This client is not a spectator.</exception>
-    public void LookAt(Position position) => _own.LookAt(position);
+    public void LookAt(Position position) => ClientCore.Player.LookAt(position);
 
     private static Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel) =>
         AskAsync(server, login => login.RoomsAsync(cancel), cancel);
 
-    private static async Task<T> AskAsync<T>(Uri server, Func<TruthLogin, Task<T>> ask, CancellationToken cancel)
+    private static async Task<T> AskAsync<T>(Uri server, Func<ServerLogin, Task<T>> ask, CancellationToken cancel)
     {
-        using var http = TruthLogin.CreateHttpClient(server);
+        using var http = ServerLogin.CreateHttpClient(server);
         try
         {
-            return await ask(new TruthLogin(http));
+            return await ask(new ServerLogin(http));
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {

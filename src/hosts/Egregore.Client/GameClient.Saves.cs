@@ -14,7 +14,7 @@ public sealed partial class GameClient
         CancellationToken cancellationToken = default
     ) => AskAsync(server, player, (login, key) => login.SavesAsync(key, cancellationToken), cancellationToken);
 
-    /// <summary>Fetches a slot as a sealed file, for <see cref="GameClientOptions.LoadFile"/>.</summary>
+    /// <summary>Fetches a slot as a sealed file, for <see cref="RoomChoice.FromFile"/>.</summary>
     /// <param name="server">The server's URL, including any path prefix.</param>
     /// <param name="player">Says who the player is, as for joining.</param>
     /// <param name="slot">From 0.</param>
@@ -32,7 +32,7 @@ public sealed partial class GameClient
     private static async Task<T> AskAsync<T>(
         Uri server,
         GameClientOptions player,
-        Func<TruthLogin, Wire.EcdsaP256, Task<T>> ask,
+        Func<ServerLogin, Wire.EcdsaP256, Task<T>> ask,
         CancellationToken cancel
     )
     {

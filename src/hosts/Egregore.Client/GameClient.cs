@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Peer;
 using Egregore.WebRtc;
@@ -31,17 +30,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly HttpClient _http;
     private readonly EcdsaP256 _key;
     private readonly RtcHost? _rtc;
-    private readonly OwnMotion _own;
-    private readonly PlayerViews _views;
+    private readonly PlayerLoop _loop;
     private readonly TimeProvider _time;
     private readonly long _startMs;
     private readonly long _startStamp;
-    private readonly IMotion _motion;
-    private readonly RelevantRows _rows;
-    private readonly Leaderboards _leaderboards;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, ActionResult Result)> _answered = new();
-    private readonly byte[] _input;
     private readonly string[] _moduleNames;
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
@@ -63,14 +57,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         (_http, _key, _time, Room) = (http, key, time, room);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
-        _motion = (IMotion)world.Motion!;
-        _input = new byte[_motion.InputSizeBytes];
         _moduleNames = [.. game.ActiveModules.Select(module => module.Name)];
         var roomOptions = game.EncodeOptions(options.RoomOptions);
         _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
         _host = new NativeHost(
             room,
-            new TruthLogin(http),
+            new ServerLogin(http),
             key,
             _rtc is null
                 ? null
@@ -97,16 +89,11 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        _own = ClientCore.Player;
-        _views = new PlayerViews(ClientCore);
-        ClientCore.IceServersTold += _host.UseIce;
+        ClientCore.IceServersReceived += _host.UseIce;
         ClientCore.Cache.Settled = Settled;
-        ClientCore.RefusedByTruth += refusal => NoticeReceived?.Invoke(refusal.Text);
-        ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
-        _leaderboards = new Leaderboards(ClientCore);
-        _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
-        _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
-        _smooth = new SmoothRows(ClientCore.Cache, _clock);
+        ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
+        ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
+        _loop = new PlayerLoop(ClientCore, game);
         ClientCore.Events.Received += (_, value, _) => _events.Enqueue((value, false));
         ClientCore.Events.Cancelled += value => _events.Enqueue((value, true));
         ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
@@ -130,13 +117,13 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     public string Room { get; }
 
     /// <summary>Whether there is a connection to the server.</summary>
-    public bool IsLive => ClientCore.TruthLive;
+    public bool IsLive => ClientCore.IsLive;
 
     /// <summary>
     /// Why the server refuses to let the player reconnect, or null. For example, the same player has joined from
     /// elsewhere, or the server runs another version of the game.
     /// </summary>
-    public string? Refusal => ClientCore.TruthState == TruthState.Refused ? ClientCore.TruthRefusal?.Text ?? "" : null;
+    public string? Refusal => _loop.Refusal;
 
     /// <summary>The number of open direct links to other players.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
@@ -172,36 +159,20 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
         var key = PlayerKey.Load(options.KeyFile);
-        var http = TruthLogin.CreateHttpClient(server);
+        var http = ServerLogin.CreateHttpClient(server);
         GameClient? client = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(JoinTimeoutMs);
         try
         {
-            var login = new TruthLogin(http);
+            var login = new ServerLogin(http);
             var seed = await login.SeedAsync(limit.Token);
             var playerKey = hasAccounts ? await login.PlayerKeyAsync(key, options.Token, limit.Token) : key.PublicKey;
-            string room;
-            if (options is { Match: true, Room: null })
-            {
+            // Only the game's own timeout ends a search for a match.
+            if (options.Room?.Source == RoomChoice.RoomSource.Match)
                 limit.CancelAfter(Timeout.Infinite);
-                room = await login.MatchAsync(
-                    key,
-                    game.EncodeMatchOptions(options.RoomOptions),
-                    options.Party,
-                    limit.Token
-                );
-                limit.CancelAfter(JoinTimeoutMs);
-            }
-            else if (options.LoadSlot is not null || !options.LoadFile.IsEmpty)
-            {
-                room = await login.LoadAsync(key, options.LoadSlot, options.LoadFile, limit.Token);
-            }
-            else
-            {
-                room = await login.RoomAsync(options, limit.Token);
-            }
-
+            var room = await login.ChooseRoomAsync(key, game, options, limit.Token);
+            limit.CancelAfter(JoinTimeoutMs);
             client = new GameClient(
                 server,
                 game,
@@ -236,17 +207,11 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// </summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
     public void Move<TInput>(TInput input)
-        where TInput : unmanaged => Move(MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)));
+        where TInput : unmanaged => _loop.Move(input);
 
     /// <summary>Sets the player's input from its serialized bytes, until the next call.</summary>
     /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
-    public void Move(ReadOnlySpan<byte> input)
-    {
-        if (input.Length != _input.Length)
-            throw new ArgumentException($"The game's input has {_input.Length} bytes.", nameof(input));
-        input.CopyTo(_input);
-        _own.Sample(input);
-    }
+    public void Move(ReadOnlySpan<byte> input) => _loop.Move(input, "this one");
 
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
@@ -256,7 +221,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <summary>Watches a leaderboard until it is disposed of. Its entries change in <see cref="Update"/>.</summary>
     /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
     public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null) =>
-        _leaderboards.Open(name, top, around, per);
+        _loop.Leaderboards.Open(name, top, around, per);
 
     /// <summary>
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
@@ -308,10 +273,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     {
         if (Refusal is { } refusal)
             return Task.FromException<ReadOnlyMemory<byte>>(new ReducerRejectedException(refusal));
-        var request = ClientCore.Act(call, (long)NowMs);
+        var request = ClientCore.Call(call, (long)NowMs);
         if (request == 0)
             throw new InvalidOperationException("Too many calls wait for the server's answer.");
-        // No continuations elsewhere: the program has one thread.
+        // Continuations run inline, on the program's own thread.
         var answer = new TaskCompletionSource<ReadOnlyMemory<byte>>();
         _calls[request] = answer;
         _host.Flush();
@@ -325,16 +290,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     public event Action<PeerId, string>? Said;
 
     /// <summary>Sends a chat message to all players.</summary>
-    /// <returns>
-    /// False if the text is empty or longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or the rate limit is
-    /// reached.
-    /// </returns>
-    public bool Say(string text)
-    {
-        var isSaid = ClientCore.Say(text, (long)NowMs);
-        _host.Flush();
-        return isSaid;
-    }
+    /// <returns>False if the text is empty or longer than 1,024 bytes, or the rate limit is reached.</returns>
+    public bool Say(string text) => Flushed(ClientCore.Say(text, (long)NowMs));
 
     /// <summary>
     /// Raised in <see cref="Update"/> with a module's name and a message from its part on the server.
@@ -359,24 +316,16 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     {
         if (!_moduleNames.Contains(module))
             throw new ArgumentException($"The game has no module '{module}'.", nameof(module));
-        var isSent = ClientCore.Modules.SendToServer(module, message, (long)NowMs);
-        _host.Flush();
-        return isSent;
+        return Flushed(ClientCore.Modules.SendToServer(module, message, (long)NowMs));
     }
 
     /// <summary>
-    /// Reports a player for breaking the rules. The server asks other players who can see that player. A report alone
-    /// never penalizes the reported player; if no one confirms it, it counts against the reporter.
+    /// Reports a player to the operator for breaking the rules. A report never leads to a sanction by itself.
     /// </summary>
     /// <param name="player">One of <see cref="Players"/>.</param>
     /// <param name="reason">What the player did, 1 to 200 bytes in UTF-8.</param>
     /// <returns>False if there is no connection, the player is not near, or the reason is empty or too long.</returns>
-    public bool Report(PeerId player, string reason)
-    {
-        var isSent = ClientCore.Report(player, reason);
-        _host.Flush();
-        return isSent;
-    }
+    public bool Report(PeerId player, string reason) => Flushed(ClientCore.Report(player, reason));
 
     /// <summary>
     /// Processes received messages, advances the local player, and sends queued messages. Call it once per frame.
@@ -386,16 +335,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         var now = NowMs;
         Volatile.Write(ref _idleChecks, 0);
         _host.Pump((long)now);
-        ClientCore.Tick((long)now);
-        _own.Advance(now, _input);
-        if (_own.HasBegun)
-            _rows.Follow(_own.Position);
-        _leaderboards.Update((long)now);
+        _loop.Run((long)now, now);
         _host.Flush();
-        GamePlayer[] views = [.. _views.At(now)];
-        if (views.Length > 0)
-            (Me, Players) = (views[0], IsSpectator ? views[1..] : views);
-        _clock.Advance(now);
+        UpdatePlayers(now);
+        _loop.Clock.Advance(now);
         RaiseEvents();
 
         if (Refusal is { } refusal)
@@ -405,7 +348,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             _calls.Clear();
         }
 
-        // Last, because what waits for them may call anything here.
+        // Last, because their continuations may call any member.
         while (_answered.TryDequeue(out var answer))
         {
             if (answer.Result.Code == RefusalCode.None)
@@ -444,6 +387,33 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// </summary>
     public void Dispose() => Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
 
+    private bool Flushed(bool isSent)
+    {
+        _host.Flush();
+        return isSent;
+    }
+
+    private void UpdatePlayers(double nowMs)
+    {
+        var own = ClientCore.Player;
+        if (!own.HasBegun)
+            return;
+        Me = View(Self, ClientCore.Name, own.ShownAt(nowMs), own.ShownState(nowMs));
+        List<GamePlayer> players = IsSpectator ? [] : [Me];
+        foreach (var other in ClientCore.Neighbours)
+        {
+            // The server or the mesh supplies a missing name in a moment.
+            var isNamed = other.IsInSight || other.Name.Length > 0;
+            if (isNamed && ClientCore.TryShow(other, nowMs, out var at, out var state))
+                players.Add(View(other.Peer, other.Name, at, state));
+        }
+
+        Players = players;
+
+        static GamePlayer View(PeerId id, string name, ShownPosition at, ReadOnlySpan<byte> state) =>
+            new(id, name, at.X / 256, at.Y / 256, at.Z / 256, state.ToArray());
+    }
+
     private static RtcHost? OpenRtc(Uri server)
     {
         try
@@ -463,7 +433,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         while (true)
         {
             Update();
-            if (ClientCore.TruthMoved is null && ClientCore.TruthRefusal is { } refusal)
+            if (ClientCore.MovedTo is null && ClientCore.ServerRefusal is { } refusal)
             {
                 throw new HttpRequestException(
                     refusal.Code == RefusalCode.Internal
@@ -472,7 +442,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 );
             }
 
-            if (_own.HasBegun && _rows.AreHere)
+            if (_loop.IsReady)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
             if (ClientCore.Cache.ReceivedBytes > receivedBytes)

@@ -8,19 +8,8 @@ public sealed record GameClientOptions
     /// <summary>The display name, truncated to 32 characters. Default empty: the server assigns one.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>
-    /// A room's name, or a private room's code. Default null: the server's main world, unless <see cref="Create"/>,
-    /// <see cref="Private"/> or <see cref="Match"/> is set.
-    /// </summary>
-    public string? Room { get; init; }
-
-    /// <summary>
-    /// Whether to create a private room. <see cref="GameClient.Room"/> is then the code for joining it.
-    /// </summary>
-    public bool Private { get; init; }
-
-    /// <summary>Whether to create a public room, whose name the server draws.</summary>
-    public bool Create { get; init; }
+    /// <summary>A room's name or code, or another <see cref="RoomChoice"/>. Default null: the main world.</summary>
+    public RoomChoice? Room { get; init; }
 
     /// <summary>
     /// The record for the game's <c>OnCreate</c>. It is ignored if the room exists. Default null: its defaults.
@@ -29,19 +18,6 @@ public sealed record GameClientOptions
 
     /// <summary>Whether to join as a spectator, without a seat or a position.</summary>
     public bool Spectate { get; init; }
-
-    /// <summary>Whether to use matchmaking, with <see cref="RoomOptions"/> as the criteria.</summary>
-    /// <remarks>Joining then lasts until there is a match, or the game's timeout is over. Cancel it to stop.</remarks>
-    public bool Match { get; init; }
-
-    /// <summary>With <see cref="Match"/>: the party that searches together. Default null: none.</summary>
-    public MatchParty? Party { get; init; }
-
-    /// <summary>A save slot of the player, from which to start a private room. Default null: none.</summary>
-    public int? LoadSlot { get; init; }
-
-    /// <summary>A sealed save file, from which to start a private room. Default empty: none.</summary>
-    public ReadOnlyMemory<byte> LoadFile { get; init; }
 
     /// <summary>
     /// The file that stores the player's key, and so its identity, between runs. Created if it is missing. Default

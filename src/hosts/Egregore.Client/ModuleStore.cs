@@ -7,7 +7,7 @@ internal sealed class ModuleStore(string folder)
 {
     private const int BytesMax = 64 << 20;
 
-    /// <summary>Why the last write failed; null: it did not.</summary>
+    /// <summary>Why the last write failed, or null if it succeeded.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Restores each module, and stores what it saves from now on.</summary>

@@ -18,17 +18,17 @@ namespace Egregore.Client;
 /// <param name="login">This host's own login, which tracks the node that runs the world.</param>
 /// <param name="key">The player's key.</param>
 /// <param name="links">Direct links, or null.</param>
-public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, DirectLinks? links)
+public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, DirectLinks? links)
     : IClientCoreHost,
         IAsyncDisposable
 {
     private const int MessageBytesMax = ProtocolLimits.MessageBytesMax;
     private const int QueueMax = 4096;
 
-    /// <summary>Of messages that go out as one; truth takes 64 KiB.</summary>
+    /// <summary>The longest batch of several messages. The server accepts 64 KiB.</summary>
     private const int BatchBytesMax = 8 * 1024;
 
-    /// <summary>Before each message of a batch.</summary>
+    /// <summary>The length prefix of each message in a batch.</summary>
     private const int LengthBytes = 4;
 
     // After a session that was live the world may go on elsewhere, so the first pause is short.
@@ -91,9 +91,9 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     /// <summary>Returns the bytes received, bytes sent and messages received since the last call.</summary>
     public (long BytesIn, long BytesOut, long MessagesIn) TakeMetrics()
     {
-        var figures = (_bytesIn, _bytesOut, _messagesIn);
+        var metrics = (_bytesIn, _bytesOut, _messagesIn);
         _bytesIn = _bytesOut = _messagesIn = 0;
-        return figures;
+        return metrics;
     }
 
     /// <summary>Logs in and opens the socket.</summary>
@@ -110,25 +110,25 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
             ClientCore.Signed(signed.Request, signed.Signature, nowMs);
         while (_verified.TryDequeue(out var verified))
             ClientCore.Verified(verified.Request, verified.Valid, nowMs);
-        // Read first: truth's last word says where to go on, and must be handed over before the socket's end.
+        // Read it first: the server's last message may name the next zone, and must be delivered before the close.
         var isClosed = _closed;
         while (_received.TryDequeue(out var message))
         {
             _messagesIn++;
             _bytesIn += message.Length;
-            ClientCore.ReceiveTruth(message, nowMs);
+            ClientCore.ReceiveServer(message, nowMs);
         }
 
-        if (Connected && ClientCore.IsTruthSilent)
+        if (Connected && ClientCore.IsServerSilent)
             _socket!.Abort();
         PrepareSpare(nowMs);
         if (_opened && isClosed)
         {
             _opened = false;
-            _retryMs = ClientCore.TruthLive ? RetryFirstMs : RetryMaxMs;
-            ClientCore.TruthClosed(nowMs);
-            _retryAtMs = ClientCore.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
-            if (ClientCore.TruthMoved is { } next)
+            _retryMs = ClientCore.IsLive ? RetryFirstMs : RetryMaxMs;
+            ClientCore.ServerClosed(nowMs);
+            _retryAtMs = ClientCore.ConnectionState == ConnectionState.Refused ? 0 : nowMs + _retryMs;
+            if (ClientCore.MovedTo is { } next)
                 (_next, _path, _retryAtMs) = (next, next.Path, nowMs);
         }
 
@@ -137,7 +137,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
     private void PrepareSpare(long nowMs)
     {
-        var ahead = ClientCore.TakeTruthAhead();
+        var ahead = ClientCore.TakeNextZone();
         if (ahead is null && _spare?.IsOld(nowMs) != true)
             return;
         _ = _spare?.CloseAsync();
@@ -158,9 +158,9 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         }
         else
         {
-            ClientCore.TruthMissed(FinalRefusal(_reconnecting.Exception?.InnerException));
+            ClientCore.ServerUnreachable(FinalRefusal(_reconnecting.Exception?.InnerException));
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
-            _retryAtMs = ClientCore.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
+            _retryAtMs = ClientCore.ConnectionState == ConnectionState.Refused ? 0 : nowMs + _retryMs;
         }
 
         _reconnecting = null;
@@ -219,7 +219,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     {
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = TimeSpan.Zero;
-        // A server that hangs accepts connections all the same.
+        // A server that hangs still accepts connections.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(ConnectMsMax);
         await socket.ConnectAsync(socketUri, limit.Token).ConfigureAwait(false);
@@ -233,7 +233,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         _closed = false;
         _opened = true;
         _outgoing.SetLength(0);
-        ClientCore.TruthOpened(opened.Ticket, nowMs);
+        ClientCore.ServerOpened(opened.Ticket, nowMs);
         // The hello must not wait for other clients that join at the same time: the server allows it five seconds.
         Flush();
         _receiving = ReceiveAsync(opened.Socket);
@@ -255,7 +255,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         _sending = SendAsync(_socket!, length);
     }
 
-    public void SendTruth(ReadOnlySpan<byte> message)
+    public void SendServer(ReadOnlySpan<byte> message)
     {
         Span<byte> size = stackalloc byte[LengthBytes];
         BinaryPrimitives.WriteInt32LittleEndian(size, message.Length);
@@ -322,7 +322,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         await _outgoing.DisposeAsync();
     }
 
-    /// <summary>What was collected goes out as one message, or as a few if it is much.</summary>
+    /// <summary>Sends the queued messages in as few batches as possible.</summary>
     private async Task SendAsync(ClientWebSocket socket, int length)
     {
         try
@@ -349,7 +349,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         catch (Exception e)
             when (e is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // Disposed: the next socket took its place between two messages.
+            // The socket is disposed of if the next one has replaced it between two messages.
             Ended(socket);
         }
     }

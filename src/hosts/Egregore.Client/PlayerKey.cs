@@ -3,10 +3,10 @@ using Egregore.Wire;
 
 namespace Egregore.Client;
 
-/// <summary>The player's key pair, kept in a file that only its owner can read.</summary>
+/// <summary>The player's key pair, stored in a file that only its owner can read.</summary>
 internal static class PlayerKey
 {
-    /// <summary>Reads it, or makes one where the file is missing. Without a path: a key for this run alone.</summary>
+    /// <summary>Reads the key, or creates its file. Without a path, it returns a key for this run only.</summary>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
     /// <exception cref="CryptographicException">The file holds no key.</exception>
     public static EcdsaP256 Load(string? path)

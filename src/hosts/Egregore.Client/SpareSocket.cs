@@ -4,12 +4,12 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>A socket to the next zone, opened before the player crosses into it. One thread.</summary>
-/// <param name="next">As truth announced it.</param>
+/// <param name="next">The zone that the server has announced.</param>
 /// <param name="opening">The handshake.</param>
 /// <param name="openedMs">When that began.</param>
 internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, long openedMs)
 {
-    // Truth announces a border only where it waits five seconds for a hello.
+    // The next zone waits five seconds for a hello.
     private const int KeptMs = 3_500;
 
     public bool IsOld(long nowMs) => nowMs - openedMs > KeptMs;
@@ -29,7 +29,7 @@ internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, l
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException or UriFormatException)
         {
-            // Nobody needed it.
+            // It was never used.
         }
     }
 }

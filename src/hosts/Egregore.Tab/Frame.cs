@@ -1,19 +1,27 @@
 using System.Runtime.InteropServices.JavaScript;
 using Egregore.Peer;
+using Egregore.Wire;
 
 namespace Egregore.Tab;
 
-/// <summary>web/src/runtime/frame.ts: the one crossing a frame, and the rare ones beside it.</summary>
+/// <summary>
+/// The functions that web/src/runtime/frame.ts calls: <see cref="Step"/> once per frame, and the others rarely. Most of
+/// them pass a call on to the <see cref="ClientCore"/>, which documents it.
+/// </summary>
 internal static partial class Frame
 {
     private static GameTab? s_tab;
+
+    private static GameTab Tab => s_tab ?? throw new InvalidOperationException("Start must be called first.");
+
+    private static ClientCore Core => Tab.Core;
 
     /// <summary>Creates the game and its client core.</summary>
     /// <param name="type">The assembly-qualified name of the game's class. The page has loaded the assembly.</param>
     /// <param name="seed">The world's seed, as decimal text.</param>
     /// <param name="name">The player's name.</param>
     /// <param name="room">The room's name; empty for the main world.</param>
-    /// <param name="tables">Names of the tables that the page wants; records name a table by its place here.</param>
+    /// <param name="tables">Names of the tables that the page wants; records name a table by its index here.</param>
     /// <param name="modules">Names of the game's modules; records name a module by its index here.</param>
     /// <param name="defersModules">Whether the modules' assemblies are loaded later.</param>
     /// <param name="isSpectator">Whether to watch.</param>
@@ -39,7 +47,6 @@ internal static partial class Frame
         s_tab = new GameTab(game, ulong.Parse(seed), name, options, room, tables, modules, (long)nowMs);
     }
 
-    /// <summary>See <see cref="GameTab.TakeOver"/>.</summary>
     [JSExport]
     internal static void TakeOver(byte[] session, byte[] known, double nowMs) =>
         Tab.TakeOver(session, known, (long)nowMs);
@@ -50,81 +57,91 @@ internal static partial class Frame
     [JSExport]
     internal static void Receive(double nowMs, int queues) => Tab.Receive(nowMs, queues);
 
-    /// <summary>Calls a reducer; gives the request's number, which its result names, or 0: too many wait.</summary>
+    /// <summary>Calls a reducer. Returns the request's number, or 0 if too many calls wait.</summary>
     [JSExport]
-    internal static int Act(string reducer, byte[] arguments) => (int)Tab.Act(reducer, arguments);
+    internal static int Act(string reducer, byte[] arguments) =>
+        Flushed((int)Core.Call(new ReducerCall(reducer, arguments), Tab.NowMs));
 
-    /// <summary>Answers a query; both are FlatBuffers.</summary>
+    /// <summary>Runs a query on the cached rows. Its arguments and its result are FlatBuffers.</summary>
     [JSExport]
-    internal static byte[] Ask(string query, byte[] arguments) => Tab.Ask(query, arguments);
+    internal static byte[] Ask(string query, byte[] arguments) =>
+        Core.World.FindQuery(query)?.Ask(Core.Cache.Db, arguments)
+        ?? throw new ArgumentException($"{Core.World.Name} has no query {query}.", nameof(query));
 
     [JSExport]
-    internal static bool RequestReplay(int seconds) => Tab.RequestReplay((uint)seconds);
+    internal static bool RequestReplay(int seconds) => Flushed(Core.RequestReplay((uint)seconds));
 
     [JSExport]
     internal static double[] OpenReplay(byte[] file) => Tab.OpenReplay(file);
 
     [JSExport]
-    internal static double[] ExtendReplay(byte[] file) => Tab.ExtendReplay(file);
+    internal static double[] ExtendReplay(byte[] file) => Tab.Replay!.Extend(file);
 
     [JSExport]
-    internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.MoveReplay(timeMs, isSeek);
-
-    /// <summary>How far rows are watched, in cells around the player's own.</summary>
-    [JSExport]
-    internal static void View(int cells) => Tab.View = cells;
-
-    /// <summary>Moves a spectator's camera to a position in units.</summary>
-    [JSExport]
-    internal static void LookAt(double x, double y, double z) => Tab.LookAt(Position.At(x, y, z));
+    internal static byte[] MoveReplay(double timeMs, bool isSeek) => Tab.Replay!.MoveTo(timeMs, isSeek);
 
     [JSExport]
-    internal static double TopSpeed() => Tab.TopSpeed;
+    internal static void View(int cells) => Tab.ViewCells = cells;
 
-    /// <summary>See <see cref="LinkMetrics.ToJson"/>.</summary>
     [JSExport]
-    internal static string Figures() => Tab.Links.ToJson();
+    internal static void LookAt(double x, double y, double z) => Core.Player.LookAt(Position.At(x, y, z));
 
-    /// <summary>JSON of <see cref="StateTrace"/>; the first call turns it on.</summary>
+    /// <summary>An upper bound of the player's speed in its current state, in units a second.</summary>
+    [JSExport]
+    internal static double TopSpeed() =>
+        Core.World.Motion!.Reach(Core.Player.Now) / 256.0 * Core.World.Motion.TickRateHz;
+
+    [JSExport]
+    internal static string Figures() => LinkMetrics.ToJson(Core);
+
     [JSExport]
     internal static string Trace() => Tab.Trace();
 
     [JSExport]
-    internal static void Resimulate(int ticks) => Tab.Resimulate(ticks);
-
-    /// <summary>See <see cref="GameTab.Report"/>.</summary>
-    [JSExport]
-    internal static bool Report(string id, string reason) => Tab.Report(id, reason);
+    internal static void Resimulate(int ticks) => Core.Rollback?.Resimulate(ticks);
 
     [JSExport]
-    internal static byte[] MeetingCode() => Tab.MeetingCode();
+    internal static bool Report(string id, string reason) =>
+        PeerId.TryParse(id, out var peer) && Core.Report(peer, reason);
 
     [JSExport]
-    internal static bool Meet(byte[] code) => Tab.Meet(code);
+    internal static byte[] MeetingCode() => Core.MeetingCode();
 
-    /// <summary>Says something to all players; false: too long or too much.</summary>
     [JSExport]
-    internal static bool Say(string text) => Tab.Say(text);
+    internal static bool Meet(byte[] code) => Core.Meet(code, Tab.NowMs);
 
-    /// <summary>Tells all other pages something; false: too long or too much.</summary>
     [JSExport]
-    internal static bool Broadcast(string text) => Tab.Broadcast(text);
+    internal static bool Say(string text) => Flushed(Core.Say(text, Tab.NowMs));
 
-    /// <summary>Sets a value of the shared map; null removes it. False: too long or too much.</summary>
     [JSExport]
-    internal static bool Share(string key, string? value) => Tab.Share(key, value);
+    internal static bool Broadcast(string text) => Flushed(Core.Broadcast(text, Tab.NowMs));
+
+    [JSExport]
+    internal static bool Share(string key, string? value) => Flushed(Core.Share(key, value, Tab.NowMs));
 
     [JSExport]
     internal static void StartModules() => Tab.StartModules();
 
     [JSExport]
-    internal static bool SendToModule(string module, byte[] message) => Tab.SendToModule(module, message);
+    internal static bool SendToModule(string module, byte[] message) =>
+        Flushed(Core.Modules.SendToServer(module, message, Tab.NowMs));
 
     [JSExport]
-    internal static byte[] RequestModule(string module, byte[] request) => Tab.RequestModule(module, request);
+    internal static byte[] RequestModule(string module, byte[] request) =>
+        Flushed(Core.Modules.Request(module, request, Tab.NowMs));
 
+    /// <summary>Says goodbye to the peers and the server. The page then closes the socket.</summary>
     [JSExport]
-    internal static void Leave(double nowMs, bool mayReturn) => Tab.Leave((long)nowMs, mayReturn);
+    internal static void Leave(double nowMs, bool mayReturn)
+    {
+        Core.Leave((long)nowMs, mayReturn);
+        Tab.Host.Flush();
+    }
 
-    private static GameTab Tab => s_tab ?? throw new InvalidOperationException("start comes first");
+    /// <summary>Sends what a call has queued, without waiting for the next frame.</summary>
+    private static T Flushed<T>(T result)
+    {
+        Tab.Host.Flush();
+        return result;
+    }
 }

@@ -107,7 +107,7 @@ internal struct StatusHead
     /// <summary>Why the session has ended for good, if it has.</summary>
     public RefusalCode Code;
 
-    /// <summary>See <see cref="ClientCore.IsTruthSilent"/>.</summary>
+    /// <summary>See <see cref="ClientCore.IsServerSilent"/>.</summary>
     public bool IsSilent;
 
     /// <summary>Whether the player has a position, and all rows have arrived.</summary>

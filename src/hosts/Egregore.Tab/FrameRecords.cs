@@ -2,22 +2,29 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using Egregore.Browser.Interop;
 using Egregore.Tab.Format;
+using Egregore.Tab.Interop;
 
 namespace Egregore.Tab;
 
 /// <summary>
-/// The records of one frame, packed as <see cref="RecordReader"/> reads them; <see cref="RecordType"/> lists them. The
-/// buffer grows with the rows that changed, which the cache bounds.
+/// The records of one frame, packed as <see cref="RecordReader"/> reads them: those for the page (see
+/// <see cref="RecordType"/>), or messages for direct links. The buffer grows with the changed rows, which the cache
+/// bounds.
 /// </summary>
 internal sealed class FrameRecords
 {
     private byte[] _bytes = new byte[16 * 1024];
     private int _length;
 
-    /// <summary>Appends a record; gives its body, zeros, to be filled at once.</summary>
-    public Span<byte> Add(RecordType type, int source, int bodyBytes)
+    /// <summary>The records since the last <see cref="Clear"/>.</summary>
+    public Span<byte> Packed => _bytes.AsSpan(0, _length);
+
+    /// <summary>Appends a record, and returns its zeroed body, which is valid until the next call.</summary>
+    public Span<byte> Add(RecordType type, int source, int bodyBytes) => AddRaw((byte)type, source, bodyBytes);
+
+    /// <summary>The same for a record of any type.</summary>
+    public Span<byte> AddRaw(byte type, int source, int bodyBytes)
     {
         var length = RecordReader.HeadBytes + bodyBytes;
         if (_bytes.Length - _length < length)
@@ -25,7 +32,7 @@ internal sealed class FrameRecords
         var record = _bytes.AsSpan(_length, length);
         record.Clear();
         BinaryPrimitives.WriteUInt16LittleEndian(record, (ushort)source);
-        record[2] = (byte)type;
+        record[2] = type;
         BinaryPrimitives.WriteInt32LittleEndian(record[4..], bodyBytes);
         _length += length;
         return record[RecordReader.HeadBytes..];
@@ -52,11 +59,13 @@ internal sealed class FrameRecords
         return body;
     }
 
-    /// <summary>Everything since the last call.</summary>
+    /// <summary>Returns a copy of the records, and clears them.</summary>
     public byte[] Take()
     {
-        var taken = _bytes.AsSpan(0, _length).ToArray();
-        _length = 0;
+        var taken = Packed.ToArray();
+        Clear();
         return taken;
     }
+
+    public void Clear() => _length = 0;
 }

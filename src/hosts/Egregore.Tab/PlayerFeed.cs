@@ -6,12 +6,12 @@ using Egregore.World;
 
 namespace Egregore.Tab;
 
-/// <summary>Tells the page who is there and where, played back smoothly.</summary>
-internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecords records)
+/// <summary>Writes the records of the visible players, at their interpolated positions.</summary>
+internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
 {
     private const double Unit = 256;
 
-    /// <summary>Nothing was heard of a player for so long.</summary>
+    /// <summary>A player out of sight is shown as stale after this much silence.</summary>
     private const int StaleMs = 1_000;
 
     /// <summary>A player is shown as corrected for so long after its inputs were found forged or too fast.</summary>
@@ -21,8 +21,8 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
     private readonly List<Neighbour> _gone = [];
     private uint _handle;
 
-    /// <summary>A record of all players, the own one first.</summary>
-    public void Tell(double nowMs)
+    /// <summary>Adds one record with all players, the local one first.</summary>
+    public void AddRecords(double nowMs)
     {
         var own = core.Player;
         if (!own.HasBegun)
@@ -30,22 +30,21 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
         foreach (var neighbour in core.Neighbours)
             Introduce(neighbour);
         ForgetGone();
-        links.Read(nowMs);
 
         var size = Unsafe.SizeOf<PlayerHead>() + own.Now.Length;
         var body = records.Add(RecordType.Players, 0, size * (1 + _shown.Count));
-        Write(body, default, own.Place(nowMs), own.ShownState(nowMs));
+        Write(body, default, own.ShownAt(nowMs), own.ShownState(nowMs));
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];
-            core.TryShow(neighbour, nowMs, out var place, out var state);
-            Write(body, HeadOf(neighbour, shown.Handle, nowMs), place, state);
+            core.TryShow(neighbour, nowMs, out var position, out var state);
+            Write(body, HeadOf(neighbour, shown.Handle, nowMs), position, state);
         }
     }
 
-    public static void Write(Span<byte> to, PlayerHead head, ShownPosition place, ReadOnlySpan<byte> state)
+    public static void Write(Span<byte> to, PlayerHead head, ShownPosition position, ReadOnlySpan<byte> state)
     {
-        (head.X, head.Y, head.Z) = (place.X / Unit, place.Y / Unit, place.Z / Unit);
+        (head.X, head.Y, head.Z) = (position.X / Unit, position.Y / Unit, position.Z / Unit);
         MemoryMarshal.Write(to, head);
         state.CopyTo(to[Unsafe.SizeOf<PlayerHead>()..]);
     }
@@ -55,7 +54,7 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
         return new PlayerHead
         {
             Handle = handle,
-            RttMs = (float)links.RttMs(neighbour),
+            RttMs = core.Mesh.FindLink(neighbour.Peer)?.RttMs ?? -1,
             Path = neighbour.Path,
             IsStale = !neighbour.IsInSight && nowMs - neighbour.HeardAtMs > StaleMs,
             IsCorrected = nowMs - neighbour.CheatedAtMs < CorrectedMs,
@@ -93,7 +92,7 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
     {
         public uint Handle => handle;
 
-        /// <summary>As the page knows it; null: it does not know the player.</summary>
+        /// <summary>The name that the page has; null until it has one.</summary>
         public string? Name { get; set; }
     }
 }

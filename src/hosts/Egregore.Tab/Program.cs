@@ -4,10 +4,11 @@ using System.Runtime.Versioning;
 
 namespace Egregore.Tab;
 
-/// <summary>
-/// The program of a tab for any game: nothing runs until the page calls an export (<see cref="Frame"/>).
-/// </summary>
+/// <summary>The browser client for any game. Nothing runs until the page calls <see cref="Frame"/>.</summary>
 internal static class Program
 {
+    /// <summary>The name under which web/src/runtime/boot.ts registers the functions that C# imports.</summary>
+    public const string ImportModule = "egregore";
+
     private static void Main() { }
 }

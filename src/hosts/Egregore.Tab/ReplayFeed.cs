@@ -40,7 +40,7 @@ internal sealed class ReplayFeed
         };
         _records.Add(RecordType.Clock, clock, "");
         var players = _viewer.Players;
-        // A player's handle is its place in the list. The page has the names in a table.
+        // A player's handle is its index in the list, plus one. The page has the names in a table.
         for (var i = 0; i < players.Count; i++)
         {
             if (i >= _introduced.Count || _introduced[i] != players[i].Id)
@@ -59,7 +59,7 @@ internal sealed class ReplayFeed
                 RttMs = -1,
                 Path = NeighbourPath.Server,
             };
-            PlayerFeed.Write(body, head, _viewer.PlaceOf(player), player.State);
+            PlayerFeed.Write(body, head, _viewer.PositionOf(player), player.State);
             body = body[size..];
         }
 

@@ -7,8 +7,8 @@ using Neighbour = Egregore.Peer.Neighbour;
 namespace Egregore.Tab;
 
 /// <summary>
-/// When own states left and when others' were read, by the page's clock: for measuring, off until it is asked for.
-/// Keeps the last 4,096 of each.
+/// For benchmarks: when the player's ticks were sent, and when its neighbours' arrived, by the page's clock. It keeps
+/// the last 4,096 of each.
 /// </summary>
 internal sealed class StateTrace
 {
@@ -18,14 +18,14 @@ internal sealed class StateTrace
     private readonly Queue<Sent> _sent = new();
     private readonly Queue<Heard> _heard = new();
 
-    /// <summary>Own states went out in the step that began then: those behind a tick, up to another.</summary>
-    public void Left(uint before, uint newest, double atMs)
+    /// <summary>A frame has sent the ticks after one, up to another.</summary>
+    public void OnSent(uint before, uint newest, double atMs)
     {
         while (before < newest)
             Keep(_sent, new Sent(++before, atMs));
     }
 
-    /// <summary>Notes whose newest state is another than before.</summary>
+    /// <summary>Records each neighbour whose newest tick has changed.</summary>
     public void Read(IReadOnlyList<Neighbour> neighbours, double atMs)
     {
         for (var i = 0; i < neighbours.Count; i++)
@@ -40,8 +40,8 @@ internal sealed class StateTrace
     }
 
     /// <summary>
-    /// JSON of what was noted since the last call. Written by hand: a serializer for it would be 27 kB that every tab
-    /// loads.
+    /// Returns the entries since the last call, as JSON. It is written by hand, since a serializer would add 27 kB to
+    /// every page's download.
     /// </summary>
     public string Take()
     {

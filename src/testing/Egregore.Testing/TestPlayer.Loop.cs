@@ -1,4 +1,3 @@
-using Egregore.Peer;
 using Egregore.Wire;
 using Egregore.World.Rollback;
 
@@ -9,8 +8,6 @@ public sealed partial class TestPlayer
 {
     private const int EventsMax = 10_000;
 
-    private readonly ServerClock _clock;
-    private readonly SmoothRows _smooth;
     private readonly Queue<object> _events = new();
     private readonly Queue<object> _cancelledEvents = new();
 
@@ -54,8 +51,8 @@ public sealed partial class TestPlayer
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        _clock.Advance(Client.NowMs);
-        return _smooth.Of<TRow, TKey>();
+        _loop.Clock.Advance(Client.NowMs);
+        return _loop.Smooth.Of<TRow, TKey>();
     }
 
     private void OnDiffered(StateDifference difference)

@@ -25,7 +25,7 @@ public sealed partial class TestPlayer
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
     /// <exception cref="InvalidOperationException">This is not a spectator.</exception>
-    public void LookAt(Position position) => _own.LookAt(position);
+    public void LookAt(Position position) => ClientCore.Player.LookAt(position);
 
     /// <summary>How a client enters: as a spectator, or with options for a room that it creates.</summary>
     internal readonly record struct Entry(bool IsSpectator = false, object? Options = null);

@@ -2,7 +2,7 @@ using Egregore.Peer;
 
 namespace Egregore.Testing;
 
-/// <content>What reaches beyond one room.</content>
+/// <content>Other rooms, and leaderboards.</content>
 public sealed partial class TestPlayer
 {
     /// <summary>Joins another room as the same player, as in a second tab, and stays in this one.</summary>
@@ -17,7 +17,7 @@ public sealed partial class TestPlayer
     /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
     public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null)
     {
-        var board = _leaderboards.Open(name, top, around, per);
+        var board = _loop.Leaderboards.Open(name, top, around, per);
         _world.AdvanceUntil(() => board.IsLoaded);
         return board;
     }

@@ -12,11 +12,8 @@ public sealed partial class TestPlayer
     private readonly TestWorld _world;
     private readonly string _room;
     private readonly IMotion _motion;
-    private readonly OwnMotion _own;
-    private readonly RelevantRows _rows;
-    private readonly Leaderboards _leaderboards;
+    private readonly PlayerLoop _loop;
     private readonly SortedDictionary<uint, TestCall> _calls = [];
-    private readonly byte[] _input;
     private readonly Action _frame;
 
     internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room, Entry entry)
@@ -25,7 +22,6 @@ public sealed partial class TestPlayer
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed, Room = room });
         _motion = (IMotion)definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
-        _input = new byte[_motion.InputSizeBytes];
         var options = new ClientCoreOptions
         {
             Schemas = SchemaDigest.Of(definition),
@@ -43,18 +39,14 @@ public sealed partial class TestPlayer
         );
         ClientCore.Modules.Start(game);
 
-        _own = ClientCore.Player;
         ClientCore.Cache.Settled = OnSettled;
-        _rows = new RelevantRows(ClientCore, definition.Tables.Where(table => !table.IsHidden));
-        _leaderboards = new Leaderboards(ClientCore);
-        _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
-        _smooth = new SmoothRows(ClientCore.Cache, _clock);
+        _loop = new PlayerLoop(ClientCore, game);
         ClientCore.Events.Received += (_, value, _) => Keep(_events, value);
         ClientCore.Events.Cancelled += value => Keep(_cancelledEvents, value);
         if (ClientCore.Rollback?.Replica is { } replica)
             (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDiffered);
-        ClientCore.Heard += (speaker, text) => Keep(_chat, (speaker, text));
-        ClientCore.RefusedByTruth += refusal => Keep(_notices, refusal.Text);
+        ClientCore.ChatReceived += (speaker, text) => Keep(_chat, (speaker, text));
+        ClientCore.RefusedByServer += refusal => Keep(_notices, refusal.Text);
         world.Clock.After(0, _frame = Frame);
     }
 
@@ -68,13 +60,13 @@ public sealed partial class TestPlayer
     public string Room => _room;
 
     /// <summary>Whether the player has a session with the server now.</summary>
-    public bool IsConnected => !Client.HasEnded && ClientCore.TruthLive;
+    public bool IsConnected => !Client.HasEnded && ClientCore.IsLive;
 
     /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
-    public string? Refusal => ClientCore.TruthState == TruthState.Refused ? ClientCore.TruthRefusal?.Text ?? "" : null;
+    public string? Refusal => _loop.Refusal;
 
     /// <summary>Where the player sees itself.</summary>
-    public Position Position => _own.Position;
+    public Position Position => ClientCore.Player.Position;
 
     /// <summary>How often the server has corrected the player's position.</summary>
     public long Corrections => ClientCore.Stats.Corrections;
@@ -131,7 +123,7 @@ public sealed partial class TestPlayer
     {
         if (Client.HasEnded)
             throw new InvalidOperationException($"{Name} has left.");
-        var request = ClientCore.Act(call, Client.NowMs);
+        var request = ClientCore.Call(call, Client.NowMs);
         if (request == 0)
             throw new InvalidOperationException($"Too many calls of {Name} wait for the server's answer.");
         Client.Flush();
@@ -145,20 +137,7 @@ public sealed partial class TestPlayer
     /// </summary>
     /// <exception cref="ArgumentException">The game's motion takes another input.</exception>
     public void Move<TInput>(TInput input)
-        where TInput : unmanaged
-    {
-        var bytes = MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input));
-        if (bytes.Length != _input.Length)
-        {
-            throw new ArgumentException(
-                $"The game's input has {_input.Length} bytes, and {typeof(TInput).Name} has {bytes.Length}.",
-                nameof(input)
-            );
-        }
-
-        bytes.CopyTo(_input);
-        _own.Sample(_input);
-    }
+        where TInput : unmanaged => _loop.Move(input);
 
     /// <summary>
     /// The player's own motion state, such as a <see cref="TopDownState"/>, as its client predicts it.
@@ -167,17 +146,13 @@ public sealed partial class TestPlayer
     public TState State<TState>()
         where TState : unmanaged =>
         typeof(TState) == _motion.StateType
-            ? MemoryMarshal.Read<TState>(_own.Now)
+            ? MemoryMarshal.Read<TState>(ClientCore.Player.Now)
             : throw new ArgumentException(
                 $"The state of the game's motion is {_motion.StateType?.Name}, not {typeof(TState).Name}."
             );
 
     /// <summary>Releases all input.</summary>
-    public void Stop()
-    {
-        Array.Clear(_input);
-        _own.Sample(_input);
-    }
+    public void Stop() => _loop.Move(new byte[_motion.InputSizeBytes], "none");
 
     /// <summary>
     /// The rows of a table that the player has, with its own predictions, in the order of their keys.
@@ -259,15 +234,15 @@ public sealed partial class TestPlayer
 
     internal TestPlayer WaitUntilJoined()
     {
-        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _own.HasBegun && _rows.AreHere));
+        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _loop.IsReady));
         if (!IsRefused())
             return this;
-        var refusal = ClientCore.TruthRefusal!;
+        var refusal = ClientCore.ServerRefusal!;
         Client.End();
         var cause = refusal.Code == RefusalCode.Internal ? _world.Logger.LastException : null;
         throw new InvalidOperationException($"The server refused {Name} ({refusal.Code}): {refusal.Text}", cause);
 
-        bool IsRefused() => ClientCore is { TruthMoved: null, TruthRefusal: not null };
+        bool IsRefused() => ClientCore is { MovedTo: null, ServerRefusal: not null };
     }
 
     private void End(bool mayReturn)
@@ -290,14 +265,10 @@ public sealed partial class TestPlayer
     internal void RunFrame()
     {
         Client.Poll();
-        ClientCore.Tick(Client.NowMs);
-        _own.Advance(MotionClock?.Invoke() ?? Client.NowMs, _input);
-        if (_own.HasBegun)
-            _rows.Follow(Position);
-        _leaderboards.Update(Client.NowMs);
+        _loop.Run(Client.NowMs, MotionClock?.Invoke() ?? Client.NowMs);
         Client.Flush();
         if (Refusal is { } refusal)
-            FailCalls(ClientCore.TruthRefusal?.Code ?? RefusalCode.Forbidden, refusal);
+            FailCalls(ClientCore.ServerRefusal?.Code ?? RefusalCode.Forbidden, refusal);
     }
 
     private void FailCalls(RefusalCode code, string text)

@@ -70,17 +70,18 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Connects when it is time to. Call it in each frame.</summary>
     public void Poll()
     {
-        if (Connection is not null && (IsOffline || ClientCore.IsTruthSilent))
+        if (Connection is not null && (IsOffline || ClientCore.IsServerSilent))
         {
             Connection.CloseFromClient();
             Closed(Connection);
         }
 
-        if (Connection is not null || IsOffline || NowMs < _connectAtMs || ClientCore.TruthState == TruthState.Refused)
+        var isRefused = ClientCore.ConnectionState == ConnectionState.Refused;
+        if (Connection is not null || IsOffline || NowMs < _connectAtMs || isRefused)
             return;
         if (test.Server is not { } server)
         {
-            ClientCore.TruthMissed(null);
+            ClientCore.ServerUnreachable(null);
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
             _connectAtMs = NowMs + _retryMs;
             return;
@@ -90,7 +91,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         {
             Traffic = Traffic,
         };
-        ClientCore.TruthOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
+        ClientCore.ServerOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
         Flush();
     }
@@ -124,7 +125,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (connection != Connection || Drops?.Invoke(message) == true)
             return;
         Arriving?.Invoke(default, message);
-        ClientCore.ReceiveTruth(message, NowMs);
+        ClientCore.ReceiveServer(message, NowMs);
         Flush();
     }
 
@@ -142,16 +143,16 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (connection != Connection)
             return;
         Connection = null;
-        _retryMs = ClientCore.TruthLive ? RetryFirstMs : RetryMaxMs;
-        ClientCore.TruthClosed(NowMs);
+        _retryMs = ClientCore.IsLive ? RetryFirstMs : RetryMaxMs;
+        ClientCore.ServerClosed(NowMs);
         _connectAtMs = NowMs + _retryMs;
-        if (ClientCore.TruthMoved is not { } next)
+        if (ClientCore.MovedTo is not { } next)
             return;
         _world = next.Path["/ws".Length..].TrimStart('/');
         (_ticket, _connectAtMs) = (next.Ticket.Length > 0 ? next.Ticket : null, NowMs);
     }
 
-    public void SendTruth(ReadOnlySpan<byte> message)
+    public void SendServer(ReadOnlySpan<byte> message)
     {
         if (Filter is null)
             Batch(message);

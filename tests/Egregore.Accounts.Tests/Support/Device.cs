@@ -65,7 +65,7 @@ public sealed class Device : IDisposable
     {
         using var http = new HttpClient { BaseAddress = Server };
         body ??= [];
-        body["ticket"] = await new TruthLogin(http).TicketAsync(_key, CancellationToken.None);
+        body["ticket"] = await new ServerLogin(http).TicketAsync(_key, CancellationToken.None);
         body["publicKey"] = Base64Url.EncodeToString(_key.PublicKey.Span);
         http.DefaultRequestHeaders.Host = Host;
         http.DefaultRequestHeaders.Add("Origin", origin);

@@ -81,7 +81,7 @@ public sealed class DatagramTests
         var ada = world.Join("Ada");
         ada.FrameMs = 1_000.0 / 60;
         var refusals = 0;
-        ada.ClientCore.RefusedByTruth += _ => refusals++;
+        ada.ClientCore.RefusedByServer += _ => refusals++;
         ada.Move(Right);
 
         world.Advance(seconds: 20);
@@ -304,7 +304,7 @@ public sealed class DatagramTests
     {
         var ada = _world.Join("Ada");
         var refusals = 0;
-        ada.ClientCore.RefusedByTruth += _ => refusals++;
+        ada.ClientCore.RefusedByServer += _ => refusals++;
         ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
 
         Walk(ada, seconds: 40);

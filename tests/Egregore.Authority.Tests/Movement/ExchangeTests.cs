@@ -370,7 +370,7 @@ public sealed class ExchangeTests
     [Fact]
     public void A_goodbye_on_the_mesh_alone_hides_nobody()
     {
-        _mallory.ClientCore.Mesh.Leave(_world.NowMs);
+        _mallory.ClientCore.Mesh.Leave();
         _mallory.Client.Filter = (to, message, send) =>
         {
             EnvelopeCodec.TryRead(message, out var envelope);

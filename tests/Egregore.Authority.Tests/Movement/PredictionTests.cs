@@ -70,7 +70,7 @@ public sealed class PredictionTests
         };
         world.Advance(seconds: 3);
         Assert.InRange(ada.ClientCore.Player.Tick - new MotionClock(20).TickAt(world.NowMs), 0, 2);
-        Assert.InRange(ada.Client.NowMs + ada.ClientCore.TruthOffsetMs - world.NowMs, -10, 10);
+        Assert.InRange(ada.Client.NowMs + ada.ClientCore.ServerOffsetMs - world.NowMs, -10, 10);
     }
 
     [Fact]

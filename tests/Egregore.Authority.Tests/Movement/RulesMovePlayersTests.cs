@@ -148,7 +148,7 @@ public sealed class RulesMovePlayersTests
             other = [];
         for (var frame = 0; frame < 100; frame++, world.Advance(seconds: 0.005))
         {
-            own.Add(bob.ClientCore.Player.Place(bob.Client.NowMs).X / 256);
+            own.Add(bob.ClientCore.Player.ShownAt(bob.Client.NowMs).X / 256);
             other.Add(ada.Draws(bob)!.Value.X);
         }
 

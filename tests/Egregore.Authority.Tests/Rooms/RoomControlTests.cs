@@ -129,10 +129,10 @@ public sealed class RoomControlTests : ParlourTest
         World.Advance(seconds: 3);
         Assert.False(ada.Say("darn"));
 
-        ada.ClientCore.Mesh.Publish(Peer.ClientCore.SayTopic, "darn"u8, World.NowMs);
+        ada.ClientCore.Mesh.Publish(Mesh.GossipTopic.Chat, "darn"u8);
         World.Advance(seconds: 1);
         Assert.Empty(bob.Chat);
-        Assert.Equal(1, bob.ClientCore.Stats.SaysRefused);
+        Assert.Equal(1, bob.ClientCore.Stats.ChatRefused);
     }
 
     [Theory]

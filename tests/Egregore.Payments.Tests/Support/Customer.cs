@@ -22,7 +22,7 @@ internal sealed class Customer(Uri server) : IDisposable
     {
         using var http = new HttpClient { BaseAddress = Server };
         var body = JsonSerializer.SerializeToNode(fields ?? new { })!;
-        body["ticket"] ??= await new TruthLogin(http).TicketAsync(_key, CancellationToken.None);
+        body["ticket"] ??= await new ServerLogin(http).TicketAsync(_key, CancellationToken.None);
         body["publicKey"] = Base64Url.EncodeToString(_key.PublicKey.Span);
         using var response = await http.PostAsJsonAsync($"api/payments/{path}", body);
         var text = await response.Content.ReadAsStringAsync();

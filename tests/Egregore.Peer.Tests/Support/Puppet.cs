@@ -43,7 +43,7 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>The time on its own clock.</summary>
     public long NowMs => Client.NowMs;
 
-    public bool HasJoined => ClientCore.TruthLive && ClientCore.Cache.Subscriptions.IsComplete(Blocks);
+    public bool HasJoined => ClientCore.IsLive && ClientCore.Cache.Subscriptions.IsComplete(Blocks);
 
     public VoxelArenaGame Game { get; }
 
@@ -79,18 +79,18 @@ internal sealed class Puppet : IClientCoreHost
 
     /// <summary>Hands the core a message as if the server had sent it.</summary>
     public void Tell(Kind kind, byte[] payload, uint sequence = 1) =>
-        ClientCore.ReceiveTruth(Envelopes.Write(kind, sequence, payload), NowMs);
+        ClientCore.ReceiveServer(Envelopes.Write(kind, sequence, payload), NowMs);
 
     /// <summary>The handle by which the server has introduced another player; 0 if it has not.</summary>
     public ushort HandleOf(Puppet other) => ClientCore.FindNeighbour(other.Id)?.Handle ?? 0;
 
-    public void SendTruth(ReadOnlySpan<byte> message)
+    public void SendServer(ReadOnlySpan<byte> message)
     {
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
         (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
         NoteInputs(message);
         if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
-            Client.SendTruth(message);
+            Client.SendServer(message);
     }
 
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)

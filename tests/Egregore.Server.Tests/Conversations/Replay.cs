@@ -27,7 +27,7 @@ internal sealed class Replay : IClientCoreHost
         _core.Cache.Settled = result =>
             _lines.Add($"settle {result.Request} {result.Code} {result.Text}{Text(result.Value)}");
         _core.Events.Received += (index, _, bytes) => _lines.Add($"event {index} {Text(bytes)}");
-        _core.Heard += (player, text) => _lines.Add($"said {player} {text}");
+        _core.ChatReceived += (player, text) => _lines.Add($"said {player} {text}");
     }
 
     public void TakeOver(byte[] takeover, byte[] known, long nowMs)
@@ -35,8 +35,8 @@ internal sealed class Replay : IClientCoreHost
         Assert.Equal(VerifyError.None, Takeover.TryRead(takeover, out var session));
         _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
         _core.TakeOver(session, known, nowMs);
-        Assert.True(_rows.AreHere);
-        Assert.Equal(0, _core.Stats.TruthRefused);
+        Assert.True(_rows.IsComplete);
+        Assert.Equal(0, _core.Stats.ServerMessagesRefused);
     }
 
     /// <summary>A line for each changed row, sent or settled call, event, chat message and moved player.</summary>
@@ -44,20 +44,20 @@ internal sealed class Replay : IClientCoreHost
     {
         _lines.Clear();
         if (step.What == "open")
-            _core.TruthOpened("ticket", step.AtMs);
+            _core.ServerOpened("ticket", step.AtMs);
         else if (step.What == "close")
-            _core.TruthClosed(step.AtMs);
+            _core.ServerClosed(step.AtMs);
         else if (step.What == "receive")
             Receive(step);
         else
-            _core.Act(new ReducerCall(step.What["call ".Length..], step.Bytes), step.AtMs);
+            _core.Call(new ReducerCall(step.What["call ".Length..], step.Bytes), step.AtMs);
         _core.Tick(step.AtMs);
         // Also before the welcome, so that the first rows of all tables are applied together, as in a page.
         _rows.Follow(_core.Player.Position);
         return [.. _lines];
     }
 
-    public void SendTruth(ReadOnlySpan<byte> message)
+    public void SendServer(ReadOnlySpan<byte> message)
     {
         EnvelopeCodec.TryRead(message, out var envelope);
         if (envelope.Header.Kind == Kind.Action && ActionRequest.TryRead(envelope.Payload, out var call) == default)
@@ -85,7 +85,7 @@ internal sealed class Replay : IClientCoreHost
 
     private void Receive(Step step)
     {
-        _core.ReceiveTruth(step.Bytes, step.AtMs);
+        _core.ReceiveServer(step.Bytes, step.AtMs);
         EnvelopeCodec.TryRead(step.Bytes, out var envelope);
         foreach (var other in envelope.Header.Kind == Kind.Snapshot ? _core.Neighbours : [])
         {

@@ -45,7 +45,7 @@ public sealed class ThinSessionTests
     public void A_thin_player_that_enters_the_mesh_keeps_the_name_that_the_server_gave()
     {
         _run.World.Advance(0.3);
-        _run.Bob.ClientCore.Mesh.AddKnownPeer(_run.Ada.Id, "Admin", null, _run.Bob.Client.NowMs);
+        _run.Bob.ClientCore.Mesh.AddKnownPeer(_run.Ada.Id, "Admin", null);
         Assert.Equal("Ada", _run.Bob.ClientCore.FindNeighbour(_run.Ada.Id)!.Name);
     }
 
@@ -59,7 +59,7 @@ public sealed class ThinSessionTests
         var session = new Takeover
         {
             Welcome = envelope.Payload.ToArray(),
-            OffsetMs = core.TruthOffsetMs,
+            OffsetMs = core.ServerOffsetMs,
             State = (byte[])[.. player.Now, (byte)AvatarMarks.None],
             StateTick = player.Tick,
         };

@@ -32,7 +32,6 @@ internal static class Corpus
             Kind.Introductions => Of(typeof(Neighbours)),
             Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),
-            Kind.GossipHave or Kind.GossipWant => Of(typeof(GossipIds)),
             _ => Of(
                 typeof(Envelope).Assembly.GetType("Egregore.Wire." + kind)
                     ?? throw new InvalidOperationException($"no table is named after {kind}")

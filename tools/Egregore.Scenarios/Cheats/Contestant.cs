@@ -73,7 +73,7 @@ internal sealed class Contestant
     public void Call(ReducerCall call)
     {
         (Calls, CalledMs) = (Calls + 1, World.NowMs);
-        Core.Act(call, World.NowMs);
+        Core.Call(call, World.NowMs);
     }
 
     /// <summary>Says goodbye, and joins at once with a new client.</summary>
@@ -92,7 +92,7 @@ internal sealed class Contestant
         var message = Envelopes.Write(kind, (uint)sequence, payload);
         _isForging = true;
         if (to.IsNone && !(kind == Kind.RollbackInputs && Core.Datagrams.IsOpen))
-            Test.Client.SendTruth(message);
+            Test.Client.SendServer(message);
         else
             Test.Client.SendLink(to, LinkChannel.Motion, message);
         _isForging = false;

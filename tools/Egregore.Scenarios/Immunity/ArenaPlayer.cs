@@ -31,7 +31,7 @@ internal sealed class ArenaPlayer
         Test = swarm.Join(key);
         Test.Client.Filter = Send;
         Test.ClientCore.Modules.Add("judges", Judge);
-        Test.ClientCore.RefusedByTruth += refusal => IsFlagged |= refusal.Code == RefusalCode.RateLimited;
+        Test.ClientCore.RefusedByServer += refusal => IsFlagged |= refusal.Code == RefusalCode.RateLimited;
         _joinedMs = swarm.NowMs;
         _plays = swarm.Next(100);
     }
@@ -90,7 +90,7 @@ internal sealed class ArenaPlayer
         // The game's judgement of a shot is right four times out of five.
         var isQuick = _swarm.Chance(Doing == Cheat.Aim ? 0.8 : 0.2);
         var isGuess = _swarm.Chance(Doing == Cheat.Clairvoyance ? 0.8 : 0.2);
-        Test.ClientCore.Act(Arena.Calls.Shoot(isQuick ? 90 : 240, !isGuess), Test.Client.NowMs);
+        Test.ClientCore.Call(Arena.Calls.Shoot(isQuick ? 90 : 240, !isGuess), Test.Client.NowMs);
     }
 
     /// <summary>Accuses a player of what it has not done, as a machine would and as a person would.</summary>

@@ -102,7 +102,7 @@ public sealed partial class SharingRun
         }
 
         _result.RoutedMessages++;
-        _result.RoutedLinks += player.ClientCore.Mesh.Options.FarRouteTtl - envelope.Header.Ttl + 1;
+        _result.RoutedLinks += Mesh.MeshNode.RouteHopsMax - envelope.Header.Ttl + 1;
     }
 
     private void Replace()

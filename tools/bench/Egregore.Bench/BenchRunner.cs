@@ -40,7 +40,6 @@ public sealed class BenchRunner
         new([
             new ClusterArea(),
             new ContentArea(),
-            new CrdtArea(),
             new GamesArea(),
             new ImmunityArea(),
             new KernelsArea(),

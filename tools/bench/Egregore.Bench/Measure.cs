@@ -8,7 +8,7 @@ namespace Egregore.Bench;
 /// One figure, and the peer's of the same run beside it: a line of <c>egregore bench</c>. Scripts read it, so fields
 /// are only added (docs/internals/bench.md).
 /// </summary>
-/// <param name="Name">Area, dot, what is measured: <c>crdt.map</c>.</param>
+/// <param name="Name">Area, dot, what is measured: <c>net.late</c>.</param>
 /// <param name="Unit">Of all values: <c>ops/s</c>, <c>bytes</c>, <c>ms</c>.</param>
 /// <param name="Value">Ours; null where the whole area could not run.</param>
 /// <param name="Peer">What it is measured against; null: nothing.</param>

@@ -9,7 +9,7 @@ namespace Egregore.Bench;
 /// </summary>
 public static class NodePeers
 {
-    /// <summary>A library with its installed version, as notes name it: <c>yjs 13.6.33</c>.</summary>
+    /// <summary>A library with its installed version, as notes name it: <c>bullmq 6.7.0</c>.</summary>
     public static string Named(BenchContext context, string library)
     {
         var package = File.ReadAllText(Path.Combine(context.PeersDirectory, "node_modules", library, "package.json"));

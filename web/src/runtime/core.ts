@@ -13,7 +13,7 @@ import { FrameReader } from './records';
 import { LIVE_SECONDS, type Replay, type ReplayOptions } from './replay';
 import { canTakeOver, writeTakeover } from './takeover';
 
-/** The types of the records that C# drains: `Socket` in Egregore.Browser. */
+/** The types of the records that C# drains: `Socket` in Egregore.Tab. */
 const SocketEvent = { Message: 0, Opened: 1, Closed: 2 } as const;
 /** Queues that hold something; C# does not ask the others. */
 const QueueFlag = { Socket: 1, Links: 2 } as const;

@@ -17,7 +17,7 @@ const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
 /** `Offence.Reported`. */
 const REPORTED = 8;
-// As `MeshOptions`.
+// As `SharedMap`.
 const KEY_BYTES_MAX = 256;
 const VALUE_BYTES_MAX = 4_096;
 

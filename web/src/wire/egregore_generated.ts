@@ -33,8 +33,8 @@ export enum Kind {
   Heartbeat = 25,
   Motion = 26,
   Reserved27 = 27,
-  GossipHave = 28,
-  GossipWant = 29,
+  Reserved28 = 28,
+  Reserved29 = 29,
   Reserved32 = 32,
   Batch = 40,
   Vote = 41,
@@ -3176,19 +3176,9 @@ id():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
-sent():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
 replyTo():number {
   const offset = this.bb!.__offset(this.bb_pos, 8);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-received():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
 x():number {
@@ -3216,24 +3206,21 @@ flags():number {
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
 }
 
+serverRttMs():number {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
 static startHeartbeat(builder:flatbuffers.Builder) {
-  builder.startObject(9);
+  builder.startObject(10);
 }
 
 static addId(builder:flatbuffers.Builder, id:number) {
   builder.addFieldInt32(0, id, 0);
 }
 
-static addSent(builder:flatbuffers.Builder, sent:bigint) {
-  builder.addFieldInt64(1, sent, BigInt('0'));
-}
-
 static addReplyTo(builder:flatbuffers.Builder, replyTo:number) {
   builder.addFieldInt32(2, replyTo, 0);
-}
-
-static addReceived(builder:flatbuffers.Builder, received:bigint) {
-  builder.addFieldInt64(3, received, BigInt('0'));
 }
 
 static addX(builder:flatbuffers.Builder, x:number) {
@@ -3256,22 +3243,25 @@ static addFlags(builder:flatbuffers.Builder, flags:number) {
   builder.addFieldInt8(8, flags, 0);
 }
 
+static addServerRttMs(builder:flatbuffers.Builder, serverRttMs:number) {
+  builder.addFieldInt16(9, serverRttMs, 0);
+}
+
 static endHeartbeat(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createHeartbeat(builder:flatbuffers.Builder, id:number, sent:bigint, replyTo:number, received:bigint, x:number, y:number, z:number, links:number, flags:number):flatbuffers.Offset {
+static createHeartbeat(builder:flatbuffers.Builder, id:number, replyTo:number, x:number, y:number, z:number, links:number, flags:number, serverRttMs:number):flatbuffers.Offset {
   Heartbeat.startHeartbeat(builder);
   Heartbeat.addId(builder, id);
-  Heartbeat.addSent(builder, sent);
   Heartbeat.addReplyTo(builder, replyTo);
-  Heartbeat.addReceived(builder, received);
   Heartbeat.addX(builder, x);
   Heartbeat.addY(builder, y);
   Heartbeat.addZ(builder, z);
   Heartbeat.addLinks(builder, links);
   Heartbeat.addFlags(builder, flags);
+  Heartbeat.addServerRttMs(builder, serverRttMs);
   return Heartbeat.endHeartbeat(builder);
 }
 }
@@ -3391,90 +3381,6 @@ static endGossip(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 6) // origin
   return offset;
-}
-
-}
-
-export class GossipIds {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):GossipIds {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsGossipIds(bb:flatbuffers.ByteBuffer, obj?:GossipIds):GossipIds {
-  return (obj || new GossipIds()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsGossipIds(bb:flatbuffers.ByteBuffer, obj?:GossipIds):GossipIds {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new GossipIds()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-ids(index: number, obj?:GossipId):GossipId|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new GossipId()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 24, this.bb!) : null;
-}
-
-idsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-static startGossipIds(builder:flatbuffers.Builder) {
-  builder.startObject(1);
-}
-
-static addIds(builder:flatbuffers.Builder, idsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, idsOffset, 0);
-}
-
-static startIdsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(24, numElems, 8);
-}
-
-static endGossipIds(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createGossipIds(builder:flatbuffers.Builder, idsOffset:flatbuffers.Offset):flatbuffers.Offset {
-  GossipIds.startGossipIds(builder);
-  GossipIds.addIds(builder, idsOffset);
-  return GossipIds.endGossipIds(builder);
-}
-}
-
-export class GossipId {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):GossipId {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-origin(obj?:PeerId):PeerId|null {
-  return (obj || new PeerId()).__init(this.bb_pos, this.bb!);
-}
-
-id():bigint {
-  return this.bb!.readUint64(this.bb_pos + 16);
-}
-
-static sizeOf():number {
-  return 24;
-}
-
-static createGossipId(builder:flatbuffers.Builder, origin_high: bigint, origin_low: bigint, id: bigint):flatbuffers.Offset {
-  builder.prep(8, 24);
-  builder.writeInt64(id);
-  builder.prep(8, 16);
-  builder.writeInt64(origin_low);
-  builder.writeInt64(origin_high);
-  return builder.offset();
 }
 
 }
@@ -3653,84 +3559,69 @@ static getSizePrefixedRootAsStateSync(bb:flatbuffers.ByteBuffer, obj?:StateSync)
   return (obj || new StateSync()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-replica(obj?:PeerId):PeerId|null {
+digests(index: number):bigint|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new PeerId()).__init(this.bb_pos + offset, this.bb!) : null;
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
 }
 
-versions(index: number, obj?:ReplicaVersion):ReplicaVersion|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? (obj || new ReplicaVersion()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 24, this.bb!) : null;
-}
-
-versionsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
+digestsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-items(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+entries(index: number, obj?:SharedEntry):SharedEntry|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new SharedEntry()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
 }
 
-itemsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
+entriesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-itemsArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
 reply():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
+  const offset = this.bb!.__offset(this.bb_pos, 8);
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-digest():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
 static startStateSync(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+  builder.startObject(3);
 }
 
-static addReplica(builder:flatbuffers.Builder, replicaOffset:flatbuffers.Offset) {
-  builder.addFieldStruct(0, replicaOffset, 0);
+static addDigests(builder:flatbuffers.Builder, digestsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, digestsOffset, 0);
 }
 
-static addVersions(builder:flatbuffers.Builder, versionsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, versionsOffset, 0);
-}
-
-static startVersionsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(24, numElems, 8);
-}
-
-static addItems(builder:flatbuffers.Builder, itemsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, itemsOffset, 0);
-}
-
-static createItemsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
+static createDigestsVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
   for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
+    builder.addInt64(data[i]!);
   }
   return builder.endVector();
 }
 
-static startItemsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
+static startDigestsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addEntries(builder:flatbuffers.Builder, entriesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, entriesOffset, 0);
+}
+
+static createEntriesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startEntriesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
 }
 
 static addReply(builder:flatbuffers.Builder, reply:boolean) {
-  builder.addFieldInt8(3, +reply, +false);
-}
-
-static addDigest(builder:flatbuffers.Builder, digest:bigint) {
-  builder.addFieldInt64(4, digest, BigInt('0'));
+  builder.addFieldInt8(2, +reply, +false);
 }
 
 static endStateSync(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -3738,47 +3629,90 @@ static endStateSync(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createStateSync(builder:flatbuffers.Builder, replicaOffset:flatbuffers.Offset, versionsOffset:flatbuffers.Offset, itemsOffset:flatbuffers.Offset, reply:boolean, digest:bigint):flatbuffers.Offset {
+static createStateSync(builder:flatbuffers.Builder, digestsOffset:flatbuffers.Offset, entriesOffset:flatbuffers.Offset, reply:boolean):flatbuffers.Offset {
   StateSync.startStateSync(builder);
-  StateSync.addReplica(builder, replicaOffset);
-  StateSync.addVersions(builder, versionsOffset);
-  StateSync.addItems(builder, itemsOffset);
+  StateSync.addDigests(builder, digestsOffset);
+  StateSync.addEntries(builder, entriesOffset);
   StateSync.addReply(builder, reply);
-  StateSync.addDigest(builder, digest);
   return StateSync.endStateSync(builder);
 }
 }
 
-export class ReplicaVersion {
+export class SharedEntry {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):ReplicaVersion {
+  __init(i:number, bb:flatbuffers.ByteBuffer):SharedEntry {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-replica(obj?:PeerId):PeerId|null {
-  return (obj || new PeerId()).__init(this.bb_pos, this.bb!);
+static getRootAsSharedEntry(bb:flatbuffers.ByteBuffer, obj?:SharedEntry):SharedEntry {
+  return (obj || new SharedEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-counter():bigint {
-  return this.bb!.readUint64(this.bb_pos + 16);
+static getSizePrefixedRootAsSharedEntry(bb:flatbuffers.ByteBuffer, obj?:SharedEntry):SharedEntry {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new SharedEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static sizeOf():number {
-  return 24;
+key():string|null
+key(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+key(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-static createReplicaVersion(builder:flatbuffers.Builder, replica_high: bigint, replica_low: bigint, counter: bigint):flatbuffers.Offset {
-  builder.prep(8, 24);
-  builder.writeInt64(counter);
-  builder.prep(8, 16);
-  builder.writeInt64(replica_low);
-  builder.writeInt64(replica_high);
-  return builder.offset();
+value():string|null
+value(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+value(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+time():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+isRemoved():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+static startSharedEntry(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addKey(builder:flatbuffers.Builder, keyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, keyOffset, 0);
+}
+
+static addValue(builder:flatbuffers.Builder, valueOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, valueOffset, 0);
+}
+
+static addTime(builder:flatbuffers.Builder, time:bigint) {
+  builder.addFieldInt64(2, time, BigInt('0'));
+}
+
+static addIsRemoved(builder:flatbuffers.Builder, isRemoved:boolean) {
+  builder.addFieldInt8(3, +isRemoved, +false);
+}
+
+static endSharedEntry(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createSharedEntry(builder:flatbuffers.Builder, keyOffset:flatbuffers.Offset, valueOffset:flatbuffers.Offset, time:bigint, isRemoved:boolean):flatbuffers.Offset {
+  SharedEntry.startSharedEntry(builder);
+  SharedEntry.addKey(builder, keyOffset);
+  SharedEntry.addValue(builder, valueOffset);
+  SharedEntry.addTime(builder, time);
+  SharedEntry.addIsRemoved(builder, isRemoved);
+  return SharedEntry.endSharedEntry(builder);
+}
 }
 
 export class SignedInputs {

@@ -34,7 +34,7 @@ public enum ExchangeState : byte
 /// docs/concepts/movement.md.
 /// </para>
 /// </remarks>
-internal sealed class InputExchange(ClientCore client, PeerId peer)
+internal sealed class InputExchange(ClientContext context, ServerSession server, CryptoQueue crypto, PeerId peer)
 {
     /// <summary>A stream is silent when its tick is this much later than the server's copy would have been.</summary>
     public const int OverdueMs = 250;
@@ -62,8 +62,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private const int PointForgivenMs = 60_000;
     private const int VoteAgainMs = 5_000;
 
-    private readonly byte[] _audited = new byte[client.Rules.StateSizeBytes];
-    private TokenBucket _signatures = new(2, 4, client.NowMs);
+    private readonly byte[] _audited = new byte[context.Motion.StateSizeBytes];
+    private readonly InputMatcher _matcher = new(context.Motion);
+    private TokenBucket _signatures = new(2, 4, context.NowMs);
     private long _auditedTick;
     private long _mismatchTick;
     private long _confirmedTick;
@@ -77,6 +78,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     private long _suspectTick;
     private (long LastTick, byte[]? Message) _signed;
 
+    /// <summary>Called with each fault, and with whether it has caused a vote.</summary>
+    public Action<Offence, bool>? Faulted { get; init; }
+
     public PeerId Peer => peer;
 
     public ExchangeState State { get; private set; }
@@ -87,12 +91,12 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     public InputStream? Stream { get; private set; }
 
     /// <summary>
-    /// Whether the stream is drawn. That begins when it has proved as fast as the way through the server.
+    /// Whether the stream is drawn. That begins when it has proved as fast as the route through the server.
     /// </summary>
     public bool IsUsed { get; private set; }
 
     /// <summary>Whether the server may spare its snapshots of the peer. That ends when one input is overdue.</summary>
-    public bool IsSpared => IsUsed && client.NowMs - _overdueMs > OverdueMs;
+    public bool IsSpared => IsUsed && context.NowMs - _overdueMs > OverdueMs;
 
     /// <summary>How long after their tick its inputs usually arrive, in milliseconds; negative if before.</summary>
     public double ArrivalMs { get; private set; }
@@ -103,10 +107,10 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>A vote that the server has not been sent yet.</summary>
     public Offence? Vote { get; set; }
 
-    private long ServerMs => client.NowMs + client.TruthOffsetMs;
+    private long ServerMs => server.TimeMs;
 
     /// <summary>The time of the tick whose copy from the server would arrive now.</summary>
-    private long CopyMs => ServerMs - (long)Math.Max(0, client.TruthRttMs / 2);
+    private long CopyMs => ServerMs - (long)Math.Max(0, server.RttMs / 2);
 
     /// <summary>The time of the tick whose direct input is due now.</summary>
     private long DueMs => Math.Min(CopyMs, ServerMs - DueMsMin);
@@ -114,9 +118,9 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>The peer's offer or its inputs have arrived while this client is offering.</summary>
     public void Start()
     {
-        (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(client.Rules), client.NowMs + GraceMs);
-        (_auditedTick, _forgivenMs) = (0, client.NowMs);
-        _confirmedTick = client.Clock.TickAt(ServerMs) - ProtocolLimits.InputTicksMax;
+        (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(context.Motion), context.NowMs + GraceMs);
+        (_auditedTick, _forgivenMs) = (0, context.NowMs);
+        _confirmedTick = context.Clock.TickAt(ServerMs) - ProtocolLimits.InputTicksMax;
     }
 
     /// <summary>Ends the stream without a fault, as when the peer has left sight.</summary>
@@ -130,7 +134,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     public void Excuse()
     {
         if (State == ExchangeState.Streaming)
-            _untilMs = client.NowMs + GraceMs;
+            _untilMs = context.NowMs + GraceMs;
     }
 
     /// <summary>
@@ -145,7 +149,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>Returns false for a tick that no honest client has reached: a speed hack.</summary>
     public bool CheckPace(long tick)
     {
-        if (client.Clock.TimeOf(tick) <= ServerMs + ProtocolLimits.LeadMsMax)
+        if (context.Clock.TimeOf(tick) <= ServerMs + ProtocolLimits.LeadMsMax)
             return true;
         Fault(Offence.Pace, ClosingPoints);
         return false;
@@ -162,11 +166,11 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             return;
         if (changedTick is { } from && IsUsed)
             neighbour.Track.Resimulate(from);
-        var arrivalMs = ServerMs - client.Clock.TimeOf(stream.NewestTick);
+        var arrivalMs = ServerMs - context.Clock.TimeOf(stream.NewestTick);
         ArrivalMs = before == 0 ? arrivalMs : ArrivalMs + ((arrivalMs - ArrivalMs) / 8);
         IsUsed |= !hasServerCopy || ArrivalMs <= ServerMs - DueMs;
         if (changedTick is { } tick && hasServerCopy)
-            AddLateness(DueMs - client.Clock.TimeOf(tick));
+            AddLateness(DueMs - context.Clock.TimeOf(tick));
     }
 
     /// <summary>
@@ -185,7 +189,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (
             isPredictable
             && neighbour.Path == NeighbourPath.Direct
-            && neighbour.Track.PositionAt(tick).DistanceTo(client.Rules.Position(_audited)) > DriftUnitsMax
+            && neighbour.Track.PositionAt(tick).DistanceTo(context.Motion.Position(_audited)) > DriftUnitsMax
         )
         {
             OnMismatch(tick);
@@ -197,12 +201,12 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// stream's is audited, so that no decoy passes between two audits. In a tick that the stream has left out, this
     /// client has shown the input before it.
     /// </summary>
-    public void OnConfirmed(Neighbour neighbour, Replica replica, long from)
+    public void OnConfirmed(Neighbour neighbour, Replica replica, long from, bool isReturning)
     {
         if (Stream is null || replica.ConfirmedInput(peer, replica.ConfirmedTick) is not { IsEmpty: false } newest)
             return;
         newest.CopyTo(neighbour.ServerState.AsSpan(^newest.Length));
-        if (client.Exchanges.IsReturning)
+        if (isReturning)
             return;
         for (var tick = from + 1; tick <= replica.ConfirmedTick && _auditedTick == 0; tick++)
         {
@@ -217,8 +221,8 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     public void ReceiveSignature(ReadOnlySpan<byte> message)
     {
         if (
-            !_signatures.TryTake(1, client.NowMs)
-            || !client.Exchanges.Crypto.CanVerify
+            !_signatures.TryTake(1, context.NowMs)
+            || !crypto.CanVerify
             || InputProof.Read(message) is not { } signed
             || PeerId.FromPublicKey(signed.PublicKey.Span) != peer
         )
@@ -227,7 +231,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         }
 
         var bytes = InputProof.SigningBytes(signed);
-        client.Exchanges.Crypto.Verify(signed.PublicKey.Span, signed.Signature.Span, bytes, isValid =>
+        crypto.Verify(signed.PublicKey.Span, signed.Signature.Span, bytes, isValid =>
         {
             if (isValid)
                 OnSigned(signed);
@@ -245,18 +249,19 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
 
     /// <summary>Runs the checks that depend on time. Call it once per frame.</summary>
     /// <param name="shown">The peer, if the server sends its states. Without them, nothing is late.</param>
-    public void Update(Neighbour? shown)
+    /// <param name="hasHungUp">Whether the link to a peer in a rollback room has closed.</param>
+    public void Update(Neighbour? shown, bool hasHungUp = false)
     {
-        if (State == ExchangeState.Paused && client.NowMs >= _untilMs)
+        if (State == ExchangeState.Paused && context.NowMs >= _untilMs)
             State = ExchangeState.Offering;
         if (Stream is not { } stream)
             return;
-        if (DueMs > client.Clock.TimeOf(stream.CoveredTick + 1))
-            _overdueMs = client.NowMs;
-        if (client.NowMs < _untilMs)
+        if (DueMs > context.Clock.TimeOf(stream.CoveredTick + 1))
+            _overdueMs = context.NowMs;
+        if (context.NowMs < _untilMs)
             return;
-        if (Points > 0 && client.NowMs - _forgivenMs >= PointForgivenMs)
-            (Points, _forgivenMs) = (Points - 1, client.NowMs);
+        if (Points > 0 && context.NowMs - _forgivenMs >= PointForgivenMs)
+            (Points, _forgivenMs) = (Points - 1, context.NowMs);
         if (shown is null)
             (_auditedTick, _confirmedTick) = (0, stream.NewestTick);
 
@@ -264,7 +269,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (isSilent && shown is null)
             Stop();
         else if (isSilent)
-            Fault(Offence.Delay, client.Rollback is null || client.IsDirect(peer) ? SilencePoints : 1);
+            Fault(Offence.Delay, hasHungUp ? 1 : SilencePoints);
         else if (shown is not null && FindUnconfirmed(stream, shown) is { } tick)
             FaultAt(tick, Offence.Delay);
         else if (_auditedTick != 0 && (stream.NewestTick >= _auditedTick || IsOlder(_auditedTick, OverdueMs)))
@@ -280,10 +285,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         _confirmedTick = Math.Max(_confirmedTick, shown.ServerTick);
         while (IsOlder(_confirmedTick + 1, UnconfirmedMsMax))
         {
-            if (
-                stream.At(++_confirmedTick) is { IsEmpty: false } input
-                && !client.Interest.HasInput(shown.ServerState, input)
-            )
+            if (stream.At(++_confirmedTick) is { IsEmpty: false } input && !_matcher.HasInput(shown.ServerState, input))
             {
                 return _confirmedTick;
             }
@@ -298,13 +300,13 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
         if (stream.HeldAt(tick).IsEmpty || Matches(tick))
             return;
         // An honest player's input may have reached the server late. Its signature tells.
-        for (var earlier = tick - client.Clock.TickAt(OverdueMs); earlier < tick; earlier++)
+        for (var earlier = tick - context.Clock.TickAt(OverdueMs); earlier < tick; earlier++)
         {
             if (!Matches(earlier))
                 continue;
             _suspectTick = tick;
             // With rollback, it has shown an outcome that never happened. That may have been a feint.
-            if (client.Rollback is not null)
+            if (context.IsRollback)
                 Fault(Offence.Delay, 1);
             else
                 OnMismatch(tick);
@@ -313,8 +315,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
 
         FaultAt(tick, MayBeLate(stream, tick) ? Offence.Delay : Offence.Equivocation);
 
-        bool Matches(long at) =>
-            stream.HeldAt(at) is { IsEmpty: false } input && client.Interest.HasInput(_audited, input);
+        bool Matches(long at) => stream.HeldAt(at) is { IsEmpty: false } input && _matcher.HasInput(_audited, input);
     }
 
     /// <summary>
@@ -323,19 +324,18 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// </summary>
     private bool MayBeLate(InputStream stream, long tick)
     {
-        Span<byte> released = stackalloc byte[client.Rules.InputSizeBytes];
-        client.Simulation.Release(_audited, released);
-        var isNewStream = stream.HeldAt(tick - client.Clock.TickAt(OverdueMs)).IsEmpty;
-        if (isNewStream || client.Interest.HasInput(_audited, released))
+        Span<byte> released = stackalloc byte[context.Motion.InputSizeBytes];
+        context.Simulation.Release(_audited, released);
+        var isNewStream = stream.HeldAt(tick - context.Clock.TickAt(OverdueMs)).IsEmpty;
+        if (isNewStream || _matcher.HasInput(_audited, released))
             return true;
-        foreach (var field in client.Rules.InputFields)
+        foreach (var field in context.Motion.InputFields)
         {
             var isKnown = false;
-            for (var earlier = tick - client.Rules.TickRateHz; earlier <= tick && !isKnown; earlier++)
+            for (var earlier = tick - context.Motion.TickRateHz; earlier <= tick && !isKnown; earlier++)
             {
                 isKnown =
-                    stream.HeldAt(earlier) is { IsEmpty: false } input
-                    && client.Interest.HasField(_audited, input, field);
+                    stream.HeldAt(earlier) is { IsEmpty: false } input && _matcher.HasField(_audited, input, field);
             }
             if (!isKnown)
                 return false;
@@ -347,7 +347,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     /// <summary>One late input shows in several audits, and counts once.</summary>
     private void OnMismatch(long tick)
     {
-        if (client.Clock.TimeOf(tick - _mismatchTick) < 2 * OverdueMs)
+        if (context.Clock.TimeOf(tick - _mismatchTick) < 2 * OverdueMs)
             return;
         _mismatchTick = tick;
         AddLateness(MismatchMs);
@@ -355,17 +355,17 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
 
     private void AddLateness(long lateMs)
     {
-        if (lateMs <= 0 || client.NowMs < _untilMs)
+        if (lateMs <= 0 || context.NowMs < _untilMs)
             return;
-        var leftMs = Math.Max(0, _late.Ms - ((client.NowMs - _late.AtMs) * LateMsForgivenPerMs));
-        _late = (leftMs + lateMs, client.NowMs);
+        var leftMs = Math.Max(0, _late.Ms - ((context.NowMs - _late.AtMs) * LateMsForgivenPerMs));
+        _late = (leftMs + lateMs, context.NowMs);
         if (_late.Ms > LateMsMax)
             Fault(Offence.Delay, 1);
     }
 
     private void OnSigned(SignedInputs signed)
     {
-        var inputs = new InputReader(signed.Inputs.Span, client.Rules.InputSizeBytes, signed.LastTick);
+        var inputs = new InputReader(signed.Inputs.Span, context.Motion.InputSizeBytes, signed.LastTick);
         if (inputs.Tick == signed.LastTick)
             return;
         // Written anew, so that the peer cannot pad what this client may forward.
@@ -374,7 +374,7 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
             Fault(Offence.Withholding, ClosingPoints);
     }
 
-    private bool IsOlder(long tick, int ms) => CopyMs - client.Clock.TimeOf(tick) > ms;
+    private bool IsOlder(long tick, int ms) => CopyMs - context.Clock.TimeOf(tick) > ms;
 
     /// <summary>The server has run another input in a tick than the stream had.</summary>
     private void FaultAt(long tick, Offence offence)
@@ -387,14 +387,15 @@ internal sealed class InputExchange(ClientCore client, PeerId peer)
     {
         Points = Math.Min(Points + points, ClosingPoints);
         State = Points < ClosingPoints ? ExchangeState.Paused : ExchangeState.Closed;
-        (Stream, IsUsed, _late, _untilMs) = (null, false, default, client.NowMs + (1_000L << Points));
-        client.Nearby.Find(peer)?.OnFault(offence, client.NowMs);
+        (Stream, IsUsed, _late, _untilMs) = (null, false, default, context.NowMs + (1_000L << Points));
         // A bad link looks like delay, so that is nothing to tell others. Any other offence closes the exchange.
-        if (offence == Offence.Delay || client.NowMs - _votedMs < VoteAgainMs)
-            return;
-        (Vote, _votedMs) = (offence, client.NowMs);
-        client.Stats.Votes++;
-        if (!client.Server.IsLive)
-            client.Modules.OnViolation(new Vote { Peer = peer, Offence = (byte)offence }.ToArray());
+        var votes = offence != Offence.Delay && context.NowMs - _votedMs >= VoteAgainMs;
+        if (votes)
+        {
+            (Vote, _votedMs) = (offence, context.NowMs);
+            context.Stats.Votes++;
+        }
+
+        Faulted?.Invoke(offence, votes);
     }
 }

@@ -3,7 +3,6 @@ using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
 
@@ -11,7 +10,15 @@ namespace Egregore.Peer;
 /// Sends the player's inputs to its linked neighbours, and hands theirs to an <see cref="InputExchange"/> each. These
 /// are the same inputs that the server gets, so the mesh changes how soon a move is seen, and never what happens.
 /// </summary>
-internal sealed class InputExchanges(ClientCore client)
+internal sealed class InputExchanges(
+    ClientContext context,
+    ServerSession server,
+    PeerNetwork network,
+    NeighbourTable neighbours,
+    Prediction prediction,
+    CryptoQueue crypto,
+    ClientModules modules
+)
 {
     private const int OfferIntervalMs = 500;
     private const int SignedSeconds = 2;
@@ -30,24 +37,22 @@ internal sealed class InputExchanges(ClientCore client)
 
     private readonly List<InputExchange> _all = [];
     private readonly List<ushort> _used = [];
-    private readonly List<ushort> _told = [];
-    private readonly byte[] _payload = new byte[InputRuns.SizeMax(client.Rules.InputSizeBytes)];
-    private (uint Crowd, long Tick, long AtMs) _welcome;
+    private readonly List<ushort> _reported = [];
+    private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
+    private (uint WorldId, long Tick, long AtMs) _welcome;
     private long _loadingMs;
-    private bool _mustTell;
+    private bool _mustReport;
     private long _updatedMs;
     private long _offeredMs;
     private long _sentTick;
     private long _promisedTick;
     private long _signedTick;
 
-    public CryptoQueue Crypto { get; } = new(client, client.Options.CryptoPendingMax);
-
     /// <summary>
     /// Whether this client has just reconnected to a rollback room. After a restart its neighbours do too, and their
     /// first inputs miss their ticks.
     /// </summary>
-    public bool IsReturning => client.NowMs - _loadingMs < ReturnMs;
+    public bool IsReturning => context.NowMs - _loadingMs < ReturnMs;
 
     public InputExchange? Find(PeerId peer)
     {
@@ -64,40 +69,40 @@ internal sealed class InputExchanges(ClientCore client)
     {
         // A signature names the connection on which the server got the same inputs.
         Sign();
-        _welcome = (welcome.Crowd, welcome.StateTick, client.NowMs);
-        _told.Clear();
+        _welcome = (welcome.Crowd, welcome.StateTick, context.NowMs);
+        _reported.Clear();
     }
 
     /// <summary>The server may have dropped the last list of linked players.</summary>
-    public void TellAgain() => _mustTell = true;
+    public void RepeatLinkedPlayers() => _mustReport = true;
 
     /// <summary>Sends the inputs up to a tick to every peer that is streaming. Call it once per frame.</summary>
     public void Send(long tick)
     {
-        if (client.NowMs - _offeredMs >= OfferIntervalMs)
+        if (context.NowMs - _offeredMs >= OfferIntervalMs)
             Offer();
-        var (player, rateHz) = (client.Player, client.Rules.TickRateHz);
+        var rateHz = context.Motion.TickRateHz;
         // The player's clock has been set back.
-        if (player.Tick < _sentTick)
+        if (prediction.Tick < _sentTick)
             _sentTick = _signedTick = _promisedTick = tick;
         if (tick <= _sentTick)
             return;
 
         _sentTick = tick;
-        var first = tick - client.Clock.TickAt(RepeatedMs);
+        var first = tick - context.Clock.TickAt(RepeatedMs);
         // Silence never means "unchanged". A resting player says so, for a second at most.
-        var isResting = player.ActiveTick < first;
+        var isResting = prediction.ActiveTick < first;
         if (!isResting || _promisedTick - tick < rateHz * 2 / 3)
         {
             var promised = isResting ? rateHz : 0;
             _promisedTick = tick + promised;
-            var payload = player.WriteInputs(first, tick, (uint)promised, _payload);
+            var payload = prediction.WriteInputs(first, tick, (uint)promised, _payload);
             foreach (var exchange in _all)
             {
                 if (exchange.State != ExchangeState.Streaming)
                     continue;
                 exchange.IsOwedSignature |= !isResting;
-                client.Mesh.Send(exchange.Peer, Kind.Inputs, (uint)tick, payload, Reliability.Unreliable);
+                network.Mesh.Send(exchange.Peer, Kind.Inputs, (uint)tick, payload, Reliability.Unreliable);
             }
         }
 
@@ -110,11 +115,11 @@ internal sealed class InputExchanges(ClientCore client)
     /// </summary>
     public void Receive(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
-        if (!client.Player.HasBegun)
+        if (!prediction.HasBegun)
             return;
         ExcuseStall();
         var exchange = Find(from) ?? Add(from);
-        var tick = MotionClock.Expand(sequence, client.Player.Tick);
+        var tick = MotionClock.Expand(sequence, prediction.Tick);
         if (kind == Kind.SignedInputs)
         {
             exchange.ReceiveSignature(payload);
@@ -123,14 +128,14 @@ internal sealed class InputExchanges(ClientCore client)
 
         if (!exchange.CheckPace(tick) || exchange.State > ExchangeState.Streaming)
             return;
-        var neighbour = client.Server.IsLive ? client.Nearby.Find(from) : client.Nearby.Meet(from, client.NowMs);
+        var neighbour = server.IsLive ? neighbours.Find(from) : neighbours.Meet(from);
         if (neighbour is null || !MayExchange(neighbour))
             return;
-        neighbour.HeardAtMs = client.NowMs;
-        // Without the server, a player's own word is all there is. It decides nothing but the picture.
-        if (kind == Kind.Motion && !neighbour.IsInSight && payload.Length == client.Rules.StateSizeBytes)
+        neighbour.HeardAtMs = context.NowMs;
+        // Without the server, a player's own word is all there is. It decides only what is drawn.
+        if (kind == Kind.Motion && !neighbour.IsInSight && payload.Length == context.Motion.StateSizeBytes)
             neighbour.Track.SetBase(tick, payload, isTeleport: false);
-        if (exchange.State == ExchangeState.Offering && client.Rules is not Still)
+        if (exchange.State == ExchangeState.Offering && context.Motion is not Still)
         {
             exchange.Start();
             _promisedTick = 0;
@@ -139,7 +144,7 @@ internal sealed class InputExchanges(ClientCore client)
         if (kind == Kind.Inputs && exchange.Stream is not null)
         {
             exchange.Receive(
-                new InputReader(payload, client.Rules.InputSizeBytes, tick),
+                new InputReader(payload, context.Motion.InputSizeBytes, tick),
                 neighbour,
                 neighbour.IsInSight
             );
@@ -150,21 +155,25 @@ internal sealed class InputExchanges(ClientCore client)
     /// <summary>
     /// Runs the checks, escalates what they have found, and tells the server which players it may spare.
     /// </summary>
-    public void Update()
+    /// <param name="isLoading">
+    /// Whether a rollback client waits for a keyframe, and so has no copy of the server's to compare with.
+    /// </param>
+    public void Update(bool isLoading)
     {
         ExcuseStall();
-        _updatedMs = client.NowMs;
+        _updatedMs = context.NowMs;
         _used.Clear();
-        // Until its next keyframe, a rollback client has no copy of the server's to compare with.
-        var isLoading = client.Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 };
-        _loadingMs = isLoading ? client.NowMs : _loadingMs;
+        _loadingMs = isLoading ? context.NowMs : _loadingMs;
         foreach (var exchange in _all)
         {
-            var neighbour = client.Nearby.Find(exchange.Peer);
+            var neighbour = neighbours.Find(exchange.Peer);
             // A rollback room keeps all its links, so hanging up counts as silence, and escapes no audit.
-            if (neighbour is null || !(client.Rollback is null ? MayExchange(neighbour) : IsAdmitted(neighbour)))
+            if (neighbour is null || !(!context.IsRollback ? MayExchange(neighbour) : IsAdmitted(neighbour)))
                 exchange.Stop();
-            exchange.Update(shown: !isLoading && neighbour is { IsInSight: true } ? neighbour : null);
+            exchange.Update(
+                shown: !isLoading && neighbour is { IsInSight: true } ? neighbour : null,
+                hasHungUp: context.IsRollback && !network.IsDirect(exchange.Peer)
+            );
             if (neighbour is null)
                 continue;
             Apply(exchange, neighbour);
@@ -176,18 +185,18 @@ internal sealed class InputExchanges(ClientCore client)
         }
 
         if (
-            !client.Server.IsLive
+            !server.IsLive
             // A rollback client says it with each input.
-            || client.Rollback is not null
-            || (!_mustTell && CollectionsMarshal.AsSpan(_used).SequenceEqual(CollectionsMarshal.AsSpan(_told)))
+            || context.IsRollback
+            || (!_mustReport && CollectionsMarshal.AsSpan(_used).SequenceEqual(CollectionsMarshal.AsSpan(_reported)))
         )
         {
             return;
         }
-        _mustTell = false;
-        _told.Clear();
-        _told.AddRange(_used);
-        client.Server.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [.. _used] }.ToArray());
+        _mustReport = false;
+        _reported.Clear();
+        _reported.AddRange(_used);
+        server.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [.. _used] }.ToArray());
     }
 
     private void Apply(InputExchange exchange, Neighbour neighbour)
@@ -195,7 +204,7 @@ internal sealed class InputExchanges(ClientCore client)
         neighbour.Exchange = exchange.State;
         neighbour.Track.Inputs = exchange.IsUsed ? exchange.Stream : null;
         if (exchange.IsUsed && !neighbour.Track.IsEmpty)
-            client.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
+            context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
     }
 
     private void Escalate(InputExchange exchange)
@@ -205,44 +214,43 @@ internal sealed class InputExchanges(ClientCore client)
         exchange.Vote = null;
         if (exchange.TakeEvidence() is not { } evidence)
             return;
-        client.Stats.Accusations++;
+        context.Stats.Accusations++;
         Report(Kind.SignedInputs, evidence);
     }
 
     /// <summary>Sends what a neighbour can provoke, within a rate that leaves the player's allowance alone.</summary>
     private void Report(Kind kind, byte[] message)
     {
-        if (client.Relay.Guard.MayReport(message.Length, client.NowMs))
-            client.Server.Send(kind, message);
+        if (network.Guard.MayReport(message.Length, context.NowMs))
+            server.Send(kind, message);
         else
-            client.Stats.ReportsDropped++;
+            context.Stats.ReportsDropped++;
     }
 
-    private bool MayExchange(Neighbour neighbour) => client.IsDirect(neighbour.Peer) && IsAdmitted(neighbour);
+    private bool MayExchange(Neighbour neighbour) => network.IsDirect(neighbour.Peer) && IsAdmitted(neighbour);
 
     private bool IsAdmitted(Neighbour neighbour) =>
         neighbour.IsInSight
             ? !neighbour.Marks.HasFlag(AvatarMarks.ServerOnly)
-            : !client.Server.IsLive || client.NowMs - _welcome.AtMs < ReturnMs;
+            : !server.IsLive || context.NowMs - _welcome.AtMs < ReturnMs;
 
     /// <summary>While the server is away, an offer goes to every link, and says where the player is.</summary>
     private void Offer()
     {
-        _offeredMs = client.NowMs;
-        var isLive = client.Server.IsLive;
-        Span<LinkStats> links = stackalloc LinkStats[32];
-        foreach (ref readonly var link in links[..client.Mesh.CopyLinks(links)])
+        _offeredMs = context.NowMs;
+        var isLive = server.IsLive;
+        foreach (var link in network.Mesh.Links)
         {
             var state = Find(link.Peer)?.State ?? ExchangeState.Offering;
             var isOffered = isLive
                 ? state == ExchangeState.Offering
-                    && client.Rules is not Still
-                    && client.Nearby.Find(link.Peer) is { } neighbour
+                    && context.Motion is not Still
+                    && neighbours.Find(link.Peer) is { } neighbour
                     && MayExchange(neighbour)
                 : state <= ExchangeState.Streaming;
-            var payload = isLive ? [] : client.Player.Now;
+            var payload = isLive ? [] : prediction.Now;
             if (isOffered)
-                client.Mesh.Send(link.Peer, Kind.Motion, (uint)client.Player.Tick, payload, Reliability.Unreliable);
+                network.Mesh.Send(link.Peer, Kind.Motion, (uint)prediction.Tick, payload, Reliability.Unreliable);
         }
     }
 
@@ -252,28 +260,28 @@ internal sealed class InputExchanges(ClientCore client)
         var first = Math.Max(_signedTick, _sentTick - ProtocolLimits.InputTicksMax) + 1;
         var peers = _all.FindAll(static exchange => exchange.IsOwedSignature);
         _signedTick = _sentTick;
-        if (peers.Count == 0 || !Crypto.CanSign)
+        if (peers.Count == 0 || !crypto.CanSign)
             return;
         peers.ForEach(static exchange => exchange.IsOwedSignature = false);
         var inputs = new SignedInputs
         {
-            Crowd = _welcome.Crowd,
+            Crowd = _welcome.WorldId,
             WelcomeTick = _welcome.Tick,
             LastTick = _sentTick,
-            Inputs = client.Player.WriteInputs(first, _sentTick, 0, _payload).ToArray(),
-            PublicKey = client.PublicKey,
+            Inputs = prediction.WriteInputs(first, _sentTick, 0, _payload).ToArray(),
+            PublicKey = context.PublicKey,
         };
-        Crypto.Sign(InputProof.SigningBytes(inputs), signature =>
+        crypto.Sign(InputProof.SigningBytes(inputs), signature =>
         {
             var message = (inputs with { Signature = signature }).ToArray();
             foreach (var exchange in peers)
-                client.Mesh.Send(exchange.Peer, Kind.SignedInputs, 0, message, Reliability.Reliable);
+                network.Mesh.Send(exchange.Peer, Kind.SignedInputs, 0, message, Reliability.Reliable);
         });
     }
 
     private void ExcuseStall()
     {
-        if (client.NowMs - _updatedMs > StallMs)
+        if (context.NowMs - _updatedMs > StallMs)
             _all.ForEach(static exchange => exchange.Excuse());
     }
 
@@ -281,7 +289,14 @@ internal sealed class InputExchanges(ClientCore client)
     {
         if (_all.Count == ExchangesMax)
             _all.Remove(_all.MinBy(static exchange => (exchange.State == ExchangeState.Streaming, exchange.Points))!);
-        _all.Add(new InputExchange(client, peer));
+        _all.Add(new InputExchange(context, server, crypto, peer) { Faulted = OnFault });
         return _all[^1];
+
+        void OnFault(Offence offence, bool hasVoted)
+        {
+            neighbours.Find(peer)?.OnFault(offence, context.NowMs);
+            if (hasVoted && !server.IsLive)
+                modules.OnViolation(new Vote { Peer = peer, Offence = (byte)offence }.ToArray());
+        }
     }
 }

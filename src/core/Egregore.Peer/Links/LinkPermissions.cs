@@ -1,3 +1,4 @@
+using Egregore.Mesh;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
@@ -7,15 +8,21 @@ namespace Egregore.Peer;
 /// the server has introduced, and players met by a code. During an outage, the mesh must repair itself, so any of its
 /// members may. See docs/decisions/0067-direct-links-by-default.md.
 /// </summary>
-internal sealed class LinkPermissions(ClientCore client)
+internal sealed class LinkPermissions(
+    ClientContext context,
+    ServerSession server,
+    NeighbourTable neighbours,
+    MeshNode mesh
+)
 {
+    private const int OutageMs = 2_000;
     private const int RequestBackoffsMax = 5;
 
     private readonly HashSet<PeerId> _introduced = [];
     private readonly Queue<PeerId> _oldestFirst = new();
     private LinkPolicy _policy;
     private bool _hasTurn;
-    private long _liveAtMs = client.NowMs;
+    private long _liveAtMs = context.NowMs;
     private long _requestDueMs;
     private int _requests;
 
@@ -26,16 +33,16 @@ internal sealed class LinkPermissions(ClientCore client)
     public bool CanConnect => _policy == LinkPolicy.Direct || (_policy == LinkPolicy.Hidden && _hasTurn);
 
     /// <summary>Whether the server has been gone for longer than a zone handoff or a quick reconnect takes.</summary>
-    public bool IsOutage => !client.Server.IsLive && client.NowMs - _liveAtMs >= client.Options.OutageMs;
+    public bool IsOutage => !server.IsLive && context.NowMs - _liveAtMs >= OutageMs;
 
     public bool Allows(PeerId peer) =>
         HasMesh
-        && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true, IsNpc: false });
+        && (IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsNpc: false });
 
     /// <summary>Returns the settings for the host's peer connections.</summary>
     public IceServers OnWelcome(Welcome welcome)
     {
-        (_policy, _hasTurn, _liveAtMs) = (welcome.Links, false, client.NowMs);
+        (_policy, _hasTurn, _liveAtMs) = (welcome.Links, false, context.NowMs);
         foreach (var url in welcome.IceServers)
             _hasTurn |= url.StartsWith("turn", StringComparison.Ordinal);
         return new IceServers
@@ -54,7 +61,7 @@ internal sealed class LinkPermissions(ClientCore client)
         if (!_introduced.Add(peer))
             return;
         _oldestFirst.Enqueue(peer);
-        if (_oldestFirst.Count > client.Options.Mesh.MembersMax)
+        if (_oldestFirst.Count > MeshNode.MembersMax)
             _introduced.Remove(_oldestFirst.Dequeue());
     }
 
@@ -64,22 +71,23 @@ internal sealed class LinkPermissions(ClientCore client)
         foreach (var one in drawn.Peers)
         {
             Introduce(one.Peer);
-            if (client.Mesh.IsLarge)
-                client.Mesh.AddKnownPeer(one.Peer, one.Name, null, client.NowMs);
+            if (mesh.IsLarge)
+                mesh.AddKnownPeer(one.Peer, one.Name, null);
         }
     }
 
     /// <summary>
     /// Asks for distant players once the mesh is large, and again, ever less often, while long links are missing.
     /// </summary>
-    public void Tick(long nowMs)
+    public void Tick()
     {
-        if (!client.Server.IsLive)
+        if (!server.IsLive)
             return;
-        _liveAtMs = nowMs;
-        if (nowMs < _requestDueMs || !client.Mesh.IsLarge || (_requests > 0 && !client.Mesh.LacksLongLinks))
+        _liveAtMs = context.NowMs;
+        if (context.NowMs < _requestDueMs || !mesh.IsLarge || (_requests > 0 && !mesh.LacksLongLinks))
             return;
-        _requestDueMs = nowMs + (ProtocolLimits.IntroductionsIntervalMs << Math.Min(++_requests, RequestBackoffsMax));
-        client.Server.Send(Kind.Introductions, []);
+        _requestDueMs =
+            context.NowMs + (ProtocolLimits.IntroductionsIntervalMs << Math.Min(++_requests, RequestBackoffsMax));
+        server.Send(Kind.Introductions, []);
     }
 }

@@ -2,66 +2,70 @@ using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>
-/// What peers may have truth relay to us: truth bounds each sender, not what several together send to one. Without this
-/// bound they could make a receiver slow enough for truth to cut it.
-/// </summary>
-internal sealed class RelayGuard(ClientCoreOptions options, int motionRateHz)
+/// <summary>Rate limits for the traffic with the server that other peers can cause.</summary>
+/// <remarks>
+/// The server limits each sender, but not what several send to one receiver together. It would disconnect a client
+/// that reads too slowly, or that answers its peers too often.
+/// </remarks>
+internal sealed class RelayGuard(int motionRateHz)
 {
-    // A server takes 200 messages a second. The player's own movement and reducer calls must still fit: with the
-    // default rate, this makes 144 messages a second at 20 Hz, and 104 at 60 Hz.
-    private readonly int _sentBytesMin = 48 * 1024 / (164 - Math.Max(20, motionRateHz));
+    /// <summary>Three quarters of what the server accepts from one session.</summary>
+    private const int SentBytesPerSecond = 48 * 1024;
 
-    private readonly Dictionary<PeerId, Sender> _senders = [];
-    private TokenBucket _messages = Bucket(options.RelayedMessagesPerSecondMax, 0);
-    private TokenBucket _bytes = Bucket(options.RelayedBytesPerSecondMax, 0);
-    private TokenBucket _sent = Bucket(options.RelaySendBytesPerSecond, 0);
+    /// <summary>Beyond this many peers, the one that has been silent longest is forgotten.</summary>
+    private const int PeersMax = 256;
+
+    // The server accepts 200 messages a second, and the player's own inputs and calls must still fit. So a message
+    // counts as at least this long, which allows 144 a second at 20 Hz, and 104 at 60 Hz.
+    private readonly int _sentBytesMin = SentBytesPerSecond / (164 - Math.Max(20, motionRateHz));
+
+    private readonly Dictionary<PeerId, PeerRates> _peers = [];
+    private TokenBucket _messages = PerSecond(600);
+    private TokenBucket _bytes = PerSecond(192 * 1024);
+    private TokenBucket _sent = PerSecond(SentBytesPerSecond);
     private TokenBucket _reports = new(3, 24, 0);
 
-    /// <summary>
-    /// Whether one more message may be sent. Peers could request so much that the server would disconnect this client
-    /// for answering.
-    /// </summary>
+    /// <summary>Whether the server may be asked to relay one more message.</summary>
     public bool MaySend(PeerId to, int bytes, long nowMs) =>
         Find(to, nowMs).Sent.TryTake(1 + (bytes / 1024), nowMs) && _sent.TryTake(Math.Max(bytes, _sentBytesMin), nowMs);
 
-    /// <summary>Whether a vote or a proof may go out: 3 a second, a large one for each KiB.</summary>
+    /// <summary>Whether a vote or evidence may be sent: 3 a second, where each KiB counts as one more.</summary>
     public bool MayReport(int bytes, long nowMs) => _reports.TryTake(1 + (bytes / 1024), nowMs);
 
-    /// <summary>Whether a message is within its sender's rates, and all within theirs.</summary>
+    /// <summary>Whether a relayed message is within the limits of its sender, and of all senders.</summary>
     public bool Admits(PeerId from, int bytes, long nowMs)
     {
-        var sender = Find(from, nowMs);
-        return sender.Messages.TryTake(1, nowMs)
-            && sender.Bytes.TryTake(bytes, nowMs)
+        var peer = Find(from, nowMs);
+        return peer.Messages.TryTake(1, nowMs)
+            && peer.Bytes.TryTake(bytes, nowMs)
             && _messages.TryTake(1, nowMs)
             && _bytes.TryTake(bytes, nowMs);
     }
 
-    private Sender Find(PeerId peer, long nowMs)
+    private PeerRates Find(PeerId id, long nowMs)
     {
-        if (!_senders.TryGetValue(peer, out var sender))
+        if (!_peers.TryGetValue(id, out var peer))
         {
-            if (_senders.Count >= options.RelayedPeersMax)
-                _senders.Remove(_senders.MinBy(known => known.Value.HeardAtMs).Key);
-            _senders.Add(peer, sender = new Sender(options, nowMs));
+            if (_peers.Count >= PeersMax)
+                _peers.Remove(_peers.MinBy(known => known.Value.UsedAtMs).Key);
+            _peers.Add(id, peer = new PeerRates());
         }
 
-        sender.HeardAtMs = nowMs;
-        return sender;
+        peer.UsedAtMs = nowMs;
+        return peer;
     }
 
     // Bursts of two seconds pass.
-    private static TokenBucket Bucket(int perSecond, long nowMs) => new(perSecond, 2 * perSecond, nowMs);
+    private static TokenBucket PerSecond(int rate) => new(rate, 2 * rate, 0);
 
-    private sealed class Sender(ClientCoreOptions options, long nowMs)
+    private sealed class PeerRates
     {
-        public TokenBucket Messages = Bucket(options.RelayedMessagesPerSecond, nowMs);
-        public TokenBucket Bytes = Bucket(options.RelayedBytesPerSecond, nowMs);
+        public TokenBucket Messages = PerSecond(100);
+        public TokenBucket Bytes = PerSecond(32 * 1024);
 
         // A peer can stop reading, and the server blames a sender that loses more than 50 messages a second to it.
-        public TokenBucket Sent = Bucket(45, nowMs);
+        public TokenBucket Sent = PerSecond(45);
 
-        public long HeardAtMs { get; set; }
+        public long UsedAtMs { get; set; }
     }
 }

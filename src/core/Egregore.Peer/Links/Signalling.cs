@@ -3,379 +3,213 @@ using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>
-/// Opens and closes direct links. A client that has links already sends its signals, signed, through common neighbours.
-/// An offer without a quick answer goes through the server, which stamps the sender. Without either route, two people
-/// can exchange the signals by hand, as meeting codes.
-/// </summary>
-/// <param name="client">The client core.</param>
-/// <param name="firstConnection">Random, so that a restarted client does not repeat its connection numbers.</param>
-internal sealed class Signalling(ClientCore client, uint firstConnection)
+/// <summary>Opens and closes direct links, by WebRTC's offers and answers.</summary>
+/// <remarks>
+/// A well-linked client sends its signals through common neighbours. Other clients, and an offer without a quick
+/// answer, use the server. Without either route, two people can exchange the signals by hand, as meeting codes. If two
+/// offers cross, the lower id's stands (W3C WebRTC, perfect negotiation).
+/// </remarks>
+internal sealed class Signalling(
+    ClientContext context,
+    ServerSession server,
+    MeshNode mesh,
+    LinkPermissions permissions,
+    NeighbourTable neighbours,
+    SignalSender sender,
+    uint firstConnection
+)
 {
-    /// <summary>
-    /// In a bye: no link of any kind is wanted. Without it only the direct one failed, and the relay stays.
-    /// </summary>
-    public const string NoRoom = "no room";
+    /// <summary>In a bye: no link of any kind is wanted. Without it, the relay stays open.</summary>
+    private const string NoRoom = "no room";
 
     private const int SignalBytesMax = 16 * 1024;
-    private const int SignalAgeMaxMs = 30_000;
     private const int MeetingCodeBytesMax = 8 * 1024;
 
-    /// <summary>After how long without an answer through neighbours truth is asked to pass an offer on.</summary>
+    // Attempts that are not open yet. Peers may start only half, so that their offers cannot stop this client's dials.
+    private const int AttemptsMax = 16;
+    private const int IncomingAttemptsMax = 8;
+
+    // An attempt ends after this long, whatever the host reports. People who carry codes take longer.
+    private const int AttemptTimeoutMs = 20_000;
+    private const int MeetingTimeoutMs = 300_000;
+
+    /// <summary>An offer through neighbours that has no answer by then is repeated through the server.</summary>
     private const int UnansweredMs = 1_500;
 
-    /// <summary>
-    /// A peer that offers again so soon, while its last offer is not even open, is not heard. Milliseconds.
-    /// </summary>
+    /// <summary>A peer's next offer is ignored for this long, while its last one is not open yet.</summary>
     private const int OfferIntervalMs = 500;
 
-    /// <summary>People take longer than machines.</summary>
-    private const int MeetingMs = 300_000;
-
     private readonly Dictionary<PeerId, Attempt> _attempts = [];
-    private readonly List<PeerId> _dialsToFail = [];
+    private readonly List<PeerId> _refusedDials = [];
+
+    // It starts at random, so that a restarted client does not repeat its connection numbers.
     private uint _connection = firstConnection;
 
     // The player whose meeting code was entered last.
     private PeerId _meets;
 
-    public CryptoQueue Crypto { get; } = new(client, client.Options.SignalsPendingMax);
+    public bool IsDirect(PeerId peer) => _attempts.TryGetValue(peer, out var attempt) && attempt.IsOpen;
 
-    public bool IsDirect(PeerId peer) => _attempts.TryGetValue(peer, out var attempt) && attempt.Open;
-
-    /// <summary>Repeats and expires what has no answer. Call it once a second.</summary>
-    public void Sweep(long nowMs)
-    {
-        Crypto.DropBefore(nowMs - SignalAgeMaxMs);
-        RepeatOffers(nowMs);
-        ForgetAttempts(nowMs);
-    }
-
-    public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs)
-    {
-        if (!_attempts.TryGetValue(peer, out var attempt) || attempt.Connection != connection)
-            return;
-        var signal = new Signal
-        {
-            Type = type,
-            Connection = connection,
-            Data = data,
-            Mid = mid,
-        };
-        if (type is SignalType.Offer or SignalType.Answer)
-            attempt.Description = signal;
-        SendSignal(peer, signal, attempt.ByTruth, nowMs);
-    }
-
-    /// <summary>No neighbour knew the way, or one kept the offer to itself.</summary>
-    private void RepeatOffers(long nowMs)
+    /// <summary>Repeats and expires attempts that have no answer. Call it once a second.</summary>
+    public void Sweep()
     {
         foreach (var (peer, attempt) in _attempts)
         {
-            if (
-                attempt is { Offering: true, Open: false, IsAnswered: false, ByTruth: false, Description: { } offer }
-                && client.Server.IsLive
-                && nowMs - attempt.AtMs >= UnansweredMs
-                && !client.Mesh.IsTrial(peer)
+            var ageMs = attempt.IsOpen ? 0 : context.NowMs - attempt.AtMs;
+            if (ageMs >= (peer == _meets ? MeetingTimeoutMs : AttemptTimeoutMs))
+            {
+                context.Stats.AttemptsRefused++;
+                HangUp(peer);
+                OnFailed(peer, attempt);
+            }
+            else if (
+                ageMs >= UnansweredMs
+                && server.IsLive
+                && attempt is { IsOffering: true, IsAnswered: false, ViaServer: false, Description: { } offer }
             )
             {
-                attempt.ByTruth = true;
-                SendSignal(peer, offer, byTruth: true, nowMs);
+                attempt.ViaServer = true;
+                sender.Send(peer, offer, viaServer: true);
             }
         }
-    }
-
-    public void LinkOpened(PeerId peer, uint connection, long nowMs)
-    {
-        if (_attempts.TryGetValue(peer, out var attempt) && attempt.Connection == connection)
-        {
-            attempt.Open = true;
-            if (peer == _meets)
-                _meets = default;
-            if (client.Mesh.LinkOpened(peer, LinkKind.Direct, nowMs))
-            {
-                // Who has company needs no relay to fall back to: others pass on what is missed.
-                if (client.Mesh.HasCompany)
-                    client.Mesh.LinkClosed(peer, LinkKind.Relay, nowMs);
-                return;
-            }
-        }
-
-        _attempts.Remove(peer);
-        client.Host.HangUp(peer);
-    }
-
-    public void LinkClosed(PeerId peer, uint connection, long nowMs)
-    {
-        if (!_attempts.TryGetValue(peer, out var attempt) || attempt.Connection != connection)
-            return;
-        _attempts.Remove(peer);
-        if (attempt.Open)
-            client.Mesh.LinkClosed(peer, LinkKind.Direct, nowMs);
-        else
-            GiveUp(peer, attempt, nowMs);
-    }
-
-    /// <summary>An attempt failed here: the other side need not wait for its time-out.</summary>
-    private void GiveUp(PeerId peer, Attempt attempt, long nowMs)
-    {
-        if (attempt.Offering)
-        {
-            client.Mesh.ConnectFailed(peer, nowMs);
-            return;
-        }
-
-        var bye = new Signal { Type = SignalType.Bye, Connection = attempt.Connection };
-        SendSignal(peer, bye, attempt.ByTruth, nowMs);
     }
 
     public void Dial(PeerId peer)
     {
-        // Our own dial and an answer to theirs may meet: the one that is under way stands.
+        // An attempt that the peer has started stands.
         if (_attempts.ContainsKey(peer))
             return;
-        if (
-            !MayLink(peer)
-            || client.Nearby.IsRemoved(peer)
-            || UnderWay(fromOthers: false) >= client.Options.AttemptsMax
-        )
+        if (!MayLink(peer) || neighbours.IsRemoved(peer) || CountPending(incomingOnly: false) >= AttemptsMax)
         {
-            // The mesh is told after this call, not inside it, and tries again later.
-            client.Stats.AttemptsRefused++;
-            _dialsToFail.Add(peer);
+            context.Stats.AttemptsRefused++;
+            _refusedDials.Add(peer);
             return;
         }
 
-        var attempt = new Attempt(_connection++, offering: true, client.NowMs)
-        {
-            ByTruth = !client.Mesh.HasCompany && peer != _meets,
-        };
-        _attempts[peer] = attempt;
-        client.Host.Dial(peer, attempt.Connection);
+        var attempt = _attempts[peer] = new Attempt(_connection++, isOffering: true, context.NowMs);
+        attempt.ViaServer = !mesh.IsWellLinked && peer != _meets;
+        context.Host.Dial(peer, attempt.Connection);
     }
 
-    /// <summary>The server has introduced a peer. An earlier offer may have gone to its last connection.</summary>
-    public void OnIntroduced(PeerId peer)
+    /// <summary>The mesh must not be called from within its own call to <see cref="Dial"/>.</summary>
+    public void FailRefusedDials()
     {
-        if (_attempts.GetValueOrDefault(peer) is { Offering: true, Open: false })
-            HangUp(peer);
-        if (!_attempts.ContainsKey(peer))
-            client.Mesh.ForgetAttempts(peer);
-    }
-
-    private bool MayLink(PeerId peer) => client.Permissions.CanConnect && client.Permissions.Allows(peer);
-
-    /// <summary>
-    /// Attempts that are not open; all, or those that others began. The table is small: open links are bounded by the
-    /// mesh, the rest here.
-    /// </summary>
-    private int UnderWay(bool fromOthers)
-    {
-        var count = 0;
-        foreach (var attempt in _attempts.Values)
-            count += !attempt.Open && !(fromOthers && attempt.Offering) ? 1 : 0;
-        return count;
-    }
-
-    public void FailDials(long nowMs)
-    {
-        foreach (var peer in _dialsToFail)
-            client.Mesh.ConnectFailed(peer, nowMs);
-        _dialsToFail.Clear();
-    }
-
-    /// <summary>
-    /// A host tells when an attempt failed; one that does not, or cannot, leaves nothing behind all the same.
-    /// </summary>
-    private void ForgetAttempts(long nowMs)
-    {
-        foreach (var (peer, attempt) in _attempts)
-        {
-            if (attempt.Open || nowMs - attempt.AtMs < (peer == _meets ? MeetingMs : client.Options.AttemptTimeoutMs))
-                continue;
-            client.Stats.AttemptsRefused++;
-            HangUp(peer);
-            GiveUp(peer, attempt, nowMs);
-        }
+        foreach (var peer in _refusedDials)
+            mesh.ConnectFailed(peer);
+        _refusedDials.Clear();
     }
 
     public void HangUp(PeerId peer)
     {
         if (_attempts.Remove(peer))
-            client.Host.HangUp(peer);
+            context.Host.HangUp(peer);
     }
 
-    /// <summary>Answers go the way that the signal came.</summary>
-    public void ReceiveSignal(PeerId from, Signal signal, bool byTruth, long nowMs)
+    /// <summary>Tells a peer that this client accepts no relay from it.</summary>
+    public void RefuseRelay(PeerId peer) => SendBye(peer, 0, viaServer: true, NoRoom);
+
+    /// <summary>The server has introduced a peer. An earlier offer may have gone to its last connection.</summary>
+    public void OnIntroduced(PeerId peer)
     {
-        if (from == client.Self || client.Nearby.IsRemoved(from) || signal.Data.Length > SignalBytesMax)
+        if (_attempts.GetValueOrDefault(peer) is { IsOffering: true, IsOpen: false })
+            HangUp(peer);
+        if (!_attempts.ContainsKey(peer))
+            mesh.ResetBackoff(peer);
+    }
+
+    public void OnLocalSignal(PeerId peer, Signal signal)
+    {
+        if (Find(peer, signal.Connection) is not { } attempt)
+            return;
+        if (signal.Type is SignalType.Offer or SignalType.Answer)
+            attempt.Description = signal;
+        sender.Send(peer, signal, attempt.ViaServer, peer == _meets ? attempt.AddToCode : null);
+    }
+
+    public void OnOpened(PeerId peer, uint connection)
+    {
+        if (Find(peer, connection) is { } attempt)
         {
-            client.Stats.SignalsRefused++;
+            attempt.IsOpen = true;
+            if (peer == _meets)
+                _meets = default;
+            if (mesh.LinkOpened(peer, LinkKind.Direct))
+            {
+                // A well-linked client needs no relay to fall back to: its other links bring the same gossip.
+                if (mesh.IsWellLinked)
+                    mesh.LinkClosed(peer, LinkKind.Relay);
+                return;
+            }
+        }
+
+        _attempts.Remove(peer);
+        context.Host.HangUp(peer);
+    }
+
+    public void OnClosed(PeerId peer, uint connection)
+    {
+        if (Find(peer, connection) is not { } attempt)
+            return;
+        _attempts.Remove(peer);
+        if (attempt.IsOpen)
+            mesh.LinkClosed(peer, LinkKind.Direct);
+        else
+            OnFailed(peer, attempt);
+    }
+
+    /// <summary>Handles a signal that has come through other peers, or in a meeting code.</summary>
+    public void ReceiveSigned(PeerId from, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature) =>
+        sender.Verify(from, payload, signature, signal => Receive(from, signal, viaServer: false));
+
+    /// <summary>Handles a signal whose sender is authenticated. Answers take the route by which it came.</summary>
+    public void Receive(PeerId from, Signal signal, bool viaServer)
+    {
+        if (from == context.Self || neighbours.IsRemoved(from) || signal.Data.Length > SignalBytesMax)
+        {
+            context.Stats.SignalsRefused++;
             return;
         }
 
-        _attempts.TryGetValue(from, out var attempt);
+        var attempt = Find(from, signal.Connection);
         switch (signal.Type)
         {
-            case SignalType.Offer when !MayLink(from):
-                // The server may introduce the two at different moments. A bye lets the other side try again soon.
-                client.Stats.OffersForbidden++;
-                SendSignal(from, new Signal { Type = SignalType.Bye, Connection = signal.Connection }, byTruth, nowMs);
+            case SignalType.Offer when !AcceptOffer(from, signal.Connection, viaServer):
                 return;
             case SignalType.Offer:
-                // Glare: when both offer, the offer of the lower id stands.
-                if (attempt is { Offering: true, Open: false } && MeshNode.OffersFirst(client.Self, from))
-                    return;
-                if (attempt?.Connection == signal.Connection)
-                {
-                    // It came before, and the answer was lost on its way.
-                    if (byTruth && attempt is { Open: false, ByTruth: false, Description: { } answer })
-                        SendSignal(from, answer, attempt.ByTruth = true, nowMs);
-                    return;
-                }
-
-                if (!client.Mesh.AcceptsLink(from, nowMs))
-                {
-                    client.Stats.SignalsRefused++;
-                    SendSignal(
-                        from,
-                        new Signal
-                        {
-                            Type = SignalType.Bye,
-                            Connection = signal.Connection,
-                            Data = NoRoom,
-                        },
-                        byTruth,
-                        nowMs
-                    );
-                    return;
-                }
-
-                if (attempt is { Open: false, Offering: false } && nowMs - attempt.AtMs < OfferIntervalMs)
-                {
-                    client.Stats.SignalsRefused++;
-                    return;
-                }
-
-                if (
-                    attempt is not { Open: false }
-                    && (
-                        UnderWay(fromOthers: false) >= client.Options.AttemptsMax
-                        || UnderWay(fromOthers: true) >= client.Options.AttemptsFromOthersMax
-                    )
-                )
-                {
-                    // A relay between us may stay, and the other side tries again.
-                    client.Stats.AttemptsRefused++;
-                    SendSignal(
-                        from,
-                        new Signal { Type = SignalType.Bye, Connection = signal.Connection },
-                        byTruth,
-                        nowMs
-                    );
-                    return;
-                }
-
-                if (attempt is not null)
-                {
-                    client.Host.HangUp(from);
-                    if (attempt.Open)
-                        client.Mesh.LinkClosed(from, LinkKind.Direct, nowMs);
-                }
-
-                _attempts[from] = new Attempt(signal.Connection, offering: false, nowMs) { ByTruth = byTruth };
                 break;
-            case SignalType.Bye when attempt is { Open: false } && attempt.Connection == signal.Connection:
+            case SignalType.Bye when attempt is { IsOpen: false }:
                 HangUp(from);
-                if (attempt.Offering)
-                    client.Mesh.ConnectFailed(from, nowMs, refused: signal.Data == NoRoom);
+                if (attempt.IsOffering)
+                    mesh.ConnectFailed(from, refused: signal.Data == NoRoom);
                 return;
-            case SignalType.Bye when attempt is null && signal.Data == NoRoom:
-                client.Mesh.LinkClosed(from, LinkKind.Relay, nowMs);
+            case SignalType.Bye when signal.Data == NoRoom && !_attempts.ContainsKey(from):
+                mesh.LinkClosed(from, LinkKind.Relay);
                 return;
-            case SignalType.Answer
-            or SignalType.Candidate
-            or SignalType.Bye when attempt is not null && attempt.Connection == signal.Connection:
+            case SignalType.Answer or SignalType.Candidate or SignalType.Bye when attempt is not null:
                 attempt.IsAnswered = true;
                 break;
             default:
-                client.Stats.SignalsRefused++;
+                context.Stats.SignalsRefused++;
                 return;
         }
 
-        client.Host.RemoteSignal(from, signal.Connection, signal.Type, signal.Data, signal.Mid);
-    }
-
-    public void SendSignal(PeerId peer, Signal signal, bool byTruth, long nowMs)
-    {
-        if (client.Server.IsLive && byTruth)
-        {
-            if (client.Relay.Guard.MaySend(peer, signal.Data.Length + 128, nowMs))
-                client.Server.Send(Kind.Signal, signal.ToArray(), peer);
-            return;
-        }
-
-        if (!Crypto.CanSign)
-        {
-            client.Stats.SignalsRefused++;
-            return;
-        }
-
-        // Relays on the way could put their own description in: the sender signs, and brings the key that its id is the
-        // hash of.
-        var payload = (signal with { PublicKey = client.PublicKey }).ToArray();
-        Crypto.Sign(SigningBytes(client.Self, peer, payload), signature => SignalSigned(peer, payload, signature.Span));
-    }
-
-    private void SignalSigned(PeerId peer, byte[] payload, ReadOnlySpan<byte> signature)
-    {
-        if (signature.Length != EnvelopeCodec.SignatureBytes)
-            return;
-        if (peer == _meets && _attempts.TryGetValue(_meets, out var attempt))
-            Carry(attempt, payload, signature);
-        client.Mesh.SendRouted(peer, payload, signature);
-    }
-
-    public void ReceiveRoutedSignal(PeerId sender, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature)
-    {
-        if (
-            Signal.TryRead(payload, out var signal) != VerifyError.None
-            || signal is null
-            || signature.Length != EnvelopeCodec.SignatureBytes
-            || !PlayerKeys.IsWellFormed(signal.PublicKey.Span)
-            || PeerId.FromPublicKey(signal.PublicKey.Span) != sender
-            || !Crypto.CanVerify
-        )
-        {
-            client.Stats.SignalsRefused++;
-            return;
-        }
-
-        Crypto.Verify(signal.PublicKey.Span, signature, SigningBytes(sender, client.Self, payload), isValid =>
-        {
-            if (isValid)
-                ReceiveSignal(sender, signal, byTruth: false, client.NowMs);
-            else
-                client.Stats.SignalsRefused++;
-        });
+        context.Host.RemoteSignal(from, signal.Connection, signal.Type, signal.Data, signal.Mid);
     }
 
     public byte[] MeetingCode()
     {
-        var carried = _attempts.TryGetValue(_meets, out var attempt) ? attempt.Carried : [];
-        var code = new byte[PeerId.SizeBytes + carried.Length];
-        client.Self.Write(code);
-        carried.CopyTo(code.AsSpan(PeerId.SizeBytes));
-        return code;
+        Span<byte> id = stackalloc byte[PeerId.SizeBytes];
+        context.Self.Write(id);
+        return [.. id, .. _attempts.GetValueOrDefault(_meets)?.Code ?? []];
     }
 
     public bool Meet(ReadOnlySpan<byte> code)
     {
-        var peer = code.Length is >= PeerId.SizeBytes and <= MeetingCodeBytesMax ? PeerId.Read(code) : client.Self;
-        if (peer == client.Self || peer.IsNone || IsDirect(peer) || !client.Permissions.CanConnect)
+        var peer = code.Length is >= PeerId.SizeBytes and <= MeetingCodeBytesMax ? PeerId.Read(code) : context.Self;
+        if (peer == context.Self || peer.IsNone || IsDirect(peer) || !permissions.CanConnect)
             return false;
         _meets = peer;
-        client.Permissions.Introduce(peer);
+        permissions.Introduce(peer);
         if (code.Length == PeerId.SizeBytes)
         {
             HangUp(peer);
@@ -387,63 +221,120 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
         {
             if (EnvelopeCodec.TryRead(envelope, out var signal) != VerifyError.None)
                 return false;
-            ReceiveRoutedSignal(peer, signal.Payload, signal.Signature);
+            ReceiveSigned(peer, signal.Payload, signal.Signature);
         }
 
         return signals.Error == VerifyError.None;
     }
 
-    private void Carry(Attempt attempt, ReadOnlySpan<byte> signal, ReadOnlySpan<byte> signature)
+    /// <summary>Starts an attempt for a peer's offer, and returns true, or refuses the offer.</summary>
+    private bool AcceptOffer(PeerId from, uint connection, bool viaServer)
     {
-        var all = new byte[MeetingCodeBytesMax - PeerId.SizeBytes];
-        attempt.Carried.CopyTo(all.AsSpan());
-        var batch = new BatchWriter(all.AsSpan(attempt.Carried.Length));
-        if (
-            batch.TryAdd(
-                client.Scratch.AsSpan(
-                    0,
-                    EnvelopeCodec.Write(client.Scratch, Kind.Signal, 0, signal, signature: signature)
-                )
-            )
-        )
+        if (!MayLink(from))
         {
-            attempt.Carried = all.AsSpan(0, attempt.Carried.Length + batch.Length).ToArray();
+            // The server may introduce the two at different moments. A bye lets the other side try again soon.
+            context.Stats.OffersForbidden++;
+            SendBye(from, connection, viaServer);
+            return false;
         }
+
+        var attempt = _attempts.GetValueOrDefault(from);
+        if (attempt is { IsOffering: true, IsOpen: false } && MeshNode.OffersFirst(context.Self, from))
+            return false;
+        if (attempt?.Connection == connection)
+        {
+            // The offer is a repeat, so the answer was lost.
+            if (viaServer && attempt is { IsOpen: false, ViaServer: false, Description: { } answer })
+                sender.Send(from, answer, attempt.ViaServer = true);
+            return false;
+        }
+
+        if (!mesh.AcceptsLink(from))
+        {
+            context.Stats.SignalsRefused++;
+            SendBye(from, connection, viaServer, NoRoom);
+            return false;
+        }
+
+        if (attempt is { IsOpen: false, IsOffering: false } && context.NowMs - attempt.AtMs < OfferIntervalMs)
+        {
+            context.Stats.SignalsRefused++;
+            return false;
+        }
+
+        var isFull = CountPending(false) >= AttemptsMax || CountPending(incomingOnly: true) >= IncomingAttemptsMax;
+        if (isFull && attempt is not { IsOpen: false })
+        {
+            context.Stats.AttemptsRefused++;
+            SendBye(from, connection, viaServer);
+            return false;
+        }
+
+        HangUp(from);
+        if (attempt is { IsOpen: true })
+            mesh.LinkClosed(from, LinkKind.Direct);
+        _attempts[from] = new Attempt(connection, isOffering: false, context.NowMs) { ViaServer = viaServer };
+        return true;
     }
 
-    /// <summary>
-    /// What a routed signal's signature covers: <c>"egregore/signal/1" | sender 16 | target 16 | payload</c>.
-    /// </summary>
-    private static byte[] SigningBytes(PeerId sender, PeerId target, ReadOnlySpan<byte> payload)
+    /// <summary>An attempt has failed on this side, so the dialling side need not wait for its timeout.</summary>
+    private void OnFailed(PeerId peer, Attempt attempt)
     {
-        var domain = "egregore/signal/1"u8;
-        var bytes = new byte[domain.Length + (2 * PeerId.SizeBytes) + payload.Length];
-        domain.CopyTo(bytes);
-        sender.Write(bytes.AsSpan(domain.Length));
-        target.Write(bytes.AsSpan(domain.Length + PeerId.SizeBytes));
-        payload.CopyTo(bytes.AsSpan(domain.Length + (2 * PeerId.SizeBytes)));
-        return bytes;
+        if (attempt.IsOffering)
+            mesh.ConnectFailed(peer);
+        else
+            SendBye(peer, attempt.Connection, attempt.ViaServer);
     }
 
-    private sealed class Attempt(uint connection, bool offering, long atMs)
+    private void SendBye(PeerId peer, uint connection, bool viaServer, string reason = "")
+    {
+        var bye = new Signal
+        {
+            Type = SignalType.Bye,
+            Connection = connection,
+            Data = reason,
+        };
+        sender.Send(peer, bye, viaServer);
+    }
+
+    private Attempt? Find(PeerId peer, uint connection) =>
+        _attempts.TryGetValue(peer, out var attempt) && attempt.Connection == connection ? attempt : null;
+
+    private bool MayLink(PeerId peer) => permissions.CanConnect && permissions.Allows(peer);
+
+    private int CountPending(bool incomingOnly)
+    {
+        var count = 0;
+        foreach (var attempt in _attempts.Values)
+            count += !attempt.IsOpen && !(incomingOnly && attempt.IsOffering) ? 1 : 0;
+        return count;
+    }
+
+    private sealed class Attempt(uint connection, bool isOffering, long atMs)
     {
         public uint Connection => connection;
 
-        public bool Offering => offering;
+        public bool IsOffering => isOffering;
 
         public long AtMs => atMs;
 
-        public bool Open { get; set; }
+        public bool IsOpen { get; set; }
 
         public bool IsAnswered { get; set; }
 
-        /// <summary>Whether truth passes its signals on, and not neighbours.</summary>
-        public bool ByTruth { get; set; }
+        public bool ViaServer { get; set; }
 
-        /// <summary>What this side has said of itself.</summary>
+        /// <summary>This side's offer or answer.</summary>
         public Signal? Description { get; set; }
 
-        /// <summary>Its signed signals, where people carry them.</summary>
-        public byte[] Carried { get; set; } = [];
+        /// <summary>This side's signed signals as a batch, for a meeting code.</summary>
+        public byte[] Code { get; private set; } = [];
+
+        public void AddToCode(byte[] envelope)
+        {
+            var batch = new BatchWriter(new byte[MeetingCodeBytesMax - PeerId.SizeBytes - Code.Length]);
+            if (batch.TryAdd(envelope))
+                Code = [.. Code, .. batch.Written];
+        }
     }
 }

@@ -1,5 +1,4 @@
 using System.Text;
-using Egregore.Mesh;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
@@ -12,27 +11,27 @@ namespace Egregore.Peer;
 /// </summary>
 public sealed class ClientModules
 {
-    /// <summary>The gossip topic of modules. The body is a <see cref="ContentShare"/>.</summary>
-    internal const byte Topic = 2;
-
-    private readonly ClientCore _client;
+    private readonly ClientContext _context;
+    private readonly ServerSession _server;
+    private readonly RequestPacer _pacer;
+    private readonly PeerNetwork _network;
+    private readonly NeighbourTable _neighbours;
     private readonly List<ModuleHost> _hosts = [];
     private TrustSnapshot? _trust;
     private TokenBucket _failures = new(1, 10, 0);
 
-    internal ClientModules(ClientCore client, ulong seed)
+    internal ClientModules(
+        ClientContext context,
+        ServerSession server,
+        RequestPacer pacer,
+        PeerNetwork network,
+        NeighbourTable neighbours,
+        CryptoQueue crypto,
+        ulong seed
+    )
     {
-        _client = client;
-        var options = client.Options;
-        Random = new DeterministicRandom(seed);
-        Crypto = new CryptoQueue(client, options.CryptoPendingMax);
-        Speakers = new Speakers(
-            options,
-            options.ModuleMessagesPerSecond,
-            4 * options.ModuleMessagesPerSecond,
-            options.ModuleMessagesPerSecondMax,
-            client.NowMs
-        );
+        (_context, _server, _pacer, _network, _neighbours) = (context, server, pacer, network, neighbours);
+        (Crypto, Random) = (crypto, new DeterministicRandom(seed));
     }
 
     /// <summary>
@@ -61,7 +60,8 @@ public sealed class ClientModules
 
     internal CryptoQueue Crypto { get; }
 
-    internal Speakers Speakers { get; }
+    /// <summary>All modules of a player share it.</summary>
+    internal GossipLimiter Limiter { get; } = new(perSecond: 20, burst: 80, allPerSecond: 500);
 
     /// <summary>Creates and starts the client part of each of a game's modules that has one. Call it once.</summary>
     public void Start(Game game)
@@ -76,7 +76,7 @@ public sealed class ClientModules
     /// <summary>Starts one client part under its module's name.</summary>
     public void Add(string name, ClientModule module)
     {
-        var host = new ModuleHost(_client, name, module);
+        var host = new ModuleHost(_context, _server, _network, _neighbours, this, name, module);
         _hosts.Add(host);
         module.Start(host);
         AskForTrust();
@@ -99,17 +99,13 @@ public sealed class ClientModules
     /// <returns>False if there is no session, the message is too long, or the rate limit is reached.</returns>
     public bool SendToServer(string name, ReadOnlySpan<byte> message, long nowMs)
     {
-        _client.NowMs = nowMs;
-        if (
-            !_client.Server.IsLive
-            || message.Length > ProtocolLimits.ModuleBytesMax
-            || !_client.Pacer.TryCharge(message.Length)
-        )
+        _context.NowMs = nowMs;
+        if (!_server.IsLive || message.Length > ProtocolLimits.ModuleBytesMax || !_pacer.TryCharge(message.Length))
         {
             return false;
         }
 
-        _client.Server.Send(Kind.Module, new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray());
+        _server.Send(Kind.Module, new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray());
         return true;
     }
 
@@ -132,9 +128,8 @@ public sealed class ClientModules
     }
 
     /// <summary>Returns whether to forward the message.</summary>
-    internal bool ReceiveGossip(in GossipMessage message) =>
-        Speakers.Admits(message.Origin, _client.NowMs)
-        && ReceiveFromPeer(message.Origin, message.Body, isDirect: false);
+    internal bool ReceiveGossip(PeerId origin, ReadOnlySpan<byte> message) =>
+        Limiter.Admits(origin, _context.NowMs) && ReceiveFromPeer(origin, message, isDirect: false);
 
     /// <summary>Returns whether to forward the message. One for a module that does not run here is forwarded.</summary>
     internal bool ReceiveFromPeer(PeerId from, ReadOnlySpan<byte> message, bool isDirect) =>
@@ -153,13 +148,13 @@ public sealed class ClientModules
     /// <summary>Only client modules use the trust snapshot, so a client without them does not request it.</summary>
     internal void AskForTrust()
     {
-        if (_client.Server.IsLive && _hosts.Count > 0)
-            _client.Server.Send(Kind.Trust, new TrustSnapshot { Time = _trust?.Time ?? 0 }.ToArray());
+        if (_server.IsLive && _hosts.Count > 0)
+            _server.Send(Kind.Trust, new TrustSnapshot { Time = _trust?.Time ?? 0 }.ToArray());
     }
 
     internal void RenewTrust()
     {
-        if (_trust?.IsOld(_client.NowMs + _client.TruthOffsetMs) == true)
+        if (_trust?.IsOld(_server.TimeMs) == true)
             AskForTrust();
     }
 
@@ -173,7 +168,7 @@ public sealed class ClientModules
 
     internal void RaiseFailed(string name, Exception exception)
     {
-        if (_failures.TryTake(1, _client.NowMs))
+        if (_failures.TryTake(1, _context.NowMs))
             Failed?.Invoke(name, exception);
     }
 
@@ -190,7 +185,7 @@ public sealed class ClientModules
 
     private ModuleHost Enter(string name, long nowMs)
     {
-        _client.NowMs = nowMs;
+        _context.NowMs = nowMs;
         return Find(Encoding.UTF8.GetBytes(name))
             ?? throw new ArgumentException($"The module {name} has no client part running.");
     }

@@ -7,9 +7,16 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
-internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost, IDefinedClient
+internal sealed class ModuleHost(
+    ClientContext context,
+    ServerSession server,
+    PeerNetwork network,
+    NeighbourTable neighbours,
+    ClientModules modules,
+    string name,
+    ClientModule module
+) : IJudgeHost, IDefinedClient
 {
-    private const int PlayersMax = 1_024;
     private const int EnvelopeBytes = 256;
 
     /// <summary>A player has no weight for this long after an illegal move, in milliseconds.</summary>
@@ -23,39 +30,24 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
 
     public ClientModule Module => module;
 
-    public PeerId Self => client.Self;
+    public PeerId Self => context.Self;
 
-    public ReadOnlyMemory<byte> PublicKey => client.PublicKey;
+    public ReadOnlyMemory<byte> PublicKey => context.PublicKey;
 
-    public long NowMs => client.NowMs + client.TruthOffsetMs;
+    public long NowMs => server.TimeMs;
 
-    public IReadOnlyList<PeerId> Players
-    {
-        get
-        {
-            var members = new MeshMember[Math.Min(PlayersMax, client.Mesh.MemberCount)];
-            var count = client.Mesh.CopyMembers(members);
-            return Array.ConvertAll(members[..count], static member => member.Peer);
-        }
-    }
+    public IReadOnlyList<PeerId> Players => network.Mesh.Members();
 
-    public IReadOnlyList<PeerId> Linked
-    {
-        get
-        {
-            var links = new LinkStats[32];
-            var count = client.Mesh.CopyLinks(links);
-            return Array.ConvertAll(links[..count], static link => link.Peer);
-        }
-    }
+    public IReadOnlyList<PeerId> Linked =>
+        Array.ConvertAll([.. network.Mesh.Links], static (PeerLink link) => link.Peer);
 
-    public TrustSnapshot? Trust => client.Modules.Trust;
+    public TrustSnapshot? Trust => modules.Trust;
 
-    public WorldDefinition Definition => client.World;
+    public WorldDefinition Definition => context.World;
 
-    public bool HasServer => client.Server.IsLive;
+    public bool HasServer => server.IsLive;
 
-    public bool RunsKernels => client.Host.RunsKernels;
+    public bool RunsKernels => context.Host.RunsKernels;
 
     /// <summary>Calls the module. Any player can send it bytes, so its exception must not end the client.</summary>
     public void Guard<T>(T argument, ReadOnlySpan<byte> bytes, Callback<T> call)
@@ -64,9 +56,9 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
         {
             call(module, argument, bytes);
         }
-        catch (Exception e) when (client.Modules.Catches(e))
+        catch (Exception e) when (modules.Catches(e))
         {
-            client.Modules.RaiseFailed(name, e);
+            modules.RaiseFailed(name, e);
         }
     }
 
@@ -77,42 +69,42 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
         {
             return module.Receive(from, message, isDirect);
         }
-        catch (Exception e) when (client.Modules.Catches(e))
+        catch (Exception e) when (modules.Catches(e))
         {
-            client.Modules.RaiseFailed(name, e);
+            modules.RaiseFailed(name, e);
             return false;
         }
     }
 
     public int WeightOf(PeerId player) =>
-        client.Nearby.IsRemoved(player)
-        || (client.Nearby.Find(player) is { } seen && client.NowMs - seen.CheatedAtMs < ForgivenMs)
+        neighbours.IsRemoved(player)
+        || (neighbours.Find(player) is { } seen && context.NowMs - seen.CheatedAtMs < ForgivenMs)
             ? 0
             : 1;
 
-    public int Random(int exclusiveMax) => client.Modules.Random.Next(exclusiveMax);
+    public int Random(int exclusiveMax) => modules.Random.Next(exclusiveMax);
 
     public bool Publish(ReadOnlySpan<byte> message)
     {
         var body = Pack(message);
-        return body.Length + EnvelopeBytes <= client.Options.Mesh.GossipBodyBytesMax
-            && client.Permissions.HasMesh
-            && client.Modules.Speakers.MaySpeak(client.NowMs)
-            && client.Mesh.Publish(ClientModules.Topic, body, client.NowMs) is SendResult.Sent or SendResult.NoLink;
+        return body.Length + EnvelopeBytes <= MeshNode.GossipBytesMax
+            && network.Permissions.HasMesh
+            && modules.Limiter.MayPublish(context.NowMs)
+            && network.Mesh.Publish(GossipTopic.Module, body);
     }
 
     public bool Send(PeerId player, ReadOnlySpan<byte> message) =>
-        client.Mesh.Send(player, Kind.ContentShare, 0, Pack(message), Reliability.Reliable) == SendResult.Sent;
+        network.Mesh.Send(player, Kind.ContentShare, 0, Pack(message), Reliability.Reliable);
 
     public bool Route(PeerId player, ReadOnlySpan<byte> message) =>
-        client.Mesh.SendAcross(player, Pack(message)) == SendResult.Sent;
+        network.Mesh.Route(player, Kind.ContentShare, Pack(message));
 
-    public bool SendToServer(ReadOnlySpan<byte> message) => client.Modules.SendToServer(name, message, client.NowMs);
+    public bool SendToServer(ReadOnlySpan<byte> message) => modules.SendToServer(name, message, context.NowMs);
 
     public void Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then)
     {
-        if (client.Modules.Crypto.CanSign)
-            client.Modules.Crypto.Sign(bytes, Guarded(then));
+        if (modules.Crypto.CanSign)
+            modules.Crypto.Sign(bytes, Guarded(then));
         else
             then(default);
     }
@@ -124,22 +116,22 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
         Action<bool> then
     )
     {
-        if (client.Modules.Crypto.CanVerify)
-            client.Modules.Crypto.Verify(publicKey, signature, bytes, Guarded(then));
+        if (modules.Crypto.CanVerify)
+            modules.Crypto.Verify(publicKey, signature, bytes, Guarded(then));
         else
             then(false);
     }
 
-    public void Remove(PeerId player) => client.Nearby.Shun(player, client.NowMs);
+    public void Remove(PeerId player) => network.Ban(player);
 
-    public void Admit(PeerId player) => client.Nearby.Admit(player);
+    public void Admit(PeerId player) => neighbours.Admit(player);
 
     public byte[]? RunKernel(ReadOnlyMemory<byte> kernel, ReadOnlySpan<byte> input, long fuelMax, int outputBytesMax) =>
-        client.Host.RunKernel(kernel, input, fuelMax, outputBytesMax);
+        context.Host.RunKernel(kernel, input, fuelMax, outputBytesMax);
 
-    public void Save(ReadOnlySpan<byte> state) => client.Modules.RaiseSaved(name, state);
+    public void Save(ReadOnlySpan<byte> state) => modules.RaiseSaved(name, state);
 
-    public void Emit(ReadOnlySpan<byte> data) => client.Modules.RaiseEmitted(name, data);
+    public void Emit(ReadOnlySpan<byte> data) => modules.RaiseEmitted(name, data);
 
     private Action<T> Guarded<T>(Action<T> then) => result => Guard(0, [], (_, _, _) => then(result));
 

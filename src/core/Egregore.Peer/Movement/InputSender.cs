@@ -12,7 +12,13 @@ namespace Egregore.Peer;
 /// Each datagram has all inputs that the server has not acknowledged, and one leaves in every frame, whatever the tick
 /// rate. So a lost packet delays an input by one frame. The WebSocket sends each input once.
 /// </remarks>
-internal sealed class InputSender(ClientCore client)
+internal sealed class InputSender(
+    ClientContext context,
+    ServerSession server,
+    DatagramLink datagrams,
+    Prediction prediction,
+    RollbackClient? rollback
+)
 {
     // The server reports on a tick within this time.
     private const int TimedSeconds = 4;
@@ -20,8 +26,8 @@ internal sealed class InputSender(ClientCore client)
     // The channel counts as dead when this many acknowledgements in a row are missing.
     private const int MissedAcksMax = 3;
 
-    private readonly byte[] _payload = new byte[InputRuns.SizeMax(client.Rules.InputSizeBytes)];
-    private readonly (long Tick, long AtMs)[] _sampled = new (long, long)[TimedSeconds * client.Rules.TickRateHz];
+    private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
+    private readonly (long Tick, long AtMs)[] _sampled = new (long, long)[TimedSeconds * context.Motion.TickRateHz];
 
     // The server has or does not need the ticks up to the first. It needs none after the second.
     private long _doneTick;
@@ -37,15 +43,15 @@ internal sealed class InputSender(ClientCore client)
 
     /// <summary>The server needs the inputs after this tick.</summary>
     public void Restart(long tick) =>
-        (_doneTick, _ackedTick, _socketTick, _neededTick, _awaited) = (tick, tick, tick, client.Player.Tick, null);
+        (_doneTick, _ackedTick, _socketTick, _neededTick, _awaited) = (tick, tick, tick, prediction.Tick, null);
 
     /// <summary>Call it for each new tick of the player.</summary>
     /// <param name="isIdle">Whether the server gets the same result without its input.</param>
     /// <param name="sampledMs">When it was sampled, or should have been if the frame was long.</param>
     public void OnTick(bool isIdle, long sampledMs)
     {
-        var tick = client.Player.Tick;
-        _sampled[tick % _sampled.Length] = client.Server.IsLive ? (tick, sampledMs) : default;
+        var tick = prediction.Tick;
+        _sampled[tick % _sampled.Length] = server.IsLive ? (tick, sampledMs) : default;
         if (!isIdle)
             _neededTick = tick;
         else if (_doneTick >= _neededTick)
@@ -56,7 +62,7 @@ internal sealed class InputSender(ClientCore client)
     public void OnReport(long snapshotTick, SnapshotHeader header)
     {
         (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
-        _doneTick = _ackedTick >= _neededTick ? client.Player.Tick : Math.Max(_doneTick, _ackedTick);
+        _doneTick = _ackedTick >= _neededTick ? prediction.Tick : Math.Max(_doneTick, _ackedTick);
         if (_doneTick >= _awaited?.Tick)
             _awaited = null;
         if (
@@ -66,49 +72,48 @@ internal sealed class InputSender(ClientCore client)
             && sampled.Tick == timed
         )
         {
-            client.Player.Lead.AddSample(client.Clock.TimeOf(timed) - header.EarlyMs - sampled.AtMs);
+            prediction.Lead.AddSample(context.Clock.TimeOf(timed) - header.EarlyMs - sampled.AtMs);
         }
     }
 
     /// <summary>Sends the inputs that wait, with the checksum of the predicted state.</summary>
     public void Flush()
     {
-        var player = client.Player;
-        if (!client.Server.IsLive || client.IsSpectator || client.Rules is Still || _doneTick >= player.Tick)
+        if (!server.IsLive || context.Options.IsSpectator || context.Motion is Still || _doneTick >= prediction.Tick)
             return;
-        var ackMs = client.Rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
-        var silenceMsMax = client.Server.RttMs + (MissedAcksMax * ackMs) + (2_000 / client.Server.SendRateHz);
-        if (client.Datagrams.IsOpen && client.NowMs - _awaited?.AtMs > silenceMsMax)
-            client.Datagrams.Close();
-        if (client.Datagrams.IsOpen && TrySendDatagram())
+        var ackMs = rollback is null ? ProtocolLimits.InputAckMs : ProtocolLimits.ConfirmationMs;
+        var silenceMsMax = server.RttMs + (MissedAcksMax * ackMs) + (2_000 / server.SendRateHz);
+        if (datagrams.IsOpen && context.NowMs - _awaited?.AtMs > silenceMsMax)
+            datagrams.Close();
+        if (datagrams.IsOpen && TrySendDatagram())
             return;
-        for (_awaited = null; _doneTick < player.Tick; )
+        for (_awaited = null; _doneTick < prediction.Tick; )
         {
             var first = _doneTick + 1;
-            _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, player.Tick);
-            client.Server.Send(MessageKind, (uint)_doneTick, Write(first, _doneTick));
+            _socketTick = _doneTick = Math.Min(first + ProtocolLimits.InputTicksMax - 1, prediction.Tick);
+            server.Send(MessageKind, (uint)_doneTick, Write(first, _doneTick));
         }
     }
 
-    private Kind MessageKind => client.Rollback is null ? Kind.Inputs : Kind.RollbackInputs;
+    private Kind MessageKind => rollback is null ? Kind.Inputs : Kind.RollbackInputs;
 
     private ReadOnlySpan<byte> Write(long first, long last)
     {
-        var inputs = client.Player.WriteInputs(first, last, InputRuns.Checksum(client.Player.Now), _payload);
-        return client.Rollback is { } rollback ? rollback.WithDigest(inputs) : inputs;
+        var inputs = prediction.WriteInputs(first, last, InputRuns.Checksum(prediction.Now), _payload);
+        return rollback is not null ? rollback.WithDigest(inputs) : inputs;
     }
 
     /// <summary>Returns false if the inputs do not fit into one.</summary>
     private bool TrySendDatagram()
     {
-        var (player, nowMs) = (client.Player, client.NowMs);
-        if (player.Tick == _sent.Tick && nowMs - _sent.AtMs < client.Datagrams.RepeatMs)
+        var nowMs = context.NowMs;
+        if (prediction.Tick == _sent.Tick && nowMs - _sent.AtMs < datagrams.RepeatMs)
             return true;
-        _awaited ??= (player.Tick, nowMs);
-        _sent = (player.Tick, nowMs);
+        _awaited ??= (prediction.Tick, nowMs);
+        _sent = (prediction.Tick, nowMs);
         // The server would ignore inputs on the socket that a datagram has overtaken, so it has those too.
         var first = (_ackedTick < _socketTick ? _ackedTick : _doneTick) + 1;
-        return player.Tick - first < ProtocolLimits.InputTicksMax
-            && client.Datagrams.TrySend(MessageKind, (uint)player.Tick, Write(first, player.Tick));
+        return prediction.Tick - first < ProtocolLimits.InputTicksMax
+            && datagrams.TrySend(MessageKind, (uint)prediction.Tick, Write(first, prediction.Tick));
     }
 }

@@ -6,11 +6,12 @@ namespace Egregore.Peer;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A sample is the server's clock when a message arrived, minus this host's when it left: the way there, plus the
-/// difference of the clocks. So nothing assumes that both ways take equally long. The lead is the slowest recent
+/// A sample is the server's clock when a message arrived, minus this host's when it left: the one-way delay, plus the
+/// difference of the clocks. So nothing assumes that both directions take equally long. The lead is the slowest recent
 /// sample, plus one frame, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored:
-/// covering it would delay every input to save a few. </para> <para>The clock follows by running at 0.98 to 1.1 times
-/// its normal speed, as in Unity's Netcode for Entities.</para>
+/// covering it would delay every input to save a few.
+/// </para>
+/// <para>The clock follows by running at 0.98 to 1.1 times its normal speed, as in Unity's Netcode for Entities.</para>
 /// </remarks>
 internal sealed class Lead
 {
@@ -45,7 +46,7 @@ internal sealed class Lead
     /// <summary>The usual time between two frames. An input waits up to that long before it is sampled.</summary>
     public double FrameMs { get; private set; } = 17;
 
-    /// <summary>How much sooner than necessary an input leaves on the fastest way, in milliseconds.</summary>
+    /// <summary>How much sooner than necessary an input leaves on the fastest route, in milliseconds.</summary>
     public double MarginMs => OffsetMs - FrameMs - _fastestMs;
 
     public void AddSample(long arrivedMinusSentMs)

@@ -20,15 +20,16 @@ public sealed class OwnMotion
     private const int CameraIntervalMs = 250;
     private const double CameraErrorUnits = 1;
 
-    private readonly ClientCore _client;
+    private readonly ClientContext _context;
+    private readonly ServerSession _server;
+    private readonly Prediction _prediction;
+    private readonly InputSender _inputs;
+    private readonly InputExchanges _exchanges;
+    private readonly RollbackClient? _rollback;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
     private readonly InputLatch _latch;
-    private readonly int _inputTicks;
-    private readonly byte[] _inputs;
     private readonly byte[] _shown;
-    private byte[] _before;
-    private byte[] _now;
 
     // Null until the first correction of a connection.
     private AvatarMarks? _teleports;
@@ -36,36 +37,40 @@ public sealed class OwnMotion
     private double _advancedMs;
     private ShownPosition _error;
     private Position? _camera;
-    private (Position? Camera, double AtMs) _told;
+    private (Position? Camera, double AtMs) _sentCamera;
 
-    internal OwnMotion(ClientCore client)
+    internal OwnMotion(
+        ClientContext context,
+        ServerSession server,
+        Prediction prediction,
+        InputSender inputs,
+        InputExchanges exchanges,
+        RollbackClient? rollback
+    )
     {
-        (_client, _motion) = (client, client.Rules);
-        _clock = new MotionClock(_motion.TickRateHz);
-        _latch = new InputLatch(_motion);
-        _inputTicks = ProtocolLimits.OutageSecondsMax * _motion.TickRateHz;
-        _inputs = new byte[_inputTicks * _motion.InputSizeBytes];
+        (_context, _server, _prediction) = (context, server, prediction);
+        (_inputs, _exchanges, _rollback) = (inputs, exchanges, rollback);
+        (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
         _shown = new byte[_motion.StateSizeBytes];
-        _before = new byte[_motion.StateSizeBytes];
-        _now = new byte[_motion.StateSizeBytes];
     }
 
     /// <summary>Whether the server has said where the player is.</summary>
-    public bool HasBegun { get; private set; }
+    public bool HasBegun => _prediction.HasBegun;
 
     /// <summary>The newest predicted state.</summary>
-    public ReadOnlySpan<byte> Now => _now;
+    public ReadOnlySpan<byte> Now => _prediction.Now;
 
     /// <summary>The position in <see cref="Now"/>, or that of a spectator's camera.</summary>
-    public Position Position => _camera ?? _motion.Position(_now);
+    public Position Position => _camera ?? _motion.Position(_prediction.Now);
 
     /// <summary>The tick of <see cref="Now"/>; see <see cref="MotionClock"/>.</summary>
-    public long Tick { get; private set; }
+    public long Tick => _prediction.Tick;
 
-    internal Lead Lead { get; } = new();
+    internal Lead Lead => _prediction.Lead;
 
-    /// <summary>The newest tick in which the player held something down or moved.</summary>
-    internal long ActiveTick { get; private set; }
+    internal long ActiveTick => _prediction.ActiveTick;
+
+    internal Span<byte> InputAt(long tick) => _prediction.InputAt(tick);
 
     /// <summary>Records what the player holds down between two frames, so that a short press is not lost.</summary>
     /// <param name="input">Has <see cref="World.IMotionRules.InputSizeBytes"/> bytes.</param>
@@ -82,11 +87,11 @@ public sealed class OwnMotion
         if (!HasBegun)
             return;
         _error *= ShownPosition.ErrorLeftAfter(passedMs);
-        Lead.Advance(passedMs, _client.TruthOffsetMs, nowMs);
+        Lead.Advance(passedMs, _server.OffsetMs, nowMs);
         var due = _clock.TickAt((long)(nowMs + Lead.OffsetMs));
-        if (_client.IsSpectator)
+        if (_context.Options.IsSpectator)
         {
-            Tick = due;
+            _prediction.Tick = due;
             SendCamera(nowMs);
             return;
         }
@@ -95,15 +100,15 @@ public sealed class OwnMotion
         if (Math.Abs(due - Tick) > _clock.TickAt(PredictedMsMax))
         {
             Skip(due > Tick ? due - _clock.TickAt(PredictedMsMax) : due);
-            _client.Server.DoubtClock();
+            _server.DoubtClock();
         }
 
         Sample(input);
         Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
         while (Tick < due)
         {
-            var next = InputAt(++Tick);
-            _client.Simulation.Release(_now, released);
+            var next = InputAt(++_prediction.Tick);
+            _context.Simulation.Release(_prediction.Now, released);
             if (due - Tick < _clock.TickAt(CatchUpMsMax))
                 _latch.Next(next);
             else
@@ -111,33 +116,37 @@ public sealed class OwnMotion
             Step(Tick);
             // In a rollback room, each message also acknowledges the server's ticks.
             var isIdle =
-                _client.Rollback is null && next.SequenceEqual(released) && _now.AsSpan().SequenceEqual(_before);
-            ActiveTick = isIdle ? ActiveTick : Tick;
+                _rollback is null
+                && next.SequenceEqual(released)
+                && _prediction.Now.AsSpan().SequenceEqual(_prediction.Before);
+            if (!isIdle)
+                _prediction.ActiveTick = Tick;
             // The ticks before a welcome are overdue through no fault of the frame rate.
             var overdueMs = Tick <= _owedUntilTick ? 0 : nowMs + Lead.OffsetMs - Lead.FrameMs - _clock.TimeOf(Tick);
-            _client.Inputs.OnTick(isIdle && Tick > _owedUntilTick, _client.NowMs - (long)Math.Max(0, overdueMs));
+            _inputs.OnTick(isIdle && Tick > _owedUntilTick, _context.NowMs - (long)Math.Max(0, overdueMs));
         }
 
-        _client.Cache.States.Set(_client.Self, _now);
-        _client.Inputs.Flush();
+        _context.Cache.States.Set(_context.Self, _prediction.Now);
+        _inputs.Flush();
         // No look into the future: peers get an input no sooner than the server would on a good connection.
         var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
-        _client.Exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
-        _client.Rollback?.Advance(nowMs, passedMs);
+        _exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
+        _rollback?.Advance(nowMs, passedMs);
     }
 
     /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
     /// <exception cref="InvalidOperationException">The client is not a spectator.</exception>
     public void LookAt(Position position) =>
-        _camera = _client.IsSpectator
+        _camera = _context.Options.IsSpectator
             ? position
             : throw new InvalidOperationException("Only a spectator has a camera. A player sees what is around it.");
 
     /// <summary>Where to draw the player: between its last two states, gliding over a small correction.</summary>
-    public ShownPosition Place(double nowMs) =>
-        _client.Rollback is { OwnTrack.IsEmpty: false } rollback
+    public ShownPosition ShownAt(double nowMs) =>
+        _rollback is { OwnTrack.IsEmpty: false } rollback
             ? rollback.OwnTrack.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
-            : ShownPosition.Between(_camera ?? _motion.Position(_before), Position, FractionAt(nowMs)) + _error;
+            : ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs))
+                + _error;
 
     /// <summary>
     /// The state to draw: <see cref="Now"/> with interpolated <c>[Smooth]</c> fields. It is valid until the next call.
@@ -145,39 +154,20 @@ public sealed class OwnMotion
     public ReadOnlySpan<byte> ShownState(double nowMs)
     {
         Now.CopyTo(_shown);
-        _motion.Interpolate(_before, FractionAt(nowMs), _shown);
+        _motion.Interpolate(_prediction.Before, FractionAt(nowMs), _shown);
         return _shown;
     }
 
     /// <summary>Continues from the state of a welcome. Returns whether the prediction has changed.</summary>
     internal bool OnWelcome(Welcome welcome)
     {
-        _told = default;
+        _sentCamera = default;
         var hasChanged = Reconcile(welcome.StateTick, welcome.State.Span, marks: null);
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
-        _owedUntilTick = _clock.TickAt((long)(_client.NowMs + Lead.OffsetMs));
-        _client.Inputs.Restart(welcome.StateTick);
-        _client.Inputs.Flush();
+        _owedUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
+        _inputs.Restart(welcome.StateTick);
+        _inputs.Flush();
         return hasChanged;
-    }
-
-    /// <summary>In a rollback room, the simulation takes the player's steps.</summary>
-    internal void SetState(ReadOnlySpan<byte> state)
-    {
-        (_before, _now) = (_now, _before);
-        state.CopyTo(_now);
-    }
-
-    internal Span<byte> InputAt(long tick) =>
-        _inputs.AsSpan((int)(tick % _inputTicks) * _motion.InputSizeBytes, _motion.InputSizeBytes);
-
-    /// <summary>Writes the inputs of at most 255 ticks as <see cref="InputRuns"/>, and returns them.</summary>
-    internal Span<byte> WriteInputs(long first, long last, uint header, Span<byte> payload)
-    {
-        var length = InputRuns.Begin(payload, header);
-        for (var tick = first; tick <= last; tick++)
-            length = InputRuns.Append(payload, length, InputAt(tick));
-        return payload[..length];
     }
 
     /// <summary>Continues from the server's state after a tick. Returns whether the prediction has changed.</summary>
@@ -185,31 +175,31 @@ public sealed class OwnMotion
     {
         var isTeleport = marks is not null && (marks & AvatarMarks.Teleports) != _teleports;
         _teleports = marks & AvatarMarks.Teleports;
-        var shown = Place(_advancedMs);
-        Span<byte> predicted = stackalloc byte[_now.Length];
-        _now.CopyTo(predicted);
-        state.CopyTo(_now);
-        if (_client.IsSpectator)
+        var shown = ShownAt(_advancedMs);
+        Span<byte> predicted = stackalloc byte[_prediction.Now.Length];
+        _prediction.Now.CopyTo(predicted);
+        state.CopyTo(_prediction.Now);
+        if (_context.Options.IsSpectator)
         {
-            state.CopyTo(_before);
-            HasBegun = true;
+            state.CopyTo(_prediction.Before);
+            _prediction.HasBegun = true;
             return false;
         }
 
-        if (!HasBegun || tick > Tick || tick <= Tick - _inputTicks)
+        if (!HasBegun || tick > Tick || tick <= Tick - _prediction.InputTicks)
             Skip(tick);
 
         // A correction of the newest tick leaves the state before it as it was.
-        if (!HasBegun || (tick == Tick && !predicted.SequenceEqual(_now)))
-            state.CopyTo(_before);
+        if (!HasBegun || (tick == Tick && !predicted.SequenceEqual(_prediction.Now)))
+            state.CopyTo(_prediction.Before);
         while (tick < Tick)
             Step(++tick);
-        _client.Cache.States.Set(_client.Self, _now);
-        var hasChanged = HasBegun && !predicted.SequenceEqual(_now);
-        HasBegun = true;
+        _context.Cache.States.Set(_context.Self, _prediction.Now);
+        var hasChanged = HasBegun && !predicted.SequenceEqual(_prediction.Now);
+        _prediction.HasBegun = true;
         if (!hasChanged)
             return false;
-        _error = isTeleport ? default : ShownPosition.Smoothed(_error + shown - Place(_advancedMs));
+        _error = isTeleport ? default : ShownPosition.Smoothed(_error + shown - ShownAt(_advancedMs));
         return true;
     }
 
@@ -219,35 +209,35 @@ public sealed class OwnMotion
         Reconcile(tick, state[..^1], (AvatarMarks)state[^1]);
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
         {
-            inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++Tick));
+            inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++_prediction.Tick));
             Step(Tick);
             _latch.Sample(InputAt(Tick));
             _latch.Next(InputAt(Tick));
         }
 
-        _client.Inputs.Restart(Tick);
+        _inputs.Restart(Tick);
     }
 
     private void SendCamera(double nowMs)
     {
         if (
             _camera is not { } camera
-            || !_client.Server.IsLive
-            || nowMs - _told.AtMs < CameraIntervalMs
-            || _told.Camera?.DistanceTo(camera) < CameraErrorUnits
+            || !_server.IsLive
+            || nowMs - _sentCamera.AtMs < CameraIntervalMs
+            || _sentCamera.Camera?.DistanceTo(camera) < CameraErrorUnits
         )
         {
             return;
         }
 
-        _told = (camera, nowMs);
+        _sentCamera = (camera, nowMs);
         var message = new Camera
         {
             X = camera.RawX,
             Y = camera.RawY,
             Z = camera.RawZ,
         };
-        _client.Server.Send(Kind.Camera, message.ToArray());
+        _server.Send(Kind.Camera, message.ToArray());
     }
 
     private double FractionAt(double nowMs) =>
@@ -255,18 +245,18 @@ public sealed class OwnMotion
 
     private void Step(long tick)
     {
-        if (_client.Rollback is { Replica.Tick: > 0 })
+        if (_rollback is { Replica.Tick: > 0 })
             return;
-        (_before, _now) = (_now, _before);
-        _client.Simulation.Move(_client.Self, tick, _before, InputAt(tick), _now);
+        var next = _prediction.NextState();
+        _context.Simulation.Move(_context.Self, tick, _prediction.Before, InputAt(tick), next);
     }
 
     /// <summary>Makes a tick the newest one, without steps and without sending the ticks on the way.</summary>
     private void Skip(long last)
     {
-        for (var tick = Math.Max(HasBegun ? Tick : last, last - _inputTicks) + 1; tick <= last; tick++)
-            _client.Simulation.Release(_now, InputAt(tick));
-        Tick = last;
-        _client.Inputs.Restart(last);
+        for (var tick = Math.Max(HasBegun ? Tick : last, last - _prediction.InputTicks) + 1; tick <= last; tick++)
+            _context.Simulation.Release(_prediction.Now, InputAt(tick));
+        _prediction.Tick = last;
+        _inputs.Restart(last);
     }
 }

@@ -25,19 +25,32 @@ public sealed class RollbackClient
     // After this long without a rollback, earlier ones no longer call for input delay.
     private const int QuietMs = 3_000;
 
-    private readonly ClientCore _client;
+    private readonly ClientContext _context;
+    private readonly ServerSession _server;
+    private readonly Prediction _prediction;
+    private readonly NeighbourTable _neighbours;
+    private readonly InputExchanges _exchanges;
+    private readonly GameEvents _events;
     private readonly Func<PeerId, bool> _isOnTime;
     private readonly byte[] _payload;
     private double _depthMs;
     private long _rolledBackMs;
 
-    internal RollbackClient(ClientCore client)
+    internal RollbackClient(
+        ClientContext context,
+        ServerSession server,
+        Prediction prediction,
+        NeighbourTable neighbours,
+        InputExchanges exchanges,
+        GameEvents events
+    )
     {
-        _client = client;
-        _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(client.Rules.InputSizeBytes)];
-        _isOnTime = player => player == client.Self || client.Exchanges.Find(player) is { IsSpared: true };
-        OwnTrack = new MotionTrack(client.Rules, client.Simulation, client.Self);
-        Replica = client.Cache.BeginRollback();
+        (_context, _server, _prediction) = (context, server, prediction);
+        (_neighbours, _exchanges, _events) = (neighbours, exchanges, events);
+        _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
+        _isOnTime = player => player == _context.Self || _exchanges.Find(player) is { IsSpared: true };
+        OwnTrack = new MotionTrack(_context.Motion, _context.Simulation, _context.Self);
+        Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
     }
 
@@ -55,21 +68,23 @@ public sealed class RollbackClient
 
     internal MotionTrack OwnTrack { get; }
 
-    private double TickMs => 1_000.0 / _client.Rules.TickRateHz;
+    private double TickMs => 1_000.0 / _context.Motion.TickRateHz;
 
     /// <summary>The server time to draw, minus the host's: between the two newest ticks.</summary>
     internal double DrawnOffsetMs(double nowMs) =>
-        Math.Min(_client.Player.Lead.OffsetMs - InputDelayMs - TickMs, (Replica.Tick * TickMs) - nowMs);
+        Math.Min(_prediction.Lead.OffsetMs - InputDelayMs - TickMs, (Replica.Tick * TickMs) - nowMs);
 
     /// <summary>Simulates up to the present. Call it once per frame, after the player's inputs were sampled.</summary>
     internal void Advance(double nowMs, double passedMs)
     {
-        var (player, stepMs) = (_client.Player, DelaySlewRate * passedMs);
-        if (_client.NowMs - _rolledBackMs > QuietMs)
+        var stepMs = DelaySlewRate * passedMs;
+        if (_context.NowMs - _rolledBackMs > QuietMs)
             _depthMs = 0;
         var delayMs = Math.Clamp(_depthMs - DepthMsMax, 0, InputDelayMsMax);
         InputDelayMs += Math.Clamp(delayMs - InputDelayMs, -stepMs, stepMs);
-        Run(Math.Min(player.Tick, _client.Clock.TickAt((long)(nowMs + player.Lead.OffsetMs - InputDelayMs))));
+        Run(
+            Math.Min(_prediction.Tick, _context.Clock.TickAt((long)(nowMs + _prediction.Lead.OffsetMs - InputDelayMs)))
+        );
     }
 
     /// <summary>For benchmarks: rolls back the newest ticks and repeats them, as a late input would.</summary>
@@ -83,7 +98,7 @@ public sealed class RollbackClient
     internal ReadOnlySpan<byte> WithDigest(ReadOnlySpan<byte> inputs)
     {
         AddInputs();
-        var length = Replica.WriteDigest(_payload, _client.Player.Tick, _isOnTime);
+        var length = Replica.WriteDigest(_payload, _prediction.Tick, _isOnTime);
         inputs.CopyTo(_payload.AsSpan(length));
         return _payload.AsSpan(0, length + inputs.Length);
     }
@@ -92,25 +107,25 @@ public sealed class RollbackClient
     internal bool ReceiveKeyframe(ReadOnlySpan<byte> payload)
     {
         var isLoaded = Replica.Load(payload);
-        _client.Cache.RaiseChanges();
+        _context.Cache.RaiseChanges();
         return isLoaded;
     }
 
     /// <summary>Returns false if it is malformed.</summary>
-    internal bool ReceiveConfirmation(ReadOnlySpan<byte> payload)
+    internal bool ReceiveConfirmation(ReadOnlySpan<byte> payload, InputSender inputs)
     {
         if (!MemoryMarshal.TryRead(payload, out SnapshotHeader header))
             return false;
         var (from, tick) = (Replica.ConfirmedTick, MotionClock.Expand(header.Number, Replica.ConfirmedTick));
         if (Replica.Tick == 0 || tick < from)
             return true;
-        _client.Inputs.OnReport(tick, header);
+        inputs.OnReport(tick, header);
         if (!Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))
             return true;
-        foreach (var neighbour in _client.Nearby.All)
+        foreach (var neighbour in _neighbours.All)
         {
             neighbour.ServerTick = tick;
-            _client.Exchanges.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from);
+            _exchanges.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from, _exchanges.IsReturning);
         }
 
         Run(tick);
@@ -123,26 +138,26 @@ public sealed class RollbackClient
         if (Replica.StaleTicks is > 0 and var ticks)
         {
             // No input is honestly later than the server's copy, so a peer cannot impose more delay than that.
-            var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _client.TruthRttMs + (2 * TickMs));
+            var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _server.RttMs + (2 * TickMs));
             _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
-            (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _client.NowMs);
+            (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _context.NowMs);
             Replica.Advance(Replica.Tick);
-            _client.Cache.RaiseChanges(-_client.Clock.TimeOf(Replica.Tick));
+            _context.Cache.RaiseChanges(-_context.Clock.TimeOf(Replica.Tick));
         }
 
         Replica.Advance(tick);
-        _client.Cache.RaiseChanges(_client.Clock.TimeOf(Replica.Tick));
-        Replica.RaiseEvents(_client.Events);
+        _context.Cache.RaiseChanges(_context.Clock.TimeOf(Replica.Tick));
+        Replica.RaiseEvents(_events);
     }
 
     private void AddInputs()
     {
-        while (Replica.NextInputTick(_client.Self) is { } tick && tick <= _client.Player.Tick)
-            Replica.AddInput(_client.Self, _client.Player.InputAt(tick));
-        for (var i = 0; i < _client.Nearby.All.Count; i++)
+        while (Replica.NextInputTick(_context.Self) is { } tick && tick <= _prediction.Tick)
+            Replica.AddInput(_context.Self, _prediction.InputAt(tick));
+        for (var i = 0; i < _neighbours.All.Count; i++)
         {
-            var peer = _client.Nearby.All[i].Peer;
-            if (_client.Exchanges.Find(peer)?.Stream is not { } stream)
+            var peer = _neighbours.All[i].Peer;
+            if (_exchanges.Find(peer)?.Stream is not { } stream)
             {
                 Replica.DiscardInputs(peer);
                 continue;
@@ -155,9 +170,9 @@ public sealed class RollbackClient
 
     private void OnStepped(PeerId player, byte[] state, bool isTeleport)
     {
-        if (player == _client.Self)
-            _client.Player.SetState(state);
-        var track = player == _client.Self ? OwnTrack : _client.Nearby.Find(player)?.Track;
+        if (player == _context.Self)
+            state.CopyTo(_prediction.NextState(), 0);
+        var track = player == _context.Self ? OwnTrack : _neighbours.Find(player)?.Track;
         track?.SetBase(Replica.Tick, state, isTeleport);
     }
 }

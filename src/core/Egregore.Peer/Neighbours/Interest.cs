@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
@@ -9,35 +8,44 @@ namespace Egregore.Peer;
 /// <summary>
 /// The client's side of interest management: the players that the server has declared relevant, and their snapshots.
 /// </summary>
-internal sealed class Interest(ClientCore client, IStateCompression crowd)
+internal sealed class Interest(
+    ClientContext context,
+    ServerSession server,
+    NeighbourTable neighbours,
+    PeerNetwork network,
+    DatagramLink datagrams,
+    InputSender inputs,
+    InputExchanges exchanges,
+    IStateCompression compression
+)
 {
     private readonly Dictionary<ushort, PeerId> _handles = [];
 
     // Each record ends with its AvatarMarks.
-    private readonly SnapshotReader _snapshotReader = new(crowd.LookBytes + 1);
+    private readonly SnapshotReader _snapshotReader = new(compression.LookBytes + 1);
 
     /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
-    public void OnWelcome(long nowMs)
+    public void OnWelcome()
     {
-        LoseSight(nowMs);
+        LoseSight();
         _handles.Clear();
-        foreach (var neighbour in client.Nearby.All)
+        foreach (var neighbour in neighbours.All)
             (neighbour.Handle, neighbour.ServerTick) = (0, 0);
     }
 
     /// <summary>Applies the server's list of players who have come into range or left it.</summary>
-    public void OnNeighbours(Wire.Neighbours near, long nowMs)
+    public void OnNeighbours(Wire.Neighbours near)
     {
         foreach (var handle in near.Left)
         {
-            if (_handles.Remove(handle, out var peer) && client.Nearby.Find(peer) is { } neighbour)
-                client.Nearby.Forget(neighbour);
+            if (_handles.Remove(handle, out var peer) && neighbours.Find(peer) is { } neighbour)
+                neighbours.Forget(neighbour);
             _snapshotReader.Remove(handle);
         }
 
         foreach (var one in near.Peers)
         {
-            if (one.Peer == client.Self)
+            if (one.Peer == context.Self)
                 continue;
             if (one.Handle != 0)
             {
@@ -46,106 +54,63 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             }
 
             // A player that the server admits again has served its sanction.
-            client.Nearby.Admit(one.Peer);
-            if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
+            neighbours.Admit(one.Peer);
+            if (neighbours.Meet(one.Peer) is not { } neighbour)
                 break;
             (neighbour.Name, neighbour.IsNpc) = (one.Name, one.IsNpc);
             neighbour.Handle = one.Handle;
             neighbour.IsInSight = one.Handle != 0;
             // All players have the same state, so a game without motion needs no snapshot to show them.
-            if (client.Rules is Still)
-                SetServerState(neighbour, client.Clock.TickAt(nowMs + client.TruthOffsetMs), AvatarMarks.None);
-            if (one.IsNpc || one.IsThin)
-                continue;
-            client.Signalling.OnIntroduced(one.Peer);
-            client.Permissions.Introduce(one.Peer);
-            if (client.Permissions.HasMesh)
-                client.Mesh.AddKnownPeer(one.Peer, one.Name, new MeshPosition(one.X, one.Y, one.Z), nowMs);
+            if (context.Motion is Still)
+                SetServerState(neighbour, context.Clock.TickAt(server.TimeMs), AvatarMarks.None);
+            if (!one.IsNpc && !one.IsThin)
+                network.OnIntroduced(one);
         }
     }
 
     /// <summary>Returns false if the snapshot is malformed.</summary>
-    public bool ReceiveSnapshot(uint shortTick, ReadOnlySpan<byte> payload, long nowMs)
+    public bool ReceiveSnapshot(uint shortTick, ReadOnlySpan<byte> payload)
     {
         if (!MemoryMarshal.TryRead(payload, out SnapshotHeader header))
             return false;
-        if (!client.Datagrams.TryAccept(header.Number))
+        if (!datagrams.TryAccept(header.Number))
             return true;
-        var tick = MotionClock.Expand(shortTick, client.Clock.TickAt(nowMs + client.TruthOffsetMs));
-        client.Inputs.OnReport(tick, header);
+        var tick = MotionClock.Expand(shortTick, context.Clock.TickAt(server.TimeMs));
+        inputs.OnReport(tick, header);
         var records = payload[SnapshotHeader.SizeBytes..];
-        for (ushort handle = 0; _snapshotReader.TryRead(ref records, ref handle, out var position, out var look); )
+        for (ushort handle = 0; _snapshotReader.TryRead(ref records, ref handle, out var position, out var packed); )
         {
-            if (!_handles.TryGetValue(handle, out var peer) || client.Nearby.Meet(peer, nowMs) is not { } neighbour)
+            if (!_handles.TryGetValue(handle, out var peer) || neighbours.Meet(peer) is not { } neighbour)
                 continue;
-            crowd.Unpack(position, look[..^1], neighbour.ServerState);
-            SetServerState(neighbour, tick, (AvatarMarks)look[^1]);
+            compression.Unpack(position, packed[..^1], neighbour.ServerState);
+            SetServerState(neighbour, tick, (AvatarMarks)packed[^1]);
         }
 
         return records.IsEmpty;
     }
 
-    /// <summary>Whether a snapshot's state has an input, as far as its compression shows.</summary>
-    /// <remarks>It compares only the fields, since a state may keep something else in the input's padding.</remarks>
-    public bool HasInput(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input)
-    {
-        for (var i = 0; i < client.Rules.InputFields.Count; i++)
-        {
-            if (!HasField(state, input, client.Rules.InputFields[i]))
-                return false;
-        }
-
-        return true;
-    }
-
-    /// <summary>The same for one field of the input.</summary>
-    public bool HasField(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, MotionField field)
-    {
-        Span<byte> changed = stackalloc byte[state.Length];
-        Span<byte> looks = stackalloc byte[2 * crowd.LookBytes];
-        state.CopyTo(changed);
-        input.Slice(field.Offset, field.SizeBytes).CopyTo(changed[^(input.Length - field.Offset)..]);
-        crowd.Pack(state, looks[..crowd.LookBytes]);
-        crowd.Pack(changed, looks[crowd.LookBytes..]);
-        return looks[..crowd.LookBytes].SequenceEqual(looks[crowd.LookBytes..]);
-    }
-
-    /// <summary>
-    /// Forgets neighbours that have long been silent, unless the server has them in sight: it sends nothing about
-    /// players who stand still, and reports when they leave.
-    /// </summary>
-    public void ForgetNeighbours(long nowMs)
-    {
-        for (var i = client.Nearby.All.Count - 1; i >= 0; i--)
-        {
-            var neighbour = client.Nearby.All[i];
-            if (!neighbour.IsInSight && nowMs - neighbour.HeardAtMs >= client.Options.NeighbourForgetMs)
-                client.Nearby.Forget(neighbour);
-        }
-    }
-
-    /// <summary>The server no longer says who is in sight: from now on silence counts.</summary>
-    public void LoseSight(long nowMs)
+    /// <summary>The server no longer reports who is in sight, so silent neighbours now time out.</summary>
+    public void LoseSight()
     {
         _snapshotReader.Clear();
-        foreach (var neighbour in client.Nearby.All)
+        foreach (var neighbour in neighbours.All)
         {
             if (!neighbour.IsInSight)
                 continue;
             neighbour.IsInSight = false;
-            neighbour.HeardAtMs = nowMs;
+            neighbour.HeardAtMs = context.NowMs;
         }
     }
 
     private void SetServerState(Neighbour neighbour, long tick, AvatarMarks marks)
     {
         var (isFirst, changed) = (neighbour.ServerTick == 0, marks ^ neighbour.Marks);
-        var exchange = client.Exchanges.Find(neighbour.Peer);
+        var exchange = exchanges.Find(neighbour.Peer);
         exchange?.OnServerState(neighbour, tick, isPredictable: !isFirst && (changed & AvatarMarks.Edits) == 0);
         if (marks.HasFlag(AvatarMarks.Suspected))
             exchange?.OnSuspected();
         (neighbour.ServerTick, neighbour.Marks) = (tick, marks);
         neighbour.Track.SetBase(tick, neighbour.ServerState, !isFirst && (changed & AvatarMarks.Teleports) != 0);
-        client.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
+        context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
     }
 }

@@ -9,17 +9,17 @@ namespace Egregore.Peer;
 /// <remarks>
 /// The server's newest state is the base. Later ticks are simulated from it: with the neighbour's own inputs as far as
 /// a direct link has brought them, and then with the last input (dead reckoning). A peer therefore cannot show a move
-/// that the rules forbid. When a drawn tick turns out otherwise, the picture glides over. No allocation after
+/// that the rules forbid. When a drawn tick turns out otherwise, the error is smoothed out. No allocation after
 /// construction.
 /// </remarks>
 public sealed class MotionTrack
 {
     private const int KeptSeconds = 2;
 
-    // A player of whom nothing is known for longer stands still.
+    // Without a newer input or state, a neighbour stops after this long.
     private const int ExtrapolatedSeconds = 1;
 
-    // The picture follows a change of its delay at this part of the time that passes.
+    // A change of the drawing delay is applied at this fraction of the time that passes.
     private const double SlewRate = 0.1;
     private const int SlewMsMax = 250;
 
@@ -36,7 +36,7 @@ public sealed class MotionTrack
     private long _teleportTick;
     private double _offsetMs;
     private ShownPosition _error;
-    private (ShownPosition Place, double Tick, double AtMs)? _drawn;
+    private (ShownPosition Position, double Tick, double AtMs)? _drawn;
 
     internal MotionTrack(IMotion motion, Simulation simulation, PeerId player)
     {
@@ -112,26 +112,26 @@ public sealed class MotionTrack
 
         // What the last frame should have shown, by what is known now, gives the error to glide over.
         if (_drawn is { } drawn && passedMs < SlewMsMax && _teleportTick == 0)
-            _error = ShownPosition.Smoothed(_error + drawn.Place - PlaceAt(drawn.Tick));
+            _error = ShownPosition.Smoothed(_error + drawn.Position - Interpolated(drawn.Tick));
         else
             _error = default;
         _error *= ShownPosition.ErrorLeftAfter(passedMs);
-        var place = PlaceAt(tick);
-        _drawn = (place, tick, nowMs);
+        var position = Interpolated(tick);
+        _drawn = (position, tick, nowMs);
         if (tick >= _teleportTick)
             _teleportTick = 0;
         state = _shown;
-        return place + _error;
+        return position + _error;
     }
 
-    private ShownPosition PlaceAt(double tick)
+    private ShownPosition Interpolated(double tick)
     {
         var (before, fraction) = ((long)tick, tick - (long)tick);
         StateAt(before + 1 == _teleportTick ? before : before + 1).CopyTo(_shown);
         var from = StateAt(before);
-        var place = ShownPosition.Between(_motion.Position(from), _motion.Position(_shown), fraction);
+        var position = ShownPosition.Between(_motion.Position(from), _motion.Position(_shown), fraction);
         _motion.Interpolate(from, fraction, _shown);
-        return place;
+        return position;
     }
 
     private Span<byte> StateAt(long tick)

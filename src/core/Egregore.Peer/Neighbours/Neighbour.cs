@@ -17,13 +17,11 @@ public enum NeighbourPath : byte
 /// <remarks>Owned by its <see cref="ClientCore"/>; read it between calls.</remarks>
 public sealed class Neighbour
 {
-    internal RttWindow Direct;
-
-    internal Neighbour(ClientCore client, PeerId peer)
+    internal Neighbour(ClientContext context, PeerId peer)
     {
         Peer = peer;
-        Track = new MotionTrack(client.Rules, client.Simulation, peer);
-        ServerState = new byte[client.Rules.StateSizeBytes];
+        Track = new MotionTrack(context.Motion, context.Simulation, peer);
+        ServerState = new byte[context.Motion.StateSizeBytes];
     }
 
     /// <summary>Its id.</summary>
@@ -53,12 +51,6 @@ public sealed class Neighbour
     /// <summary>When it was last forged or too fast, on the host's clock; null if it never was.</summary>
     public long? CheatedAtMs { get; private set; }
 
-    /// <summary>The least recent round trip over the direct link, in milliseconds; -1 while unknown.</summary>
-    public double DirectRttMs => Direct.LeastMs;
-
-    /// <summary>Both players' round trips to the server together, in milliseconds; -1 while unknown.</summary>
-    public double ViaTruthRttMs { get; internal set; } = -1;
-
     /// <summary>
     /// Whether the server has it in sight, and would say if it moved or left. It is then where it was last seen,
     /// however long ago that was.
@@ -75,12 +67,6 @@ public sealed class Neighbour
     internal long ServerTick { get; set; }
 
     internal AvatarMarks Marks { get; set; }
-
-    internal long ReportedBytes { get; set; }
-
-    internal uint ProbeId { get; set; }
-
-    internal long ProbeSentMs { get; set; }
 
     internal void OnFault(Offence offence, long nowMs) =>
         (Faults, CheatedAtMs) = (Faults + 1, offence == Offence.Delay ? CheatedAtMs : nowMs);

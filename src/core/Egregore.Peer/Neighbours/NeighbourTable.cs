@@ -1,11 +1,15 @@
-using Egregore.Mesh;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
 
 /// <summary>The players near this client, and the players who were removed for cheating.</summary>
-internal sealed class NeighbourTable(ClientCore client)
+internal sealed class NeighbourTable(ClientContext context)
 {
+    private const int NeighboursMax = 256;
+
+    /// <summary>A neighbour that the server does not have in sight is forgotten after this much silence.</summary>
+    private const int ForgetMs = 10_000;
+
     private readonly Dictionary<PeerId, Neighbour> _neighbours = [];
     private readonly HashSet<PeerId> _removed = [];
 
@@ -15,17 +19,17 @@ internal sealed class NeighbourTable(ClientCore client)
     public Neighbour? Find(PeerId peer) => _neighbours.GetValueOrDefault(peer);
 
     /// <summary>Finds or adds a neighbour. Null for this player, for a removed one, or if the table is full.</summary>
-    public Neighbour? Meet(PeerId peer, long nowMs)
+    public Neighbour? Meet(PeerId peer)
     {
         if (_neighbours.TryGetValue(peer, out var neighbour))
         {
-            neighbour.HeardAtMs = nowMs;
+            neighbour.HeardAtMs = context.NowMs;
             return neighbour;
         }
 
-        if (peer == client.Self || _removed.Contains(peer) || _neighbours.Count >= client.Options.NeighboursMax)
+        if (peer == context.Self || _removed.Contains(peer) || _neighbours.Count >= NeighboursMax)
             return null;
-        neighbour = new Neighbour(client, peer) { HeardAtMs = nowMs };
+        neighbour = new Neighbour(context, peer) { HeardAtMs = context.NowMs };
         _neighbours[peer] = neighbour;
         All.Add(neighbour);
         return neighbour;
@@ -35,22 +39,29 @@ internal sealed class NeighbourTable(ClientCore client)
     {
         _neighbours.Remove(neighbour.Peer);
         All.Remove(neighbour);
-        client.Cache.States.Remove(neighbour.Peer);
+        context.Cache.States.Remove(neighbour.Peer);
+    }
+
+    /// <summary>Neighbours in sight stay: the server sends nothing about players who stand still.</summary>
+    public void ForgetSilent()
+    {
+        for (var i = All.Count - 1; i >= 0; i--)
+        {
+            if (!All[i].IsInSight && context.NowMs - All[i].HeardAtMs >= ForgetMs)
+                Forget(All[i]);
+        }
     }
 
     public bool IsRemoved(PeerId peer) => _removed.Contains(peer);
 
-    /// <summary>Ends the effect of <see cref="Shun"/>.</summary>
+    /// <summary>Ends the effect of <see cref="Remove"/>.</summary>
     public void Admit(PeerId peer) => _removed.Remove(peer);
 
-    /// <summary>Closes the links to a cheater, and ignores it until it is admitted again.</summary>
-    public void Shun(PeerId peer, long nowMs)
+    /// <summary>Forgets a cheater, and ignores it until it is admitted again.</summary>
+    public void Remove(PeerId peer)
     {
-        if (_removed.Count < client.Options.NeighboursMax)
+        if (_removed.Count < NeighboursMax)
             _removed.Add(peer);
-        client.Signalling.HangUp(peer);
-        client.Mesh.LinkClosed(peer, LinkKind.Direct, nowMs);
-        client.Mesh.LinkClosed(peer, LinkKind.Relay, nowMs);
         if (Find(peer) is { } neighbour)
             Forget(neighbour);
     }

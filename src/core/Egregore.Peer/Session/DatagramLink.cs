@@ -8,7 +8,7 @@ namespace Egregore.Peer;
 /// The unreliable data channel to the server, for inputs and snapshots. To the host, it is a direct link to the peer
 /// without an id. The session works without it: any failure closes it, and a later offer tries again.
 /// </summary>
-internal sealed class DatagramLink(ClientCore client)
+internal sealed class DatagramLink(ClientContext context, ServerSession server)
 {
     private const int ConnectMsMax = 10_000;
 
@@ -46,7 +46,7 @@ internal sealed class DatagramLink(ClientCore client)
     public void Restart(Welcome? welcome)
     {
         if (_state >= State.Dialing)
-            client.Host.HangUp(default);
+            context.Host.HangUp(default);
         _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
         (_dueMs, _retryMs, _applied, _owesAck) = (0, RetryMsMin, default, false);
         RepeatMs = (int)Math.Max(14, 2_800 / (welcome?.MessagesPerSecond is > 0 and var rate ? rate : uint.MaxValue));
@@ -55,18 +55,18 @@ internal sealed class DatagramLink(ClientCore client)
     /// <summary>Call it once per frame.</summary>
     public void Update()
     {
-        if (_state == State.Waiting && client.NowMs >= _dueMs)
+        if (_state == State.Waiting && context.NowMs >= _dueMs)
         {
-            (_state, _dueMs) = (State.Dialing, client.NowMs + ConnectMsMax);
-            client.Host.Dial(default, ++_attempt);
+            (_state, _dueMs) = (State.Dialing, context.NowMs + ConnectMsMax);
+            context.Host.Dial(default, ++_attempt);
         }
-        else if (_state is State.Dialing or State.Offered && client.NowMs >= _dueMs)
+        else if (_state is State.Dialing or State.Offered && context.NowMs >= _dueMs)
         {
             Close();
         }
-        else if (IsOpen && _owesAck && client.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
+        else if (IsOpen && _owesAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
         {
-            client.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
+            context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class DatagramLink(ClientCore client)
     public void OnSignal(Signal signal)
     {
         if (signal is { Type: SignalType.Answer } && signal.Connection == _attempt && _state == State.Offered)
-            client.Host.RemoteSignal(default, _attempt, signal.Type, signal.Data, signal.Mid);
+            context.Host.RemoteSignal(default, _attempt, signal.Type, signal.Data, signal.Mid);
         else
             OnClosed(signal.Connection);
     }
@@ -91,7 +91,7 @@ internal sealed class DatagramLink(ClientCore client)
     {
         // The first datagram tells the server that the channel works.
         if (attempt == _attempt && _state == State.Offered)
-            (_state, _dueMs, _owesAck) = (State.Open, client.NowMs + RetryMsMax, true);
+            (_state, _dueMs, _owesAck) = (State.Open, context.NowMs + RetryMsMax, true);
     }
 
     public void OnClosed(uint attempt)
@@ -103,11 +103,11 @@ internal sealed class DatagramLink(ClientCore client)
     /// <summary>Falls back to the WebSocket.</summary>
     public void Close()
     {
-        client.Host.HangUp(default);
+        context.Host.HangUp(default);
         if (_state != State.Dialing)
             SendSignal(SignalType.Bye, "");
-        var pauseMs = IsOpen && client.NowMs >= _dueMs ? RetryMsMin : _retryMs;
-        (_state, _dueMs, _retryMs) = (State.Waiting, client.NowMs + pauseMs, Math.Min(2 * pauseMs, RetryMsMax));
+        var pauseMs = IsOpen && context.NowMs >= _dueMs ? RetryMsMin : _retryMs;
+        (_state, _dueMs, _retryMs) = (State.Waiting, context.NowMs + pauseMs, Math.Min(2 * pauseMs, RetryMsMax));
     }
 
     /// <summary>Records a snapshot from either path. Returns false if a newer one has overtaken it.</summary>
@@ -126,28 +126,27 @@ internal sealed class DatagramLink(ClientCore client)
         const int EnvelopesBytes = 128;
         if (payload.Length > ProtocolLimits.DatagramBytesMax - EnvelopesBytes)
             return false;
-        var length = EnvelopeCodec.Write(client.Scratch, kind, sequence, payload);
-        if (_owesAck && client.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs / 2)
+        var length = EnvelopeCodec.Write(context.Scratch, kind, sequence, payload);
+        if (_owesAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs / 2)
         {
             var batch = new BatchWriter(_batch);
-            batch.TryAdd(client.Scratch.AsSpan(0, length));
-            batch.TryAdd(WriteAck(client.Scratch));
-            length = EnvelopeCodec.Write(client.Scratch, Kind.Batch, 0, batch.Written);
+            batch.TryAdd(context.Scratch.AsSpan(0, length));
+            batch.TryAdd(WriteAck(context.Scratch));
+            length = EnvelopeCodec.Write(context.Scratch, Kind.Batch, 0, batch.Written);
         }
 
-        client.Stats.TruthBytesOut += length;
-        client.Host.SendLink(default, LinkChannel.Motion, client.Scratch.AsSpan(0, length));
+        context.Host.SendLink(default, LinkChannel.Motion, context.Scratch.AsSpan(0, length));
         return true;
     }
 
     private Span<byte> WriteAck(Span<byte> buffer)
     {
-        (_owesAck, _ackedMs) = (false, client.NowMs);
+        (_owesAck, _ackedMs) = (false, context.NowMs);
         return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, MemoryMarshal.AsBytes([_applied]))];
     }
 
     private void SendSignal(SignalType type, string data) =>
-        client.Server.Send(
+        server.Send(
             Kind.Signal,
             new Signal
             {

@@ -3,7 +3,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Keeps subscriptions, reducer calls and module messages within the limits of the server's welcome.</summary>
-internal sealed class RequestPacer(ClientCore client)
+internal sealed class RequestPacer(ClientContext context, ServerSession server)
 {
     // Waiting subscriptions, in order. Those of a reconnect have the id 0.
     private readonly List<(uint Id, byte[] Payload)> _subscribes = [];
@@ -13,21 +13,21 @@ internal sealed class RequestPacer(ClientCore client)
     private int _callsPerSecond;
     private bool _hasDropped;
 
-    public void OnWelcome(Welcome welcome, bool isSameSession, long nowMs)
+    public void OnWelcome(Welcome welcome, bool isSameSession)
     {
         _callsPerSecond = welcome.CallsPerSecond == 0 ? ushort.MaxValue : welcome.CallsPerSecond;
-        _callRate = new TokenBucket(_callsPerSecond, _callsPerSecond, nowMs);
+        _callRate = new TokenBucket(_callsPerSecond, _callsPerSecond, context.NowMs);
         var (messages, bytes) = (LimitOf(welcome.MessagesPerSecond), LimitOf(welcome.BytesPerSecond));
-        _subscribeRate = new TokenBucket(Math.Max(1, messages / 4), Math.Max(1, messages / 2), nowMs);
-        _callBytes = new TokenBucket(Math.Max(1, bytes / 4), bytes, nowMs);
-        client.Cache.ArgumentBytesMax = Math.Min(
+        _subscribeRate = new TokenBucket(Math.Max(1, messages / 4), Math.Max(1, messages / 2), context.NowMs);
+        _callBytes = new TokenBucket(Math.Max(1, bytes / 4), bytes, context.NowMs);
+        context.Cache.ArgumentBytesMax = Math.Min(
             LimitOf(welcome.ArgumentBytesMax),
             ProtocolLimits.MessageBytesMax - 1_024
         );
         _subscribes.Clear();
-        foreach (var (_, payload) in client.Cache.Connected(isSameSession, welcome.Resumed))
+        foreach (var (_, payload) in context.Cache.Connected(isSameSession, welcome.Resumed))
             _subscribes.Add((0, payload));
-        SendPaced(nowMs);
+        SendPaced();
     }
 
     /// <summary>Queues a subscription, in place of a waiting one with the same id.</summary>
@@ -35,36 +35,36 @@ internal sealed class RequestPacer(ClientCore client)
     {
         _subscribes.RemoveAll(waiting => waiting.Id == subscription.Id);
         _subscribes.Add((subscription.Id, subscription.ToArray()));
-        SendPaced(client.NowMs);
+        SendPaced();
     }
 
     /// <summary>
     /// The server lets two seconds' worth of calls pass at once. With one second's worth as the burst and as many in
-    /// flight, no delay on the way can make more than that arrive together.
+    /// flight, no network delay can make more than that arrive together.
     /// </summary>
-    public void SendPaced(long nowMs)
+    public void SendPaced()
     {
-        while (client.Server.IsLive && _subscribes.Count > 0 && _subscribeRate.TryTake(1, nowMs))
+        while (server.IsLive && _subscribes.Count > 0 && _subscribeRate.TryTake(1, context.NowMs))
         {
-            client.Server.Send(Kind.Subscribe, _subscribes[0].Payload);
+            server.Send(Kind.Subscribe, _subscribes[0].Payload);
             _subscribes.RemoveAt(0);
         }
 
         while (
-            client.Server.IsLive
-            && client.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, nowMs) is { } action
+            server.IsLive
+            && context.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, context.NowMs) is { } action
         )
         {
-            client.Server.Send(Kind.Action, action.ToArray());
+            server.Send(Kind.Action, action.ToArray());
         }
     }
 
     /// <summary>Charges a module's message to the allowance of reducer calls. Waiting calls go first.</summary>
     public bool TryCharge(int bytes)
     {
-        SendPaced(client.NowMs);
+        SendPaced();
         var left = _callRate;
-        if (!left.TryTake(1, client.NowMs) || !_callBytes.TryTake(bytes, client.NowMs))
+        if (!left.TryTake(1, context.NowMs) || !_callBytes.TryTake(bytes, context.NowMs))
             return false;
         _callRate = left;
         return true;
@@ -73,16 +73,16 @@ internal sealed class RequestPacer(ClientCore client)
     /// <summary>The server has dropped a message unread, which may have been a call or a subscription.</summary>
     public void OnDropped() => _hasDropped = true;
 
-    /// <summary>Repeats all unanswered requests if the server has dropped one.</summary>
-    public void RepeatDropped()
+    /// <summary>Repeats all unanswered requests if the server has dropped one, and returns true then.</summary>
+    public bool RepeatDropped()
     {
         if (!_hasDropped)
-            return;
+            return false;
         _hasDropped = false;
-        client.Cache.SendAgain();
-        client.Exchanges.TellAgain();
-        foreach (var subscription in client.Cache.Subscriptions.Incomplete())
+        context.Cache.SendAgain();
+        foreach (var subscription in context.Cache.Subscriptions.Incomplete())
             Send(subscription);
+        return true;
     }
 
     private static int LimitOf(uint limit) => limit is 0 or > int.MaxValue ? int.MaxValue : (int)limit;

@@ -4,6 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Verifies the server's messages, and dispatches each to the part of the client that handles it.</summary>
+/// <remarks>Nearly every part gets messages, so this is the only one that knows the whole client core.</remarks>
 internal sealed class ServerMessages(ClientCore client)
 {
     private ArrayBufferWriter<byte>? _parts;
@@ -11,18 +12,18 @@ internal sealed class ServerMessages(ClientCore client)
     /// <summary>The socket has closed, perhaps within a long message.</summary>
     public void OnClosed() => _parts = null;
 
-    public void Receive(ReadOnlySpan<byte> message, long nowMs)
+    public void Receive(ReadOnlySpan<byte> message)
     {
-        client.Stats.TruthBytesIn += message.Length;
+        client.Stats.ServerBytesIn += message.Length;
         if (EnvelopeCodec.TryRead(message, out var view) != VerifyError.None)
         {
-            client.Stats.TruthRefused++;
+            client.Stats.ServerMessagesRefused++;
             return;
         }
 
         if (view.Header.Kind != Kind.Batch)
         {
-            Receive(view, message, nowMs);
+            Receive(view);
             return;
         }
 
@@ -30,44 +31,43 @@ internal sealed class ServerMessages(ClientCore client)
         while (batch.TryNext(out var inner))
         {
             if (EnvelopeCodec.TryRead(inner, out var part) == VerifyError.None && part.Header.Kind != Kind.Batch)
-                Receive(part, inner, nowMs);
+                Receive(part);
             else
-                client.Stats.TruthRefused++;
+                client.Stats.ServerMessagesRefused++;
         }
     }
 
     /// <summary>A datagram says nothing about the socket, whose silence must still be noticed.</summary>
-    public void ReceiveDatagram(ReadOnlySpan<byte> message, long nowMs)
+    public void ReceiveDatagram(ReadOnlySpan<byte> message)
     {
-        client.Stats.TruthBytesIn += message.Length;
+        client.Stats.ServerBytesIn += message.Length;
         if (
             message.Length < ProtocolLimits.DatagramHeadBytes
             || !TryDispatch(
                 (Kind)message[0],
                 BitConverter.ToUInt32(message[1..]),
-                message[ProtocolLimits.DatagramHeadBytes..],
-                nowMs
+                message[ProtocolLimits.DatagramHeadBytes..]
             )
         )
         {
-            client.Stats.TruthRefused++;
+            client.Stats.ServerMessagesRefused++;
         }
     }
 
-    private void Receive(in EnvelopeView view, ReadOnlySpan<byte> raw, long nowMs)
+    private void Receive(in EnvelopeView view)
     {
         client.Server.OnMessage();
         // The server stamps a relayed message with its sender.
         if (view.Header.Kind == Kind.Chat)
-            client.Chat.Hear(view.Sender, view.Payload);
+            client.Chat.Deliver(view.Sender, view.Payload);
         else if (view.HasSender && view.Sender != client.Self)
-            client.Relay.Receive(view, raw, nowMs);
-        else if (!TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload, nowMs))
-            client.Stats.TruthRefused++;
+            client.Network.Relay.Receive(view);
+        else if (!TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload))
+            client.Stats.ServerMessagesRefused++;
     }
 
     /// <summary>Returns false if the message is malformed or of an unknown kind.</summary>
-    private bool TryDispatch(Kind kind, uint sequence, ReadOnlySpan<byte> payload, long nowMs)
+    private bool TryDispatch(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
         const VerifyError Ok = VerifyError.None;
         switch (kind)
@@ -77,33 +77,33 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
                 return client.Events.Receive(emitted);
             case Kind.Snapshot:
-                return client.Interest.ReceiveSnapshot(sequence, payload, nowMs);
+                return client.Interest.ReceiveSnapshot(sequence, payload);
             case Kind.Confirmation:
-                return client.Rollback?.ReceiveConfirmation(payload) == true;
+                return client.Rollback?.ReceiveConfirmation(payload, client.Inputs) == true;
             case Kind.Keyframe:
                 return client.Rollback?.ReceiveKeyframe(payload) == true;
             case Kind.Replay:
                 client.RaiseReplayReceived(payload.ToArray());
                 return true;
             case Kind.Part when payload is [var whole and not (byte)Kind.Part, .. var piece]:
-                return ReceivePart((Kind)whole, piece, nowMs);
+                return ReceivePart((Kind)whole, piece);
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;
             case Kind.Refusal when Refusal.TryRead(payload, out var refusal) == Ok:
-                client.Server.OnRefusal(refusal!, nowMs);
+                ReceiveRefusal(refusal!);
                 return true;
             case Kind.Handoff when Handoff.TryRead(payload, out var handoff) == Ok:
                 client.Server.OnHandoff(handoff!);
                 return true;
             case Kind.Pong when Pong.TryRead(payload, out var pong) == Ok:
-                client.Server.OnPong(pong!, nowMs);
+                client.Server.OnPong(pong!);
                 return true;
             case Kind.Neighbours when Neighbours.TryRead(payload, out var near) == Ok:
-                client.Interest.OnNeighbours(near!, nowMs);
+                client.Interest.OnNeighbours(near!);
                 return true;
             case Kind.Introductions when Neighbours.TryRead(payload, out var distant) == Ok:
-                client.Permissions.OnIntroductions(distant!);
+                client.Network.Permissions.OnIntroductions(distant!);
                 return true;
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
@@ -120,19 +120,42 @@ internal sealed class ServerMessages(ClientCore client)
                 client.Datagrams.OnSignal(signal!);
                 return true;
             case Kind.OwnState:
-                client.Server.OnOwnState(nowMs);
+                client.Server.OnOwnState();
                 return true;
             default:
                 return false;
         }
     }
 
-    private bool ReceivePart(Kind kind, ReadOnlySpan<byte> piece, long nowMs)
+    private void ReceiveRefusal(Refusal refusal)
+    {
+        // The first final reason stands.
+        if (client.ConnectionState == ConnectionState.Refused)
+            return;
+        if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
+        {
+            client.Network.OnPeerGone(gone);
+        }
+        else if (refusal is { Code: RefusalCode.Removed, Target: { } removed } && removed != client.Self)
+        {
+            client.Network.Ban(removed);
+        }
+        else if (client.Server.OnRefusal(refusal))
+        {
+            if (refusal is { Code: RefusalCode.RateLimited or RefusalCode.Overloaded, Target: null })
+                client.Pacer.OnDropped();
+            if (refusal.Subscription != 0)
+                client.Cache.SubscriptionRefused(refusal.Subscription);
+            client.RaiseRefused(refusal);
+        }
+    }
+
+    private bool ReceivePart(Kind kind, ReadOnlySpan<byte> piece)
     {
         var parts = _parts ??= new();
-        if (parts.WrittenCount + piece.Length > client.Options.Cache.BatchBytesMax)
+        if (parts.WrittenCount + piece.Length > client.Context.Options.Cache.BatchBytesMax)
         {
-            client.Server.GiveUp(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
+            client.GiveUp(RefusalCode.TooLarge, "The room has more rows than this client can hold.");
             return false;
         }
 
@@ -140,7 +163,7 @@ internal sealed class ServerMessages(ClientCore client)
         if (kind == Kind.None)
             return true;
         _parts = null;
-        return TryDispatch(kind, 0, parts.WrittenSpan, nowMs);
+        return TryDispatch(kind, 0, parts.WrittenSpan);
     }
 
     private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)
@@ -148,10 +171,10 @@ internal sealed class ServerMessages(ClientCore client)
         var code = client.Cache.Receive(kind, payload);
         if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
         {
-            client.Server.GiveUp(
+            client.GiveUp(
                 RefusalCode.TooLarge,
-                $"The world has more rows than this client can hold ({client.Options.Cache.RowsMax} rows, or "
-                    + $"{client.Options.Cache.BatchBytesMax >> 20} MiB)."
+                $"The world has more rows than this client can hold ({client.Context.Options.Cache.RowsMax} rows, or "
+                    + $"{client.Context.Options.Cache.BatchBytesMax >> 20} MiB)."
             );
         }
 

@@ -1,11 +1,15 @@
-using Egregore.Mesh;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
 
 /// <summary>The session with the server: hello, welcome, resumption, refusals, pings and the clock offset.</summary>
-internal sealed class ServerSession(ClientCore client)
+internal sealed class ServerSession(ClientContext context, Prediction prediction, string name)
 {
+    private const int PingIntervalMs = 5_000;
+
+    /// <summary>After this much silence, the host reconnects. TCP may take 6.2 s to get over a stall of 5 s.</summary>
+    private const int SilenceMsMax = 6_500;
+
     private const int PingsKept = 8;
     private const int UpgradeRetryMs = 1_000;
 
@@ -36,16 +40,15 @@ internal sealed class ServerSession(ClientCore client)
     private bool _isClockInDoubt;
 
     // The last message, if it was a refusal: the server gives its reason before it closes.
-    private Refusal? _lastWord;
+    private Refusal? _lastRefusal;
     private Handoff? _handoff;
-    private Handoff? _ahead;
+    private Handoff? _nextZone;
 
-    public TruthState State { get; private set; }
+    public ConnectionState State { get; private set; }
 
-    public bool IsLive => State == TruthState.Live;
+    public bool IsLive => State == ConnectionState.Live;
 
-    public bool IsSilent =>
-        State is TruthState.Live or TruthState.Greeting && _silenceMs >= client.Options.TruthSilenceMs;
+    public bool IsSilent => State is ConnectionState.Live or ConnectionState.Greeting && _silenceMs >= SilenceMsMax;
 
     public Refusal? Refusal { get; private set; }
 
@@ -58,29 +61,35 @@ internal sealed class ServerSession(ClientCore client)
 
     public ulong Seed { get; private set; }
 
+    /// <summary>The server's clock minus the host's, in milliseconds.</summary>
+    public long OffsetMs { get; private set; }
+
+    /// <summary>The estimate of the server's clock.</summary>
+    public long TimeMs => context.NowMs + OffsetMs;
+
     public double RttMs { get; private set; } = -1;
 
     public ushort WireRttMs => (ushort)Math.Clamp(Math.Ceiling(RttMs), 0, ushort.MaxValue);
 
-    public Handoff? TakeAhead()
+    public Handoff? TakeNextZone()
     {
-        (var ahead, _ahead) = (_ahead, null);
+        (var ahead, _nextZone) = (_nextZone, null);
         return ahead;
     }
 
     public void OnHandoff(Handoff handoff)
     {
         if (handoff.IsAhead)
-            _ahead = handoff;
+            _nextZone = handoff;
         else
             _handoff = handoff;
     }
 
-    public void OnOpened(string ticket, long nowMs)
+    public void OnOpened(string ticket)
     {
-        State = TruthState.Greeting;
+        State = ConnectionState.Greeting;
         // A hello asks for an answer, as a ping does.
-        (_isPingOpen, _listenedAtMs, _helloMs) = (true, nowMs, nowMs);
+        (_isPingOpen, _listenedAtMs, _helloMs) = (true, context.NowMs, context.NowMs);
         _silenceMs = 0;
         _sequence = 0;
         RttMs = -1;
@@ -88,61 +97,60 @@ internal sealed class ServerSession(ClientCore client)
         {
             Ticket = ticket,
             Protocol = ProtocolLimits.Version,
-            Game = $"{client.World.Name}/{client.World.Version}",
+            Game = $"{context.World.Name}/{context.World.Version}",
             Session = Id,
-            LastTransaction = client.Cache.Transaction,
-            Name = client.Name,
-            Motion = client.Rules.Fingerprint,
-            Schemas = client.Options.Schemas,
-            Options = client.Options.RoomOptions,
-            IsSpectator = client.Options.IsSpectator,
-            Player = client.PublicKey.Length == PlayerKeys.CertifiedBytes ? client.Self : null,
+            LastTransaction = context.Cache.Transaction,
+            Name = name,
+            Motion = context.Motion.Fingerprint,
+            Schemas = context.Options.Schemas,
+            Options = context.Options.RoomOptions,
+            IsSpectator = context.Options.IsSpectator,
+            Player = context.PublicKey.Length == PlayerKeys.CertifiedBytes ? context.Self : null,
         };
         Send(Kind.Hello, hello.ToArray());
     }
 
-    public void OnMissed(Refusal? refusal)
+    public void OnUnreachable(Refusal? refusal)
     {
         // A server that has announced its stop is not expected to answer.
         if (refusal is null && Refusal?.Code == RefusalCode.Stopping)
             return;
         Refusal = refusal;
         if (refusal is not null && IsFinal(refusal.Code))
-            State = TruthState.Refused;
+            State = ConnectionState.Refused;
     }
 
     public void OnClosed()
     {
         if (IsLive)
-            Refusal = _lastWord;
-        if (State != TruthState.Refused)
-            State = TruthState.Down;
+            Refusal = _lastRefusal;
+        if (State != ConnectionState.Refused)
+            State = ConnectionState.Down;
     }
 
     /// <summary>Call it for every message from the server, before handling it.</summary>
     public void OnMessage()
     {
-        _lastWord = null;
+        _lastRefusal = null;
         _isPingOpen = false;
         _silenceMs = 0;
     }
 
     /// <summary>Returns whether the previous session continues.</summary>
-    public bool OnWelcome(Welcome welcome, long nowMs)
+    public bool OnWelcome(Welcome welcome)
     {
         var isSameSession = Id != 0 && Id == welcome.Session;
-        State = TruthState.Live;
+        State = ConnectionState.Live;
         Refusal = null;
         Id = welcome.Session;
         SendRateHz = Math.Max(1, (int)welcome.TickRateHz);
         Seed = welcome.Seed;
-        client.Certificates.ServerKey = welcome.ServerKey;
         // The server may have been slow to answer, so an earlier estimate is better unless this is another clock.
-        var offsetMs = (long)welcome.Time - nowMs;
-        if (!client.Player.HasBegun || offsetMs > client.TruthOffsetMs || offsetMs < client.TruthOffsetMs - 1_000)
-            client.Mesh.TimeOffsetMs = offsetMs + Math.Min((nowMs - _helloMs) / 2, OneWayMsMax / 2);
-        if (!client.Player.HasBegun)
-            client.Player.Lead.Restart((long)welcome.Time - _helloMs, client.TruthOffsetMs, nowMs);
+        var offsetMs = (long)welcome.Time - context.NowMs;
+        if (!prediction.HasBegun || offsetMs > OffsetMs || offsetMs < OffsetMs - 1_000)
+            OffsetMs = offsetMs + Math.Min((context.NowMs - _helloMs) / 2, OneWayMsMax / 2);
+        if (!prediction.HasBegun)
+            prediction.Lead.Restart((long)welcome.Time - _helloMs, OffsetMs, context.NowMs);
         _leastRttMs = long.MaxValue / 2;
         (_pingAtMs, _burstLeft) = (0, BurstPings);
         return isSameSession;
@@ -151,80 +159,54 @@ internal sealed class ServerSession(ClientCore client)
     /// <summary>Continues with the measurements of a thin client.</summary>
     public void TakeOver(Takeover session)
     {
-        (client.Mesh.TimeOffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
-        client.Player.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, client.NowMs);
-        _upgradeAgainMs = client.NowMs + UpgradeRetryMs;
+        (OffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
+        prediction.Lead.Restart(session.OffsetMs + (session.RttMs / 2), session.OffsetMs, context.NowMs);
+        _upgradeAgainMs = context.NowMs + UpgradeRetryMs;
     }
 
     /// <summary>The server takes this client for a thin one. A rate limit may have dropped its upgrade.</summary>
-    public void OnOwnState(long nowMs)
+    public void OnOwnState()
     {
-        if (nowMs < _upgradeAgainMs)
+        if (context.NowMs < _upgradeAgainMs)
             return;
-        _upgradeAgainMs = nowMs + UpgradeRetryMs;
+        _upgradeAgainMs = context.NowMs + UpgradeRetryMs;
         Send(Kind.Upgrade, []);
     }
 
-    public void OnRefusal(Refusal refusal, long nowMs)
+    /// <summary>Returns true if the refusal is only of one message, and the session goes on.</summary>
+    public bool OnRefusal(Refusal refusal)
     {
-        // The first final reason stands.
-        if (State == TruthState.Refused)
-            return;
-        if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
-        {
-            // A peer that left the server and has no direct link to us is no longer a neighbour.
-            client.Mesh.LinkClosed(gone, LinkKind.Relay, nowMs);
-            client.Mesh.ConnectFailed(gone, nowMs, refused: true);
-            if (!client.IsDirect(gone) && client.Nearby.Find(gone) is { IsInSight: false } neighbour)
-                client.Nearby.Forget(neighbour);
-            return;
-        }
-
-        if (refusal is { Code: RefusalCode.Removed, Target: { } removed } && removed != client.Self)
-        {
-            client.Nearby.Shun(removed, nowMs);
-            return;
-        }
-
         if (!IsLive || EndsSession(refusal.Code))
         {
-            State = TruthState.Down;
-            OnMissed(refusal);
-            return;
+            State = ConnectionState.Down;
+            OnUnreachable(refusal);
+            return false;
         }
 
-        _lastWord = refusal;
-        if (refusal.Code is RefusalCode.Stopping or RefusalCode.Moved)
-            return;
-        if (refusal is { Code: RefusalCode.RateLimited or RefusalCode.Overloaded, Target: null })
-            client.Pacer.OnDropped();
-        if (refusal.Subscription != 0)
-            client.Cache.SubscriptionRefused(refusal.Subscription);
-        client.RaiseRefused(refusal);
+        _lastRefusal = refusal;
+        return refusal.Code is not (RefusalCode.Stopping or RefusalCode.Moved);
     }
 
-    public void OnPong(Pong pong, long nowMs)
+    public void OnPong(Pong pong)
     {
-        if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)nowMs)
+        if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)context.NowMs)
             return;
-        var rtt = Math.Max(0, nowMs - (long)pong.Sent);
+        var rtt = Math.Max(0, context.NowMs - (long)pong.Sent);
         // A page that stalls while it starts inflates the first samples, and pings are rare.
         RttMs = RttMs < 0 || 2 * rtt < RttMs ? rtt : RttMs + ((rtt - RttMs) / 4);
         // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
         var most = (long)pong.Received - (long)pong.Sent;
-        client.Player.Lead.AddSample(most);
+        prediction.Lead.AddSample(most);
         _isClockInDoubt |= _leastRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
         _leastRttMs = Math.Min(rtt, _leastRttMs + RttAgeingMs);
-        client.Mesh.TimeOffsetMs =
-            rtt == _leastRttMs
-                ? most - rtt + Math.Min(rtt / 2, OneWayMsMax)
-                : Math.Clamp(client.TruthOffsetMs, most - rtt, most);
+        OffsetMs =
+            rtt == _leastRttMs ? most - rtt + Math.Min(rtt / 2, OneWayMsMax) : Math.Clamp(OffsetMs, most - rtt, most);
     }
 
     public void Leave(bool mayReturn)
     {
         if (IsLive)
-            Send(Kind.PeerLeave, new PeerLeave { Peer = client.Self, Reason = mayReturn ? "reload" : "" }.ToArray());
+            Send(Kind.PeerLeave, new PeerLeave { Peer = context.Self, Reason = mayReturn ? "reload" : "" }.ToArray());
 
         Id = 0;
     }
@@ -232,51 +214,46 @@ internal sealed class ServerSession(ClientCore client)
     /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
     public void GiveUp(RefusalCode code, string text)
     {
-        client.Leave(client.NowMs);
-        State = TruthState.Refused;
+        State = ConnectionState.Refused;
         Refusal = new Refusal { Code = code, Text = text };
     }
 
     /// <summary>
-    /// Only time in which this client core ran counts: after a machine's sleep, what truth said is still on its way.
+    /// Counts silence, but only while this client runs: after a sleep, the server's answer may still wait to be read.
     /// </summary>
-    public void Listen(long nowMs)
+    public void Listen()
     {
         if (_isPingOpen)
-            _silenceMs += Math.Clamp(nowMs - _listenedAtMs, 0, ListenMsMax);
-        _listenedAtMs = nowMs;
+            _silenceMs += Math.Clamp(context.NowMs - _listenedAtMs, 0, ListenMsMax);
+        _listenedAtMs = context.NowMs;
     }
 
     /// <summary>A wrong estimate of the server's clock makes inputs late, so the next ping comes sooner.</summary>
     public void DoubtClock() => _isClockInDoubt = true;
 
-    /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
-    public void PingIfDue(long nowMs)
+    /// <summary>Returns whether it has sent a ping.</summary>
+    public bool PingIfDue()
     {
         var intervalMs =
             _burstLeft > 0 ? BurstIntervalMs
             : _isClockInDoubt ? DoubtIntervalMs
-            : client.Options.PingMs;
-        if (!IsLive || nowMs - _pingAtMs < intervalMs)
-            return;
+            : PingIntervalMs;
+        if (!IsLive || context.NowMs - _pingAtMs < intervalMs)
+            return false;
         // The player's calls run in its own ticks, about half a tick after they are made.
-        var viewMs =
-            client.Player.Lead.OffsetMs - client.TruthOffsetMs + (RttMs / 2) + (500.0 / client.Rules.TickRateHz);
+        var viewMs = prediction.Lead.OffsetMs - OffsetMs + (RttMs / 2) + (500.0 / context.Motion.TickRateHz);
         _isClockInDoubt = false;
-        (_pingAtMs, _burstLeft) = (nowMs, Math.Max(0, _burstLeft - 1));
+        (_pingAtMs, _burstLeft) = (context.NowMs, Math.Max(0, _burstLeft - 1));
         _isPingOpen = true;
         var ping = new Ping
         {
             Id = ++_ping,
-            Sent = (ulong)nowMs,
+            Sent = (ulong)context.NowMs,
             RttMs = WireRttMs,
             ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
         };
         Send(Kind.Ping, ping.ToArray());
-        if (client.Permissions.HasMesh)
-            client.Probes.ReportLinks(nowMs);
-        client.Modules.RenewTrust();
-        client.Pacer.RepeatDropped();
+        return true;
     }
 
     public void Send(Kind kind, ReadOnlySpan<byte> payload, PeerId target = default) =>
@@ -284,9 +261,8 @@ internal sealed class ServerSession(ClientCore client)
 
     public void Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload, PeerId target = default)
     {
-        var length = EnvelopeCodec.Write(client.Scratch, kind, sequence, payload, target: target);
-        client.Stats.TruthBytesOut += length;
-        client.Host.SendTruth(client.Scratch.AsSpan(0, length));
+        var length = EnvelopeCodec.Write(context.Scratch, kind, sequence, payload, target: target);
+        context.Host.SendServer(context.Scratch.AsSpan(0, length));
     }
 
     /// <summary>

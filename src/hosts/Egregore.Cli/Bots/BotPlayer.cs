@@ -60,7 +60,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             .Neighbours.Where(other => !other.Track.IsEmpty)
             .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsNpc));
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
-        ClientCore.IceServersTold += host.UseIce;
+        ClientCore.IceServersReceived += host.UseIce;
     }
 
     public NativeHost Host { get; }
@@ -75,7 +75,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         if (_own.HasBegun)
         {
             _rows.Follow(_own.Position);
-            if (_rows.AreHere)
+            if (_rows.IsComplete)
                 Play(nowMs);
             _own.Advance(_motionClock?.Invoke(nowMs) ?? nowMs, _input);
         }
@@ -88,7 +88,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         foreach (var call in _mind.Think(_own.Now, _others, nowMs))
         {
             if (_asks)
-                ClientCore.Act(call, nowMs);
+                ClientCore.Call(call, nowMs);
         }
 
         _mind.Steer(_own.Now, _input, nowMs);

@@ -81,14 +81,14 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         _url = url;
         _library = library;
         _options = options;
-        _http = TruthLogin.CreateHttpClient(url);
+        _http = ServerLogin.CreateHttpClient(url);
     }
 
     /// <summary>Runs until cancelled.</summary>
     /// <exception cref="HttpRequestException">The server is not there, or refuses.</exception>
     public async Task RunAsync(Action<SwarmMetrics> report, CancellationToken cancel)
     {
-        var seed = await new TruthLogin(_http).SeedAsync(cancel);
+        var seed = await new ServerLogin(_http).SeedAsync(cancel);
         var game = GameLibrary.Load(_library);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed, CacheBytesMax = CacheBytesMax });
         var kind = BotKinds.Find(game, _options.Kind);
@@ -130,12 +130,9 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var login = new TruthLogin(_http);
+        var login = new ServerLogin(_http);
         var name = $"Bot {number + 1}";
-        var room =
-            _options.Rooms == 0
-                ? ""
-                : await login.RoomAsync(new GameClientOptions { Room = $"bots-{number % _options.Rooms}" }, cancel);
+        var room = _options.Rooms == 0 ? "" : await login.RoomAsync($"bots-{number % _options.Rooms}", cancel);
         var key = EcdsaP256.Create();
         var (random, side) = (new DeterministicRandom(seed), Math.Max(1, _options.Side));
         var (x, z) = (random.Next(side) - (side / 2), random.Next(side) - (side / 2));
@@ -218,7 +215,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             corrections += bot.ClientCore.Stats.Corrections;
             foreach (var neighbour in bot.ClientCore.Neighbours)
                 rejected += neighbour.Faults;
-            if (!bot.ClientCore.TruthLive)
+            if (!bot.ClientCore.IsLive)
                 continue;
             live++;
             if (bot.Host.Links is { } direct)
@@ -230,7 +227,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             }
 
             neighbours += bot.ClientCore.Neighbours.Count;
-            rtt += Math.Max(0, bot.ClientCore.TruthRttMs);
+            rtt += Math.Max(0, bot.ClientCore.ServerRttMs);
         }
 
         return new SwarmMetrics(

@@ -12,7 +12,6 @@ internal sealed class BrowserAssembly
     private static readonly string[] NotSent =
     [
         typeof(Game).Assembly.GetName().Name!,
-        "Egregore.Crdt",
         "Egregore.Immunity",
         "Egregore.Mesh",
         "Egregore.Peer",

@@ -158,7 +158,7 @@ internal sealed class LendCommand : Command
             return Usage("the url is http://HOST:PORT or https://HOST");
         }
 
-        using var http = TruthLogin.CreateHttpClient(url);
+        using var http = ServerLogin.CreateHttpClient(url);
         if (result.GetValue(_worlds))
             return await ListWorldsAsync(http, result.GetValue(_json), cancel);
         if (result.GetValue(_payTo) is not null && result.GetValue(_identity) is null)

@@ -55,7 +55,7 @@ internal sealed class LendSocket : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var ticket = await new TruthLogin(http).TicketAsync(key, cancel);
+        var ticket = await new ServerLogin(http).TicketAsync(key, cancel);
         var socket = new ClientWebSocket();
         try
         {

@@ -99,7 +99,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
                 _answer = payTo is null ? null : new(null, 0, null, null, "this server has no payments for --pay-to");
                 return false;
             }
-            var ticket = await new TruthLogin(http).TicketAsync(key, stop);
+            var ticket = await new ServerLogin(http).TicketAsync(key, stop);
             using var response = await http.PostAsJsonAsync("api/payments/helper", new { ticket, payTo }, stop);
             _answer = await response.Content.ReadFromJsonAsync<Answer>(stop);
         }

@@ -31,7 +31,7 @@ internal sealed class LeanPlayer : IDisposable
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="BenchException">The server refused.</exception>
     public static async Task<LeanPlayer> JoinAsync(
-        TruthLogin login,
+        ServerLogin login,
         Uri world,
         HttpMessageInvoker sockets,
         string address,

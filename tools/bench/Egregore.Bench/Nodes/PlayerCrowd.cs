@@ -124,7 +124,7 @@ internal sealed class PlayerCrowd : IDisposable
     {
         using var http = new HttpClient { BaseAddress = new Uri(node) };
         http.DefaultRequestHeaders.Add("X-Forwarded-For", address);
-        var login = new TruthLogin(http);
+        var login = new ServerLogin(http);
         var socket = await login.FindAsync(world, cancellation).ConfigureAwait(false);
         lock (_players)
             Places[socket.Authority] = Places.GetValueOrDefault(socket.Authority) + 1;

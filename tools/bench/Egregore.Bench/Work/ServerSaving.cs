@@ -174,7 +174,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     {
         using var http = new HttpClient { BaseAddress = server.Address };
         using var sockets = new HttpMessageInvoker(new SocketsHttpHandler());
-        var login = new TruthLogin(http);
+        var login = new ServerLogin(http);
         var world = await login.FindAsync($"/ws/{room}", cancellation).ConfigureAwait(false);
         using var player = await LeanPlayer
             .JoinAsync(login, world, sockets, "127.0.0.1", cancellation)

@@ -1,0 +1,102 @@
+using Egregore.Wire;
+
+namespace Egregore.Mesh;
+
+/// <summary>Keeps links alive, measures their round trips, and introduces a node's neighbours to each other.</summary>
+/// <remarks>
+/// Introductions are how members and routes are found without the server (Voulgaris and van Steen: Epidemic-style
+/// Management of Semantic Overlays, 2005).
+/// </remarks>
+internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser chooser, DeterministicRandom random)
+{
+    private const int IntervalMs = 5_000;
+    private const int IntroductionsEach = 3;
+    private const byte LongFlag = 2;
+
+    private uint _lastId;
+
+    public static byte[] Introduction(PeerId peer, string name, MeshPosition position) =>
+        new PeerJoin
+        {
+            Peer = peer,
+            Name = name,
+            X = position.X,
+            Y = position.Y,
+            Z = position.Z,
+        }.ToArray();
+
+    public void Tick()
+    {
+        var nowMs = host.NowMs;
+        foreach (var link in links.All)
+        {
+            if (nowMs < link.HeartbeatDueMs)
+                continue;
+            Request(link);
+            Introduce(link);
+        }
+    }
+
+    public void Request(PeerLink link)
+    {
+        link.Heartbeat = (++_lastId, host.NowMs);
+        // The jitter keeps links from beating together.
+        link.HeartbeatDueMs = host.NowMs + IntervalMs - random.Next(IntervalMs / 10);
+        Send(link, _lastId, replyTo: 0);
+    }
+
+    public ReceiveResult Receive(PeerLink link, ReadOnlySpan<byte> payload)
+    {
+        if (HeartbeatView.TryRead(payload, out var view) != VerifyError.None)
+            return ReceiveResult.Malformed;
+        link.Member.MoveTo(new MeshPosition(view.X, view.Y, view.Z));
+        link.Member.DirectLinks = view.Links;
+        (link.IsLongForPeer, link.PeerServerRttMs) = ((view.Flags & LongFlag) != 0, view.ServerRttMs);
+        if (view.ReplyTo == 0)
+        {
+            if (view.Id != 0)
+                Send(link, id: 0, replyTo: view.Id);
+        }
+        else if (view.ReplyTo == link.Heartbeat.Id)
+        {
+            // Slow frames only add to a sample, so the estimate falls at once and rises slowly.
+            var rttMs = (int)Math.Min(host.NowMs - link.Heartbeat.SentMs, IntervalMs);
+            link.RttMs = link.RttMs < 0 || rttMs < link.RttMs ? rttMs : link.RttMs + ((rttMs - link.RttMs) / 8);
+            link.Heartbeat = default;
+        }
+
+        return ReceiveResult.Accepted;
+    }
+
+    private void Send(PeerLink link, uint id, uint replyTo)
+    {
+        var heartbeat = new Heartbeat
+        {
+            Id = id,
+            ReplyTo = replyTo,
+            X = chooser.Position.X,
+            Y = chooser.Position.Y,
+            Z = chooser.Position.Z,
+            Links = (byte)links.DirectCount,
+            Flags = link.IsDialledAsLong ? LongFlag : (byte)0,
+            ServerRttMs = host.ServerRttMs,
+        };
+        links.Send(link, Kind.Heartbeat, heartbeat.ToArray(), Reliability.Unreliable);
+    }
+
+    /// <summary>Introduces the other neighbours to a peer, a few at a time.</summary>
+    private void Introduce(PeerLink to)
+    {
+        var others = links.All.FindAll(link => link != to && link.Member.HasPosition);
+        for (var i = 0; i < Math.Min(IntroductionsEach, others.Count); i++)
+        {
+            var member = others[to.IntroductionCursor++ % others.Count].Member;
+            links.Send(
+                to,
+                Kind.PeerJoin,
+                Introduction(member.Id, member.Name, member.Position),
+                Reliability.Unreliable
+            );
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+
+namespace Egregore.Peer;
+
+/// <summary>What all parts of a client core use: the player, the game, the host and the time. It has no part.</summary>
+internal sealed class ClientContext
+{
+    public ClientContext(IClientCoreHost host, byte[] publicKey, WorldDefinition world, ClientCoreOptions options)
+    {
+        (Host, PublicKey, Self) = (host, publicKey, PeerId.FromPublicKey(publicKey));
+        (World, Options) = (world, options);
+        Motion =
+            world.Motion as IMotion
+            ?? throw new ArgumentException($"The game {world.Name} has no motion.", nameof(world));
+        Cache = new ClientCache(world, Self, options.Cache);
+    }
+
+    public IClientCoreHost Host { get; }
+
+    public ReadOnlyMemory<byte> PublicKey { get; }
+
+    public PeerId Self { get; }
+
+    public WorldDefinition World { get; }
+
+    public ClientCoreOptions Options { get; }
+
+    public IMotion Motion { get; }
+
+    public ClientCache Cache { get; }
+
+    public ClientCoreStats Stats { get; } = new();
+
+    public MotionClock Clock => new(Motion.TickRateHz);
+
+    public Simulation Simulation => Cache.Simulation;
+
+    /// <summary>Whether this client simulates a rollback room. A spectator does not.</summary>
+    public bool IsRollback => World.IsRollback && !Options.IsSpectator;
+
+    /// <summary>The host's clock at its latest call.</summary>
+    public long NowMs { get; set; }
+
+    /// <summary>Holds one envelope, until another part is called.</summary>
+    public byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
+}

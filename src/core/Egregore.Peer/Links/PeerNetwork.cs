@@ -1,0 +1,196 @@
+using Egregore.Mesh;
+using Egregore.Wire;
+using Egregore.World.Rollback;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// The client's links to other players. It hosts the <see cref="MeshNode"/>, and carries out its decisions by
+/// <see cref="Signalling"/> and the server's relay.
+/// </summary>
+internal sealed class PeerNetwork : IMeshHost
+{
+    /// <summary>The interval between two reports of the links, for the server's dashboard.</summary>
+    private const int ReportMs = 30_000;
+
+    // In a rollback room, offers to a player who cannot link would otherwise keep the server busy.
+    private const int RollbackRetryMsMax = 120_000;
+
+    private readonly ClientContext _context;
+    private readonly ServerSession _server;
+    private readonly HostCrypto _crypto;
+    private readonly NeighbourTable _neighbours;
+    private readonly Action<string> _onSharedChanged;
+    private long _reportedMs;
+
+    public PeerNetwork(
+        ClientContext context,
+        ServerSession server,
+        HostCrypto crypto,
+        NeighbourTable neighbours,
+        string name,
+        ulong seed,
+        Action<string> onSharedChanged
+    )
+    {
+        (_context, _server, _crypto, _neighbours) = (context, server, crypto, neighbours);
+        _onSharedChanged = onSharedChanged;
+        // In a rollback room, every player needs the inputs of all others.
+        Mesh = context.World.IsRollback
+            ? new MeshNode(this, name, seed, InputDigest.SlotsMax, RollbackRetryMsMax)
+            : new MeshNode(this, name, seed, MeshNode.NearLinksDefault, MeshNode.RetryMsMaxDefault);
+        Guard = new RelayGuard(context.Motion.TickRateHz);
+        Permissions = new LinkPermissions(context, server, neighbours, Mesh);
+        var sender = new SignalSender(context, server, new CryptoQueue(crypto), Mesh, Guard);
+        Signalling = new Signalling(context, server, Mesh, Permissions, neighbours, sender, (uint)(seed >> 32) | 1);
+        Relay = new ServerRelay(context, server, Mesh, Permissions, Signalling, Guard);
+    }
+
+    public MeshNode Mesh { get; }
+
+    public RelayGuard Guard { get; }
+
+    public LinkPermissions Permissions { get; }
+
+    public Signalling Signalling { get; }
+
+    public ServerRelay Relay { get; }
+
+    /// <summary>Set once, after the parts that send through this one have been created.</summary>
+    public PeerMessages Messages { private get; set; } = null!;
+
+    long IMeshHost.NowMs => _context.NowMs;
+
+    long IMeshHost.ServerTimeMs => _server.TimeMs;
+
+    ushort IMeshHost.ServerRttMs => _server.WireRttMs;
+
+    ReadOnlyMemory<byte> IMeshHost.PublicKey => _context.PublicKey;
+
+    public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
+
+    /// <summary>Call it once per frame.</summary>
+    public void Tick()
+    {
+        Permissions.Tick();
+        Mesh.Tick();
+        Relay.OpenWaiting();
+        Signalling.FailRefusedDials();
+    }
+
+    /// <summary>The server has named a player that has come into range.</summary>
+    public void OnIntroduced(Wire.Neighbour player)
+    {
+        Signalling.OnIntroduced(player.Peer);
+        Permissions.Introduce(player.Peer);
+        if (Permissions.HasMesh)
+            Mesh.AddKnownPeer(player.Peer, player.Name, new MeshPosition(player.X, player.Y, player.Z));
+    }
+
+    /// <summary>The server cannot relay to a peer, which has left. Only a direct link keeps it a neighbour.</summary>
+    public void OnPeerGone(PeerId peer)
+    {
+        Mesh.LinkClosed(peer, LinkKind.Relay);
+        Mesh.ConnectFailed(peer, refused: true);
+        if (!IsDirect(peer))
+            ForgetUnseen(peer);
+    }
+
+    /// <summary>Closes the links to a cheater, and ignores it until it is admitted again.</summary>
+    public void Ban(PeerId peer)
+    {
+        Signalling.HangUp(peer);
+        Mesh.LinkClosed(peer, LinkKind.Direct);
+        Mesh.LinkClosed(peer, LinkKind.Relay);
+        _neighbours.Remove(peer);
+    }
+
+    /// <summary>Tells the server which links are open, how they perform, and whose inputs have had faults.</summary>
+    public void ReportLinksIfDue(Func<PeerId, bool> hasFaults)
+    {
+        if (!Permissions.HasMesh || _context.NowMs - _reportedMs < ReportMs)
+            return;
+        var seconds = (_context.NowMs - _reportedMs) / 1_000.0;
+        _reportedMs = _context.NowMs;
+        var links = new MeshLink[Mesh.LinkCount];
+        for (var i = 0; i < links.Length; i++)
+        {
+            var link = Mesh.Links[i];
+            links[i] = new MeshLink(
+                link.Peer,
+                (uint)(link.TakeTrafficBytes() / seconds),
+                (ushort)Math.Max(0, link.RttMs),
+                link.Kind == LinkKind.Relay ? LinkType.Relay
+                    : hasFaults(link.Peer) ? LinkType.Silent
+                    : LinkType.Direct
+            );
+        }
+
+        _server.Send(Kind.MeshReport, new MeshReport { Links = [.. links] }.ToArray());
+    }
+
+    void IMeshHost.Send(PeerId peer, ReadOnlySpan<byte> envelope, Reliability reliability)
+    {
+        var channel = reliability == Reliability.Reliable ? LinkChannel.Reliable : LinkChannel.Motion;
+        if (IsDirect(peer))
+            _context.Host.SendLink(peer, channel, envelope);
+        else
+            Relay.Send(peer, envelope);
+    }
+
+    bool IMeshHost.MayConnect(PeerId peer) => Permissions.Allows(peer);
+
+    void IMeshHost.Connect(PeerId peer)
+    {
+        // A well-linked client gets the peer's gossip through others until the direct link is open.
+        if (!Mesh.IsWellLinked)
+            Relay.OpenSoon(peer);
+        Signalling.Dial(peer);
+    }
+
+    void IMeshHost.Disconnect(PeerId peer, DisconnectReason reason)
+    {
+        Signalling.HangUp(peer);
+        if (reason == DisconnectReason.Leaving)
+            ForgetUnseen(peer);
+    }
+
+    void IMeshHost.Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then) => _crypto.Sign(bytes, then);
+
+    void IMeshHost.Verify(
+        ReadOnlySpan<byte> key,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> bytes,
+        Action<bool> then
+    ) => _crypto.Verify(key, signature, bytes, then);
+
+    bool IMeshHost.ReceiveGossip(PeerId origin, GossipTopic topic, ReadOnlySpan<byte> body) =>
+        !_neighbours.IsRemoved(origin) && Messages.ReceiveGossip(origin, topic, body);
+
+    void IMeshHost.ReceiveDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
+        Messages.ReceiveFromLink(from, IsDirect(from), kind, sequence, payload);
+
+    void IMeshHost.ReceiveRouted(PeerId sender, Kind kind, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature)
+    {
+        if (kind == Kind.Signal)
+            Signalling.ReceiveSigned(sender, payload, signature);
+        else
+            Messages.ReceiveRouted(sender, payload);
+    }
+
+    void IMeshHost.OnMemberJoined(PeerId peer, string name)
+    {
+        // The server's name stands. A link can open without one, and a peer can claim any.
+        if (_neighbours.Find(peer) is { IsInSight: false, Name: "" } neighbour)
+            neighbour.Name = name;
+    }
+
+    void IMeshHost.OnSharedChanged(string key) => _onSharedChanged(key);
+
+    /// <summary>Only the server can take a player out of sight, or a false goodbye would hide a cheater.</summary>
+    private void ForgetUnseen(PeerId peer)
+    {
+        if (_neighbours.Find(peer) is { IsInSight: false } neighbour)
+            _neighbours.Forget(neighbour);
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+
+namespace Egregore.Peer;
+
+/// <summary>Decides at which time each neighbour is drawn, and reports those times for lag compensation.</summary>
+internal sealed class NeighbourView(
+    ClientContext context,
+    ServerSession server,
+    NeighbourTable neighbours,
+    InputExchanges exchanges,
+    OwnMotion own,
+    RollbackClient? rollback
+)
+{
+    // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
+    private const int ExtrapolatedMsMax = 150;
+
+    // Drawn players wait this much longer than their next state usually takes, in milliseconds.
+    private const int JitterMs = 10;
+
+    /// <inheritdoc cref="ClientCore.TryShow"/>
+    public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition position, out ReadOnlySpan<byte> state)
+    {
+        position = default;
+        state = default;
+        if (neighbour.Track.IsEmpty)
+            return false;
+        var offsetMs = rollback?.DrawnOffsetMs(nowMs) ?? server.OffsetMs - DrawDelayMs(neighbour);
+        position = neighbour.Track.Show(nowMs, offsetMs, out state);
+        return true;
+    }
+
+    /// <summary>How far behind the server's clock a neighbour is drawn, in milliseconds.</summary>
+    /// <remarks>
+    /// A shot is tested against the server's history. So with lag compensation, a neighbour is drawn as late as its
+    /// true states take to arrive, as far as the server rewinds. Other games extrapolate players to the present.
+    /// </remarks>
+    private double DrawDelayMs(Neighbour neighbour)
+    {
+        var tickMs = 1_000.0 / context.Motion.TickRateHz;
+        var knownMs =
+            Math.Max(0, server.RttMs / 2)
+            + (Math.Ceiling((double)context.Motion.TickRateHz / server.SendRateHz) * tickMs);
+        // The peer chooses when its inputs arrive, so that can only shorten the delay.
+        if (neighbour.Path == NeighbourPath.Direct)
+            knownMs = Math.Min(knownMs, exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs);
+        knownMs += JitterMs;
+        var leadMs = own.Lead.OffsetMs - server.OffsetMs;
+        return Math.Max(
+            0,
+            context.Motion.RewindMs > 0
+                ? Math.Min(knownMs, context.Motion.RewindMs - leadMs)
+                : knownMs - (neighbour.IsNpc ? 0 : ExtrapolatedMsMax)
+        );
+    }
+
+    /// <summary>
+    /// For lag compensation: the moments at which the last frame showed the players that a call names, and the nearest.
+    /// </summary>
+    public ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
+    {
+        const int FrameMsMax = 100;
+        if (context.Motion.RewindMs == 0 || rollback is not null)
+            return [];
+        var seen = new List<(double Distance, SeenPlayer Player)>();
+        foreach (var neighbour in neighbours.All)
+        {
+            var track = neighbour.Track;
+            if (
+                neighbour.Handle == 0
+                || (track.DrawnMs(nowMs - FrameMsMax) is null && !TryShow(neighbour, nowMs, out _, out _))
+            )
+            {
+                continue;
+            }
+            var agoMs = context.Clock.TimeOf(own.Tick + 1) - track.DrawnMs(0)!.Value;
+            // Nearer players must not push the target out of the list.
+            var isNamed = call.Arguments.Span.IndexOf(MemoryMarshal.AsBytes([neighbour.Peer.Low])) >= 0;
+            var distance = isNamed ? -1 : own.Position.DistanceTo(context.Motion.Position(track.Newest));
+            var index = seen.FindIndex(other => other.Distance > distance);
+            var player = Seen(neighbour.Handle, agoMs);
+            seen.Insert(index < 0 ? seen.Count : index, (distance, player));
+        }
+
+        // Handle 0 stands for the rows.
+        var rowsAgoMs = context.Clock.TimeOf(own.Tick + 1) - (nowMs + server.OffsetMs) + (server.RttMs / 2);
+        return [Seen(0, rowsAgoMs), .. seen.Take(ProtocolLimits.SeenPlayersMax - 1).Select(one => one.Player)];
+
+        static SeenPlayer Seen(ushort handle, double agoMs) =>
+            new(handle, (short)Math.Clamp(Math.Round(agoMs), 0, short.MaxValue));
+    }
+}

@@ -1,0 +1,384 @@
+using System.Buffers.Text;
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Egregore.Wire;
+using RoomSource = Egregore.Client.RoomChoice.RoomSource;
+
+namespace Egregore.Client;
+
+/// <summary>
+/// The HTTP part of joining a world: the client signs a challenge and receives a ticket. See
+/// docs/reference/server-protocol.md.
+/// </summary>
+/// <remarks>
+/// It starts at the client's base address. In a cluster, <see cref="FindAsync"/> finds the node that runs the world,
+/// and remembers the other nodes for failover.
+/// </remarks>
+public sealed class ServerLogin(HttpClient http)
+{
+    private const int NodesMax = 16;
+    private const int RetryMs = 2_000;
+    private const int RetriesMax = 15;
+    private const int TimeoutMs = 20_000;
+
+    private Uri _node = Folder(http.BaseAddress!);
+    private Uri[] _nodes = [Folder(http.BaseAddress!)];
+
+    /// <summary>The host name of the current node, or its IP address as a URL has it.</summary>
+    internal string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
+
+    /// <summary>
+    /// Creates an HTTP client for a server. A request times out after 20 s, and waits up to 10 s for a rate limit.
+    /// </summary>
+    public static HttpClient CreateHttpClient(Uri server) =>
+        new(new RetryAfterHandler()) { BaseAddress = Folder(server), Timeout = TimeSpan.FromMilliseconds(TimeoutMs) };
+
+    /// <summary>
+    /// Asks all known nodes where a world runs, and uses the first answer. Later tickets come from that node.
+    /// </summary>
+    /// <param name="path">The WebSocket's path: <c>/ws</c>, or <c>/ws/ROOM</c>.</param>
+    /// <param name="cancel">Cancels the request.</param>
+    /// <returns>The WebSocket's URL.</returns>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
+    public async Task<Uri> FindAsync(string path, CancellationToken cancel)
+    {
+        using var answered = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var where = path.Replace("/ws", "where", StringComparison.Ordinal);
+        List<Task<(Uri Node, PlaceReply Place)>> asked =
+        [
+            .. _nodes.Select(node => AskAsync(node, where, answered.Token)),
+        ];
+        while (true)
+        {
+            var first = await Task.WhenAny(asked);
+            asked.Remove(first);
+            if (!first.IsCompletedSuccessfully && asked.Count > 0)
+                continue;
+            var (node, place) = await first;
+            await answered.CancelAsync();
+            _node = place.Node ?? node;
+            // Earlier nodes stay in the list: one that is down now may be the only one that is up next time.
+            _nodes = [.. place.Nodes.Prepend(Folder(http.BaseAddress!)).Concat(_nodes).Distinct().Take(NodesMax)];
+            return SocketAt(_node, path);
+        }
+    }
+
+    /// <summary>Follows the server's redirect to a node. Later tickets come from that node.</summary>
+    /// <param name="node">The node's address; empty for the current node.</param>
+    /// <param name="path">The WebSocket's path on that node.</param>
+    /// <returns>The WebSocket's URL.</returns>
+    public Uri Turn(string node, string path)
+    {
+        if (node.Length > 0)
+            _node = new Uri(node);
+        return SocketAt(_node, path);
+    }
+
+    /// <summary>As <see cref="Turn"/>, but later tickets still come from the current node.</summary>
+    internal Uri SocketAt(string node, string path) => SocketAt(node.Length > 0 ? new Uri(node) : _node, path);
+
+    private static Uri SocketAt(Uri node, string path) =>
+        new UriBuilder(new Uri(node, path.TrimStart('/'))) { Scheme = node.Scheme == "https" ? "wss" : "ws" }.Uri;
+
+    /// <summary>With a final slash, so that relative addresses keep a path prefix.</summary>
+    private static Uri Folder(Uri server) => new(server.GetLeftPart(UriPartial.Path).TrimEnd('/') + "/");
+
+    /// <summary>Finds out why a WebSocket handshake has failed, by a plain request to the same address.</summary>
+    /// <exception cref="HttpRequestException">The server does not answer that either.</exception>
+    internal async Task<HttpRequestException> WhyNoSocketAsync(Uri socket, CancellationToken cancel)
+    {
+        var address = new UriBuilder(socket) { Scheme = socket.Scheme == "wss" ? "https" : "http" };
+        using var reply = await http.GetAsync(address.Uri, cancel);
+        return reply.IsSuccessStatusCode || reply.StatusCode == System.Net.HttpStatusCode.UpgradeRequired
+            ? new HttpRequestException($"the server answers, but WebSockets to {socket} do not get through to it")
+            : await FailureAsync(reply, cancel);
+    }
+
+    /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
+    public async Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel)
+    {
+        var publicKey = Base64Url.EncodeToString(key.PublicKey.Span);
+        var challenge = await PostAsync(
+            "api/session/challenge",
+            new ChallengeRequest(publicKey),
+            LoginJson.Default.ChallengeRequest,
+            LoginJson.Default.ChallengeReply,
+            cancel
+        );
+        // The prefix keeps the signature from counting as inputs, as gossip, or as a login to another server.
+        var host = _node.IdnHost;
+        var prefix = System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        var signature = Base64Url.EncodeToString(
+            key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)])
+        );
+        var ticket = await PostAsync(
+            "api/session/ticket",
+            new TicketRequest(publicKey, challenge.Challenge, signature, host),
+            LoginJson.Default.TicketRequest,
+            LoginJson.Default.TicketReply,
+            cancel
+        );
+        return ticket.Ticket;
+    }
+
+    /// <summary>In a game with accounts: signs this device in with the token, and asks for its player.</summary>
+    /// <returns>The key for its signatures; see <see cref="PlayerKeys"/>.</returns>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
+    internal async Task<byte[]> PlayerKeyAsync(EcdsaP256 key, string? token, CancellationToken cancel)
+    {
+        var reply = await PostAsync(
+            "api/account/login",
+            new AccountRequest(await TicketAsync(key, cancel), Base64Url.EncodeToString(key.PublicKey.Span), token),
+            LoginJson.Default.AccountRequest,
+            LoginJson.Default.AccountReply,
+            cancel
+        );
+        return Base64Url.DecodeFromChars(reply.Key);
+    }
+
+    /// <summary>Fetches the world's seed, from which games generate procedural terrain.</summary>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
+    public async Task<ulong> SeedAsync(CancellationToken cancel)
+    {
+        using var reply = await http.GetAsync(new Uri(_node, "api/world"), cancel);
+        return ulong.Parse((await ReadAsync(reply, LoginJson.Default.WorldReply, cancel)).Seed);
+    }
+
+    /// <summary>Finds or creates the room with a name or a code, and returns its name.</summary>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
+    public Task<string> RoomAsync(string name, CancellationToken cancel) =>
+        PostRoomAsync(new RoomRequest(name, Private: false, Create: false, Spectate: false), cancel);
+
+    /// <summary>Returns the name of the room that the options select; empty for the main world.</summary>
+    internal Task<string> ChooseRoomAsync(EcdsaP256 key, Game game, GameClientOptions options, CancellationToken cancel)
+    {
+        if (options.Room is not { } room)
+            return Task.FromResult("");
+        if (room.Source == RoomSource.Match)
+            return MatchAsync(key, game.EncodeMatchOptions(options.RoomOptions), room.Party, cancel);
+        if (room.Source == RoomSource.Save)
+            return LoadAsync(key, room.Slot, room.File, cancel);
+        var (isPrivate, isPublic) = (room.Source == RoomSource.NewPrivate, room.Source == RoomSource.NewPublic);
+        return PostRoomAsync(new RoomRequest(room.Name, isPrivate, isPublic, options.Spectate), cancel);
+    }
+
+    private async Task<string> PostRoomAsync(RoomRequest request, CancellationToken cancel) =>
+        (
+            await PostAsync("api/rooms", request, LoginJson.Default.RoomRequest, LoginJson.Default.RoomReply, cancel)
+        ).Room;
+
+    /// <summary>
+    /// Searches until there is a match, and returns its room. It waits out an outage of half a minute.
+    /// </summary>
+    /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
+    private async Task<string> MatchAsync(EcdsaP256 key, byte[] options, MatchParty? party, CancellationToken cancel)
+    {
+        var search = Guid.NewGuid().ToString("N");
+        for (var failures = 0; ; )
+        {
+            try
+            {
+                // The queue is on the node of the main world.
+                await FindAsync("/ws", cancel);
+                var request = new SearchRequest(await TicketAsync(key, cancel), search, options, party);
+                var reply = await PostAsync(
+                    "api/matches",
+                    request,
+                    LoginJson.Default.SearchRequest,
+                    LoginJson.Default.SearchReply,
+                    cancel
+                );
+                if (reply.Room is { } room)
+                    return room;
+                failures = 0;
+            }
+            catch (Exception e) when (IsOutage(e) && !cancel.IsCancellationRequested && ++failures <= RetriesMax)
+            {
+                await Task.Delay(RetryMs, cancel);
+            }
+        }
+
+        static bool IsOutage(Exception e) =>
+            e
+                is OperationCanceledException
+                    or HttpRequestException { StatusCode: null or >= System.Net.HttpStatusCode.BadGateway };
+    }
+
+    internal async Task<IReadOnlyList<SavedRoom>> SavesAsync(EcdsaP256 key, CancellationToken cancel)
+    {
+        using var reply = await SendAsPlayerAsync(key, "api/saves", body: null, cancel);
+        var slots = await ReadAsync(reply, LoginJson.Default.SlotReplyArray, cancel);
+        return
+        [
+            .. slots.Select(slot => new SavedRoom(
+                slot.Id,
+                PeerId.TryParse(slot.Owner, out var owner) ? owner : default,
+                slot.Slot,
+                slot.Title,
+                slot.SavedAtMs
+            )),
+        ];
+    }
+
+    internal async Task<byte[]> SaveFileAsync(EcdsaP256 key, int slot, CancellationToken cancel)
+    {
+        using var reply = await SendAsPlayerAsync(key, $"api/saves/{slot}", body: null, cancel);
+        return reply.IsSuccessStatusCode
+            ? await reply.Content.ReadAsByteArrayAsync(cancel)
+            : throw await FailureAsync(reply, cancel);
+    }
+
+    /// <summary>Starts a private room from a slot, or else from a file, and returns its code.</summary>
+    private async Task<string> LoadAsync(EcdsaP256 key, int? slot, ReadOnlyMemory<byte> file, CancellationToken cancel)
+    {
+        using var body = new ReadOnlyMemoryContent(slot is null ? file : default);
+        using var reply = await SendAsPlayerAsync(
+            key,
+            slot is null ? "api/saves/load" : $"api/saves/load?slot={slot}",
+            body,
+            cancel
+        );
+        return (await ReadAsync(reply, LoginJson.Default.RoomReply, cancel)).Room;
+    }
+
+    private async Task<HttpResponseMessage> SendAsPlayerAsync(
+        EcdsaP256 key,
+        string path,
+        HttpContent? body,
+        CancellationToken cancel
+    )
+    {
+        using var request = new HttpRequestMessage(
+            body is null ? HttpMethod.Get : HttpMethod.Post,
+            new Uri(_node, path)
+        );
+        request.Content = body;
+        request.Headers.Add("Egregore-Ticket", await TicketAsync(key, cancel));
+        return await http.SendAsync(request, cancel);
+    }
+
+    internal async Task<ListReply[]> RoomsAsync(CancellationToken cancel)
+    {
+        using var reply = await http.GetAsync(new Uri(_node, "api/rooms"), cancel);
+        return await ReadAsync(reply, LoginJson.Default.ListReplyArray, cancel);
+    }
+
+    private async Task<(Uri, PlaceReply)> AskAsync(Uri node, string path, CancellationToken cancel)
+    {
+        using var reply = await http.GetAsync(new Uri(node, path), cancel);
+        return (node, await ReadAsync(reply, LoginJson.Default.PlaceReply, cancel));
+    }
+
+    private async Task<TReply> PostAsync<TRequest, TReply>(
+        string path,
+        TRequest request,
+        JsonTypeInfo<TRequest> requestType,
+        JsonTypeInfo<TReply> replyType,
+        CancellationToken cancel
+    )
+    {
+        using var reply = await http.PostAsJsonAsync(new Uri(_node, path), request, requestType, cancel);
+        return await ReadAsync(reply, replyType, cancel);
+    }
+
+    private static async Task<TReply> ReadAsync<TReply>(
+        HttpResponseMessage reply,
+        JsonTypeInfo<TReply> replyType,
+        CancellationToken cancel
+    )
+    {
+        if (!reply.IsSuccessStatusCode)
+            throw await FailureAsync(reply, cancel);
+        try
+        {
+            return await reply.Content.ReadFromJsonAsync(replyType, cancel) ?? throw new JsonException();
+        }
+        catch (JsonException e)
+        {
+            throw new HttpRequestException(
+                $"{reply.RequestMessage?.RequestUri} answers with something other than JSON: check the server's "
+                    + "address, and that the proxy passes this path on",
+                e
+            );
+        }
+    }
+
+    /// <summary>RFC 9457 problem details where the server sent them; else an invalid response.</summary>
+    private static async Task<HttpRequestException> FailureAsync(HttpResponseMessage reply, CancellationToken cancel)
+    {
+        try
+        {
+            var problem = await reply.Content.ReadFromJsonAsync(LoginJson.Default.ProblemReply, cancel);
+            if ((problem?.Detail ?? problem?.Title) is { } reason)
+                return new HttpRequestException(reason, null, reply.StatusCode);
+        }
+        catch (JsonException)
+        {
+            // Something other than the server answered, such as a proxy.
+        }
+
+        var status = $"{(int)reply.StatusCode} {reply.ReasonPhrase}";
+        return new HttpRequestException(HttpRequestError.InvalidResponse, status, null, reply.StatusCode);
+    }
+}
+
+internal sealed record ChallengeRequest(string PublicKey);
+
+internal sealed record ChallengeReply(string Challenge);
+
+internal sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string Host);
+
+internal sealed record TicketReply(string Ticket);
+
+internal sealed record AccountRequest(string Ticket, string PublicKey, string? Token);
+
+internal sealed record AccountReply(string Key);
+
+internal sealed record RoomRequest(string? Room, bool Private, bool Create, bool Spectate);
+
+internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party);
+
+internal sealed record SearchReply(string? Room);
+
+internal sealed record SlotReply(long Id, string Owner, int Slot, string Title, long SavedAtMs);
+
+internal sealed record RoomReply(string Room);
+
+internal sealed record ListReply(
+    string Room,
+    int Players,
+    int PlayersMax,
+    int Spectators,
+    int SpectatorsMax,
+    bool IsLocked,
+    byte[]? Listing
+)
+{
+    public ListedRoom ToRoom() => new(Room, Players, PlayersMax, Spectators, SpectatorsMax, IsLocked);
+}
+
+internal sealed record WorldReply(string Seed);
+
+internal sealed record PlaceReply(Uri? Node, Uri[] Nodes);
+
+internal sealed record ProblemReply(string? Title, string? Detail);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ChallengeRequest))]
+[JsonSerializable(typeof(ChallengeReply))]
+[JsonSerializable(typeof(TicketRequest))]
+[JsonSerializable(typeof(TicketReply))]
+[JsonSerializable(typeof(AccountRequest))]
+[JsonSerializable(typeof(AccountReply))]
+[JsonSerializable(typeof(RoomRequest))]
+[JsonSerializable(typeof(RoomReply))]
+[JsonSerializable(typeof(SearchRequest))]
+[JsonSerializable(typeof(SearchReply))]
+[JsonSerializable(typeof(SlotReply[]))]
+[JsonSerializable(typeof(ListReply[]))]
+[JsonSerializable(typeof(WorldReply))]
+[JsonSerializable(typeof(PlaceReply))]
+[JsonSerializable(typeof(ProblemReply))]
+internal sealed partial class LoginJson : JsonSerializerContext;

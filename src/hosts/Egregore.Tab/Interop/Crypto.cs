@@ -1,0 +1,21 @@
+using System.Runtime.InteropServices.JavaScript;
+
+namespace Egregore.Tab.Interop;
+
+/// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
+internal static partial class Crypto
+{
+    /// <summary>The uncompressed point, with a certificate on a further device of an account.</summary>
+    [JSImport("cryptoPublicKey", Program.ImportModule)]
+    public static partial byte[] PublicKey();
+
+    /// <summary>The signature in base64, 64 bytes r||s.</summary>
+    [JSImport("cryptoSign", Program.ImportModule)]
+    public static partial Task<string> SignAsync(byte[] bytes);
+
+    [JSImport("cryptoVerify", Program.ImportModule)]
+    public static partial Task<bool> VerifyAsync(byte[] publicKey, byte[] signature, byte[] bytes);
+
+    [JSImport("cryptoRandom", Program.ImportModule)]
+    public static partial byte[] Random(int count);
+}

@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices.JavaScript;
+
+namespace Egregore.Tab.Interop;
+
+/// <summary>web/src/edge/rtc.ts: direct links, each named by an index while it lives.</summary>
+internal static partial class Rtc
+{
+    public const byte Reliable = 0;
+    public const byte Motion = 1;
+    public const byte Signalled = 16;
+    public const byte StateChanged = 17;
+
+    public const byte StateOpen = 1;
+    public const byte StateFailed = 3;
+    public const byte StateClosed = 4;
+
+    /// <summary>
+    /// ICE servers for links made from now on, separated by line feeds, and the user of the TURN servers among them.
+    /// A STUN port other than 0 adds the host of the WebSocket. Once links are relay-only, they stay so.
+    /// </summary>
+    [JSImport("rtcConfigure", Program.ImportModule)]
+    public static partial void Configure(
+        string urls,
+        string turnUsername,
+        string turnPassword,
+        int stunPort,
+        bool relayOnly
+    );
+
+    /// <summary>Dials, and returns the link's index; -1 if there are too many links or no WebRTC.</summary>
+    [JSImport("rtcOffer", Program.ImportModule)]
+    public static partial int Offer(string peer, double connection);
+
+    /// <summary>Applies a description or a candidate, and returns the link's index; -1 if it was ignored.</summary>
+    [JSImport("rtcSignal", Program.ImportModule)]
+    public static partial int Signal(string peer, double connection, int type, string data, string mid);
+
+    /// <summary>Sends records, each with a link and a channel, as <see cref="FrameRecords"/> packs them.</summary>
+    [JSImport("rtcSend", Program.ImportModule)]
+    public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> packed);
+
+    [JSImport("rtcClose", Program.ImportModule)]
+    public static partial void Close(int index);
+
+    /// <summary>See <see cref="RecordReader"/>.</summary>
+    [JSImport("rtcDrain", Program.ImportModule)]
+    public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
+}

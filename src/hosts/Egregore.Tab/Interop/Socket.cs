@@ -1,0 +1,21 @@
+using System.Runtime.InteropServices.JavaScript;
+
+namespace Egregore.Tab.Interop;
+
+/// <summary>web/src/runtime/core.ts: the page's connection to the server.</summary>
+internal static partial class Socket
+{
+    public const byte Message = 0;
+
+    /// <summary>The record's body is the ticket, in UTF-8.</summary>
+    public const byte Opened = 1;
+    public const byte Closed = 2;
+
+    /// <summary>Drops the message if the socket is not open or too much waits.</summary>
+    [JSImport("socketSend", Program.ImportModule)]
+    public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);
+
+    /// <summary>See <see cref="RecordReader"/>.</summary>
+    [JSImport("socketDrain", Program.ImportModule)]
+    public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
+}

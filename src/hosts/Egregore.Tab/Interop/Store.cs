@@ -1,0 +1,19 @@
+using System.Runtime.InteropServices.JavaScript;
+
+namespace Egregore.Tab.Interop;
+
+/// <summary>web/src/edge/store.ts: what the browser stores for this tab's player.</summary>
+internal static partial class Store
+{
+    /// <summary>Loads a value for <see cref="Take"/>, and returns its length; -1 if there is none.</summary>
+    [JSImport("storeLoad", Program.ImportModule)]
+    public static partial Task<int> LoadAsync(string key);
+
+    /// <summary>Returns the loaded value, once.</summary>
+    [JSImport("storeTake", Program.ImportModule)]
+    public static partial byte[] Take(string key);
+
+    /// <summary>Stores a value. Returns false if it lasts only as long as this page.</summary>
+    [JSImport("storeSave", Program.ImportModule)]
+    public static partial Task<bool> SaveAsync(string key, byte[] bytes);
+}
