@@ -65,7 +65,6 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
-            "Egregore.Judges",
         ],
         ["Egregore.Testing"] =
         [
