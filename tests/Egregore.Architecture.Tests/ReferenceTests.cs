@@ -13,11 +13,10 @@ public sealed class ReferenceTests
         ["Egregore.Generator"] = [],
         ["Egregore.Weaver"] = [],
         ["Egregore.Wire"] = ["Egregore.Generator"],
-        ["Egregore.Crdt"] = [],
         ["Egregore.Language"] = [],
         ["Egregore.WebRtc"] = [],
         ["Egregore.World"] = ["Egregore.Wire", "Egregore.Generator"],
-        ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.Crdt"],
+        ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Immunity"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Judges"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Immunity"],
         ["Egregore.Content"] =
@@ -42,15 +41,7 @@ public sealed class ReferenceTests
             "Egregore.Sandbox",
         ],
         ["Egregore.Physics"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Peer"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.Crdt",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Immunity",
-        ],
+        ["Egregore.Peer"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Immunity"],
         ["Egregore.Client"] =
         [
             "Egregore",
@@ -189,16 +180,7 @@ public sealed class ReferenceTests
         ["Orchard"] = [],
         ["Skirmish"] = [],
         ["VoxelArena"] = [],
-        ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
-        ["Egregore.Tab"] =
-        [
-            "Egregore",
-            "Egregore.Browser",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-        ],
+        ["Egregore.Tab"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Peer"],
         ["Egregore.Scenarios"] =
         [
             "CoinRush",
@@ -216,7 +198,6 @@ public sealed class ReferenceTests
             "Egregore.Payments.Server",
             "Egregore.Wire",
             "Egregore.Content",
-            "Egregore.Crdt",
             "Egregore.World",
             "Egregore.Immunity",
             "Egregore.Judges",
@@ -248,7 +229,6 @@ public sealed class ReferenceTests
             "Egregore.Client",
             "Egregore.Generator",
             "Egregore.Wire",
-            "Egregore.Crdt",
             "Egregore.Content",
             "Egregore.Immunity",
             "Egregore.World",
@@ -309,7 +289,6 @@ public sealed class ReferenceTests
     private static readonly string[] Cores =
     [
         "Egregore.Wire",
-        "Egregore.Crdt",
         "Egregore.Language",
         "Egregore.World",
         "Egregore.Mesh",

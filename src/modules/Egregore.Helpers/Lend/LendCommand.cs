@@ -135,7 +135,7 @@ internal sealed class LendCommand : Command
         var address = result.GetValue(_url) ?? new CommandSettings().Url;
         if (!Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
             return Usage("the url is http://HOST:PORT or https://HOST");
-        using var http = TruthLogin.CreateHttpClient(url);
+        using var http = ServerLogin.CreateHttpClient(url);
         if (result.GetValue(_worlds))
             return await ListWorldsAsync(http, result.GetValue(_json), cancel);
         var (cores, memory, payTo) = (result.GetValue(_cores), result.GetValue(_memory), result.GetValue(_payTo));

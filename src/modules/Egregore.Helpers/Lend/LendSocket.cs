@@ -36,7 +36,7 @@ internal sealed class LendSocket : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var ticket = await new TruthLogin(http).TicketAsync(key, cancel);
+        var ticket = await new ServerLogin(http).TicketAsync(key, cancel);
         var address = new UriBuilder(http.BaseAddress!) { Scheme = http.BaseAddress!.Scheme == "https" ? "wss" : "ws" };
         address.Path = address.Path.TrimEnd('/') + "/work";
         var socket = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };
