@@ -4,329 +4,72 @@ using System.Xml.Linq;
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// The map of docs/architecture.md as a table: what each project may reference. Arrows point down only.
+/// The layers of docs/architecture.md. Each project file lists all that the project uses, so these rules cover the code.
 /// </summary>
 public sealed class ReferenceTests
 {
-    private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
+    /// <summary>For each folder of <c>src</c>, the folders that its projects may reference.</summary>
+    private static readonly Dictionary<string, string[]> Layers = new(StringComparer.Ordinal)
     {
-        ["Egregore.Generator"] = [],
-        ["Egregore.Weaver"] = [],
-        ["Egregore.Wire"] = ["Egregore.Generator"],
-        ["Egregore.Language"] = [],
-        ["Egregore.WebRtc"] = [],
-        ["Egregore.World"] = ["Egregore.Wire", "Egregore.Generator"],
-        ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.World"],
-        ["Egregore.Immunity"] = ["Egregore.Wire", "Egregore.World"],
-        ["Egregore.Judges"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Immunity"],
-        ["Egregore.Content"] =
-        [
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore",
-            "Egregore.Language",
-        ],
-        ["Egregore.Voxels"] = ["Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Kernels", "Egregore.Wasm"],
-        ["Egregore.Helpers.Worker"] = ["Egregore.Wire", "Egregore.Kernels", "Egregore.Sandbox"],
-        ["Egregore.Kernels"] = ["Egregore.Wire"],
-        ["Egregore.Tasks"] =
-        [
-            "Egregore",
-            "Egregore.Effects",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Kernels",
-            "Egregore.Sandbox",
-        ],
-        ["Egregore.Physics"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Peer"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Immunity"],
-        ["Egregore.Client"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-            "Egregore.WebRtc",
-        ],
-        ["Egregore.Storage.Sqlite"] = ["Egregore.Wire", "Egregore.World"],
-        ["Egregore.Authority"] =
-        [
-            "Egregore.Language",
-            "Egregore",
-            "Egregore.Effects",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Immunity",
-        ],
-        ["Egregore.Testing"] =
-        [
-            "Egregore",
-            "Egregore.Effects",
-            "Egregore.Authority",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-            "Egregore.Wire",
-            "Egregore.World",
-        ],
-        ["Egregore.Server"] =
-        [
-            "Egregore",
-            "Egregore.Effects",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Authority",
-            "Egregore.Storage.Sqlite",
-            "Egregore.WebRtc",
-        ],
-        ["Egregore.Cluster"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Authority", "Egregore.Server"],
-        ["Egregore.Helpers"] =
-        [
-            "Egregore.Client",
-            "Egregore.Helpers.Worker",
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Authority",
-            "Egregore.Server",
-            "Egregore.Sandbox",
-            "Egregore.Tasks",
-            "Egregore.Kernels",
-        ],
-        ["Egregore.Accounts"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Accounts.Server"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Authority",
-            "Egregore.Server",
-            "Egregore.Storage.Sqlite",
-        ],
-        ["Egregore.Payments"] =
-        [
-            "Egregore",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Accounts",
-        ],
-        ["Egregore.Payments.Server"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Authority",
-            "Egregore.Server",
-            "Egregore.Storage.Sqlite",
-            "Egregore.Accounts.Server",
-            "Egregore.Payments",
-        ],
-        ["Egregore.Npcs"] =
-        [
-            "Egregore",
-            "Egregore.Effects",
-            "Egregore.Language",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-        ],
-        ["Egregore.Npcs.Server"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Server",
-            "Egregore.Npcs",
-            "Egregore.Tasks",
-        ],
-        ["Egregore.Photos"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Photos.Server"] =
-        [
-            "Egregore",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Authority",
-            "Egregore.Server",
-            "Egregore.Tasks",
-            "Egregore.Kernels",
-            "Egregore.Helpers",
-            "Egregore.Photos",
-            "Egregore.Voxels",
-        ],
-        ["Egregore.Physics.Server"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Server",
-            "Egregore.Tasks",
-            "Egregore.Kernels",
-            "Egregore.Helpers",
-            "Egregore.Physics",
-        ],
-        ["Egregore"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        ["Egregore.Effects"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        // The samples reference packages instead.
-        ["CoinRush"] = [],
-        ["CoinRush.Desktop"] = ["CoinRush"],
-        ["Eights"] = [],
-        ["Football"] = [],
-        ["Labyrinth"] = [],
-        ["Orchard"] = [],
-        ["Skirmish"] = [],
-        ["VoxelArena"] = [],
-        ["Egregore.Tab"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Mesh", "Egregore.Peer"],
-        ["Egregore.Scenarios"] =
-        [
-            "CoinRush",
-            "Football",
-            "Skirmish",
-            "VoxelArena",
-            "Egregore",
-            "Egregore.Npcs",
-            "Egregore.Generator",
-            "Egregore.Authority",
-            "Egregore.Testing",
-            "Egregore.Server",
-            "Egregore.Storage.Sqlite",
-            "Egregore.Payments",
-            "Egregore.Payments.Server",
-            "Egregore.Wire",
-            "Egregore.Content",
-            "Egregore.World",
-            "Egregore.Immunity",
-            "Egregore.Judges",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-            "Egregore.Tasks",
-            "Egregore.Kernels",
-            "Egregore.Physics.Server",
-            "Egregore.Voxels",
-        ],
-        ["Egregore.Bench.Budget"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench.Kick"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench.Kick.Central"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench.Rts"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench.Tab"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Egregore.Bench"] =
-        [
-            "Egregore.Language",
-            "CoinRush",
-            "VoxelArena",
-            "Egregore.Bench.Budget",
-            "Egregore.Bench.Kick",
-            "Egregore.Bench.Kick.Central",
-            "Egregore.Bench.Rts",
-            "Football",
-            "Skirmish",
-            "Egregore.Bench.Tab",
-            "Egregore",
-            "Egregore.Client",
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.Content",
-            "Egregore.Immunity",
-            "Egregore.World",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-            "Egregore.Storage.Sqlite",
-            "Egregore.Server",
-            "Egregore.Authority",
-            "Egregore.Helpers",
-            "Egregore.Photos",
-            "Egregore.Photos.Server",
-            "Egregore.Physics.Server",
-            "Egregore.Cluster",
-            "Egregore.Scenarios",
-            "Egregore.Payments.Server",
-            "Egregore.WebRtc",
-            "Egregore.Tasks",
-            "Egregore.Kernels",
-            "Egregore.Sandbox",
-            "Egregore.Physics",
-            "Egregore.Voxels",
-        ],
-        ["Egregore.Content.Server"] =
-        [
-            "Egregore.World",
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.Server",
-            "Egregore.Content",
-            "Egregore.Sandbox",
-            "Egregore.Wasm",
-            "Egregore.Kernels",
-        ],
-        ["Egregore.Tool"] =
-        [
-            "Egregore",
-            "Egregore.Cli",
-            "Egregore.Helpers",
-            "Egregore.Cluster",
-            "Egregore.Content.Server",
-        ],
-        ["Egregore.Cli"] =
-        [
-            "Egregore",
-            "Egregore.Client",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Immunity",
-            "Egregore.Mesh",
-            "Egregore.Peer",
-            "Egregore.Storage.Sqlite",
-            "Egregore.Server",
-            "Egregore.Authority",
-            "Egregore.WebRtc",
-        ],
+        ["libs"] = [],
+        ["sdk"] = ["sdk", "core"],
+        ["core"] = ["sdk", "core", "libs"],
+        ["testing"] = ["sdk", "core"],
+        ["hosts"] = ["sdk", "core", "libs", "hosts"],
+        ["modules"] = ["sdk", "core", "libs", "hosts", "modules"],
+        ["packages"] = ["sdk", "hosts", "modules"],
     };
 
-    private static readonly string[] Cores =
+    /// <summary>What browsers load. It must not lead to the server's code.</summary>
+    private static readonly string[] InBrowsers =
     [
-        "Egregore.Wire",
-        "Egregore.Language",
-        "Egregore.World",
-        "Egregore.Mesh",
-        "Egregore.Immunity",
-        "Egregore.Judges",
-        "Egregore.Content",
-        "Egregore.Peer",
-        "Egregore.Tasks",
-        "Egregore.Kernels",
-        "Egregore.Physics",
-        "Egregore.Photos",
+        "Egregore.Tab",
         "Egregore.Accounts",
-        "Egregore.Payments",
+        "Egregore.Content",
+        "Egregore.Judges",
         "Egregore.Npcs",
-        "Egregore.Authority",
-        "Egregore.Testing",
-        "Egregore",
+        "Egregore.Payments",
+        "Egregore.Photos",
+        "Egregore.Physics",
         "Egregore.Voxels",
     ];
 
-    [Fact]
-    public void Every_project_references_only_what_the_map_allows()
-    {
-        var wrong = new List<string>();
-        foreach (var path in Repository.Projects().Where(path => !path.Contains("/tests/", StringComparison.Ordinal)))
-        {
-            var name = Path.GetFileNameWithoutExtension(path);
-            // The tools may use everything, and nothing but the tests uses them.
-            if (name == "Egregore.Tools")
-                continue;
-            if (!Allowed.TryGetValue(name, out var allowed))
-                wrong.Add($"{name} is not on the map");
-            else
-                wrong.AddRange(References(path).Except(allowed).Select(reference => $"{name} references {reference}"));
-        }
+    private static readonly Dictionary<string, string> Engine = Repository
+        .Projects()
+        .Where(path =>
+            path.Contains("/src/", StringComparison.Ordinal)
+            && !path.EndsWith("GameTab.csproj", StringComparison.Ordinal)
+        )
+        .ToDictionary(path => Path.GetFileNameWithoutExtension(path));
 
-        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
-    }
+    [Fact]
+    public void Projects_reference_only_their_own_layer_and_lower_ones() =>
+        Assert.Empty(
+            from project in Engine.Keys
+            from reference in References(Engine[project])
+            where !Engine.ContainsKey(reference) || !Layers[LayerOf(project)].Contains(LayerOf(reference))
+            select $"{project} references {reference}"
+        );
+
+    [Fact]
+    public void Browsers_load_no_server_code() =>
+        Assert.Empty(
+            from project in InBrowsers
+            from used in Closure(project)
+            where
+                used is "Egregore.Authority" or "Egregore.Server" || used.EndsWith(".Server", StringComparison.Ordinal)
+            select $"{project} leads to {used}"
+        );
+
+    [Fact]
+    public void Modules_see_no_internals() =>
+        Assert.Empty(
+            from project in Engine.Keys
+            from friend in XDocument.Load(Engine[project]).Descendants("InternalsVisibleTo")
+            let name = friend.Attribute("Include")!.Value
+            where Engine.ContainsKey(name) && LayerOf(name) == "modules"
+            select $"{project} shows its internals to {name}"
+        );
 
     /// <summary>
     /// Games use the engine, never the other way round. Documentation may take one as its example, and the template is
@@ -366,11 +109,9 @@ public sealed class ReferenceTests
     [Fact]
     public void Every_core_bans_clocks_randomness_threads_and_files()
     {
-        foreach (var core in Cores)
+        foreach (var core in Engine.Keys.Where(IsCore))
         {
-            var project = XDocument.Load(
-                Repository.Projects().Single(path => Path.GetFileName(path) == core + ".csproj")
-            );
+            var project = XDocument.Load(Engine[core]);
             Assert.True(
                 project.Descendants("EgregoreCore").Any(e => e.Value == "true"),
                 $"{core} does not set EgregoreCore"
@@ -391,6 +132,16 @@ public sealed class ReferenceTests
             Assert.Contains(Path.GetRelativePath(Repository.Root, path), solution, StringComparison.Ordinal);
         }
     }
+
+    private static string LayerOf(string project) => new FileInfo(Engine[project]).Directory!.Parent!.Name;
+
+    private static bool IsCore(string project) =>
+        LayerOf(project) is "core" or "testing"
+        || project is "Egregore" or "Egregore.Language" or "Egregore.Kernels" or "Egregore.Tasks"
+        || InBrowsers.AsSpan(1).Contains(project);
+
+    private static IEnumerable<string> Closure(string project) =>
+        References(Engine[project]).SelectMany(reference => Closure(reference).Append(reference)).Distinct();
 
     private static IEnumerable<string> References(string path) =>
         XDocument

@@ -17,15 +17,15 @@ public sealed class TurnTests
     {
         using var turn = await Guide.StartTurnAsync("north");
         var time = new ManualTime();
-        // The TURN server's clock is right: a login that was good for a minute has expired there.
-        time.Advance(TimeSpan.FromSeconds(-70));
+        // The TURN server's clock is right: a login that was good for an hour has expired there.
+        time.Advance(TimeSpan.FromSeconds(-3_610));
         await using var server = await GameServer.StartAsync(
             change: options =>
                 options with
                 {
                     IceServers = [$"turn:127.0.0.1:{turn.Port}"],
                     TurnSecret = "north",
-                    TurnLoginSeconds = 60,
+                    SilenceSeconds = 3_600,
                 },
             time: time
         );
@@ -33,7 +33,7 @@ public sealed class TurnTests
         await using var ada = await server.JoinAsync("Ada", hidden);
         IceServers? told = null;
         ada.ClientCore.IceServersReceived += servers => told = servers;
-        time.Advance(TimeSpan.FromSeconds(45));
+        time.Advance(TimeSpan.FromSeconds(1_815));
         await GameServer.UntilAsync(() => told is not null, [ada]);
 
         await using var bob = await server.JoinAsync("Bob", hidden);

@@ -186,7 +186,10 @@ internal sealed partial class Conduct : IReputationLog
             _proofs.TryGetValue(player, out var last)
             && (proof.Time, proof.Sequence).CompareTo((last.Time, last.Sequence)) <= 0
         )
+        {
             return false;
+        }
+
         if (_proofs.Count >= PlayersMax)
             _proofs.Remove(_proofs.MinBy(known => known.Value.ReceivedMs).Key);
         _proofs[player] = proof;
