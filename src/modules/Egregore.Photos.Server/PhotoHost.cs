@@ -49,6 +49,7 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
             ) is
             { } problem
         )
+        {
             Photo.Send(
                 world,
                 player,
@@ -59,6 +60,7 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
                     Text = problem,
                 }
             );
+        }
     }
 
     public override void Stop() => _photos.ForEach(photo => photo.End(PhotoEnd.Cancelled));
