@@ -58,7 +58,9 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
         while (
             high - low > 2 && blocks.Source.AreAll(all.Slice((low + 1) * RegionLayer, 2 * RegionLayer), PhotoForm.Solid)
         )
+        {
             low++;
+        }
         while (high - low > 2 && blocks.Source.AreAll(all.Slice((high - 1) * RegionLayer, RegionLayer), PhotoForm.Open))
             high--;
         (_region, _firstY) = (all[(low * RegionLayer)..((high + 1) * RegionLayer)].ToArray(), low);

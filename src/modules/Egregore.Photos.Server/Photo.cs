@@ -94,7 +94,9 @@ internal sealed class Photo
                 nowMs - _reported.AtMs >= ReportEveryMs
                 && (done, _work.HelperCount) != (_reported.Done, _reported.Helpers)
             )
+            {
                 Report(PhotoEnd.None, "", nowMs);
+            }
         }
         else if (_toSend.Count == 0)
         {

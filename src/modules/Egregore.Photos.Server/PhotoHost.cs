@@ -60,6 +60,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             ) is
             { } problem
         )
+        {
             Photo.Send(
                 _world,
                 player,
@@ -70,6 +71,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
                     Text = problem,
                 }
             );
+        }
     }
 
     public override void Stop()

@@ -47,7 +47,9 @@ internal static class BodyGap
                 Math.Abs(Vector3.Dot(offset, along))
                 > gap + Extent(along, axes, a.Half) + Extent(along, axes[3..], b.Half)
             )
+            {
                 return false;
+            }
         }
 
         return true;

@@ -83,7 +83,9 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
             && _frames.TrueForAll(frame => frame.IsComplete)
             && _newest.Values.Any(body => body.State.Awake)
         )
+        {
             Start(nowMs);
+        }
     }
 
     /// <summary>Commits the complete frames that are due by a time.</summary>

@@ -116,7 +116,9 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
                 && !_dynamic.Contains(_sleepers[i].Body.Id)
                 && BodyGap.IsWithin(body, _sleepers[i].Body, gap)
             )
+            {
                 yield return _sleepers[i].Body;
+            }
         }
     }
 
@@ -132,7 +134,9 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
                 || sleeper.IsPlayer
                 || (tuning.IsFlat ? sleeper.Y - pose.Y : pose.Y - sleeper.Y) > Below
             )
+            {
                 continue;
+            }
             Unsupported.Add(sleeper.Id);
             AddDynamic(sleeper, 0);
         }

@@ -142,7 +142,9 @@ internal sealed class Agent : MindView, IBotDriver
                 read.Table == table && (read.Key is null) == (key is null) && read.Key.AsSpan().SequenceEqual(key)
             )
         )
+        {
             return;
+        }
         if (_reads.Count == ReadsMax)
             _reads.RemoveAt(0);
         _reads.Add((table, key));
