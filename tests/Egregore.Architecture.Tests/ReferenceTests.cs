@@ -4,7 +4,7 @@ using System.Xml.Linq;
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// The layers of docs/architecture.md. Each project file lists all that the project uses, so these rules cover the code.
+/// The layers of docs/architecture.md. A project file lists all that the project uses, so these rules cover the code.
 /// </summary>
 public sealed class ReferenceTests
 {
