@@ -152,7 +152,7 @@ function workAt(second: number, wave: (period: number, low: number, high: number
     wrong: i === 2 ? 4 : 0,
     credits: second * 0.002 * (4 - i),
     bannedSeconds: i === 2 ? 3_400 : 0,
-    reason: i === 2 ? 'wrong: truth computed another output' : '',
+    reason: i === 2 ? 'wrong: the output differs' : '',
   }));
   return {
     enabled: true,

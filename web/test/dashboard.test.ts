@@ -34,7 +34,6 @@ function serverRecords(): Map<string, string[]> {
     'core/Egregore.Authority/Telemetry/IncidentInfo.cs',
     'core/Egregore.Authority/Telemetry/ZoneInfo.cs',
     'modules/Egregore.Helpers/WorkReport.cs',
-    'modules/Egregore.Helpers/WorkRefusal.cs',
     'modules/Egregore.Physics.Server/PhysicsInfo.cs',
   ]
     .map((file) => readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8'))

@@ -34,6 +34,7 @@ internal sealed class EventDefinition<TEvent>(string name) : EventDefinition(nam
 }
 
 /// <summary>An event on its way to the players.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct EmittedEvent
 {
     private readonly EventAudience _audience;

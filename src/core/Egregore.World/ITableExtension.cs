@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World;
 
 /// <summary>What a module adds to one of the game's tables; see <see cref="TableDefinition.Extension"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITableExtension
 {
     /// <summary>Called once, when the game and its modules have registered everything.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World;
 
 /// <summary>The bounds of every world. A call or a subscription that exceeds one is refused with a reason.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldLimits
 {
     /// <summary>The encoded arguments of a player's reducer call, in bytes.</summary>

@@ -40,7 +40,9 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
     {
         var isValid = PhotoRequest.TryRead(message, out var request) == VerifyError.None && request!.Photo != 0;
         if (isValid && request!.Cancel)
+        {
             _photos.Find(photo => photo.Player == player && photo.Number == request.Photo)?.End(PhotoEnd.Cancelled);
+        }
         else if (
             (
                 isValid

@@ -14,7 +14,7 @@ public sealed class KernelDownloadTests
     {
         await using var server = await TestServer.StartAsync();
         var library = server.Server.Services.GetRequiredService<WorkHost>().Library;
-        var kernel = Egregore.Kernels.StandardKernels.All.First().Hash;
+        var kernel = Egregore.Kernels.StandardKernels.All[0].Hash;
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/kernels/{kernel}.wasm");
         request.Headers.AcceptEncoding.ParseAdd("gzip, br");
         using var response = await server.Http.SendAsync(request);

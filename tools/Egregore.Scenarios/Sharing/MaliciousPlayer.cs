@@ -21,7 +21,9 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
             && Signed.Unpack(message) is Proposal proposal
             && proposal.Electors.Any(one => one.Member == key.Peer)
         )
+        {
             Vote(proposal);
+        }
         return true;
     }
 

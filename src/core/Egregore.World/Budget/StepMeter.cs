@@ -80,6 +80,7 @@ public readonly ref struct StepScope
 /// <summary>
 /// A leaky bucket of milliseconds. A budget limits one call; this limits how often such calls can be repeated.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StepThrottle
 {
     /// <summary>An overrun costs this many times its duration, so overruns take at most a tenth of a thread.</summary>

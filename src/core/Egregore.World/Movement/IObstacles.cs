@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World;
 
 /// <summary>An axis-aligned box, in 1/4096 unit. The upper ends are exclusive.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Extent(int MinX, int MinY, int MinZ, int MaxX, int MaxY, int MaxZ)
 {
     /// <summary>The length of one unit.</summary>
@@ -8,6 +11,7 @@ public readonly record struct Extent(int MinX, int MinY, int MinZ, int MaxX, int
 }
 
 /// <summary>What stops players besides the motion's own walls; see <see cref="Database.Obstacles"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IObstacles
 {
     /// <summary>
