@@ -43,9 +43,8 @@ public sealed class PhotoTests
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
         foreach (var view in views)
         {
-            var view = photo.ViewOf(i);
-            view.Write(input);
-            var run = sandbox.Run(Kernel, photo.Shared.Span, input, 1UL << 40, 1 << 20);
+            var input = view.Encode();
+            var run = sandbox.Run(Kernel, scene.Shared, input, 1UL << 40, 1 << 20);
             Assert.True(Kernels.Rays.RayTile.TryRead(run.Output, view.Tile.Width, view.Tile.Height, out var right));
             Assert.Equal(
                 PhotoPixels.Pack(right, view.Tile.Width, view.Tile.Height),
