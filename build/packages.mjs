@@ -60,7 +60,7 @@ function buildPackages(version, { hasTool }) {
   cpSync(inClone('web/npm'), inClone('artifacts/npm'), { recursive: true });
   cpSync(inClone('web/dist-node/node.js'), inClone('artifacts/npm/node.js'));
   npm('artifacts/npm', `pkg set version=${version}`);
-  const build = ['build', 'src/packages/pack.proj', ...RELEASE];
+  const build = ['build', 'src/Packages/pack.proj', ...RELEASE];
   dotnet([...build, '-t:BuildAll', '-p:ForNet8=true']);
   dotnet([...build, '-t:PackAll', `-p:PackageVersion=${version}`, `-p:NoTool=${!hasTool}`]);
   npm('artifacts/npm', 'pack --silent --pack-destination ../packages');

@@ -5,18 +5,13 @@ import { dotnet, inClone, isStale, npm, read, remove, say, touch } from './syste
 
 export const RELEASE = ['-c', 'Release', '-nologo', '-v', 'quiet'];
 
-const ARENA = 'games/VoxelArena';
+const ARENA = 'samples/VoxelArena';
 const ARENA_DLL = inClone(ARENA, 'bin/Release/net10.0/VoxelArena.dll');
 const TOOLS_DLL = inClone('tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll');
 const CLIENT = 'web/dist/egregore.js';
-const TAB_SOURCES = [
-  'schema',
-  'src/packages/Egregore/tab',
-  'src/sdk/Egregore',
-  'src/sdk/Egregore.Generator',
-  'src/hosts/Egregore.Tab',
-  ...['Immunity', 'Mesh', 'Peer', 'Wire', 'World'].map((name) => `src/core/Egregore.${name}`),
-];
+const TAB_SOURCES = ['Client', 'Netcode', 'Packages/Egregore/tab', 'Protocol', 'Sdk', 'Simulation'].map(
+  (folder) => `src/${folder}`,
+);
 
 export function installNpm(...folders) {
   for (const folder of folders) {
@@ -41,7 +36,7 @@ export function buildTab() {
   const loader = inClone('artifacts/tab/wwwroot/_framework/dotnet.js');
   if (!isStale(loader, TAB_SOURCES)) return;
   say('building .NET for the browser');
-  dotnet(['publish', 'src/hosts/Egregore.Tab', ...RELEASE]);
+  dotnet(['publish', 'src/Client/Egregore.Tab', ...RELEASE]);
   touch(loader);
 }
 
@@ -55,7 +50,7 @@ export function buildFor(...args) {
 
 /** The command line and the arena's rules. */
 function buildTools() {
-  const hasNewCode = isStale(TOOLS_DLL, ['src', 'games', 'tools', 'schema'], /\.(cs|csproj|fbs)$/);
+  const hasNewCode = isStale(TOOLS_DLL, ['src', 'modules', 'libs', 'samples', 'tools'], /\.(cs|csproj|fbs)$/);
   if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
   dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
   dotnet(['build', ARENA, ...RELEASE]);
@@ -86,13 +81,13 @@ export function buildArena() {
 /** .NET for the browser, trimmed to what the arena uses. Without it, the server sends that of `buildTab`. */
 export function buildArenaTab() {
   const [tab, obj] = [inClone(ARENA, 'wwwroot/_egregore'), inClone(ARENA, 'obj/tab/')];
-  const [engine, stamp] = ['src/hosts/Egregore.Tab/bin/Release/net10.0/', `${tab}/game.sha256`];
+  const [engine, stamp] = ['src/Client/Egregore.Tab/bin/Release/net10.0/', `${tab}/game.sha256`];
   const hash = `${createHash('sha256').update(readFileSync(ARENA_DLL)).digest('hex')}  VoxelArena.dll\n`;
   if (read(stamp) === hash && !isStale(stamp, [`${engine}Egregore.Tab.dll`])) return;
   say('trimming .NET for the arena');
   remove(`${obj}publish`);
   const properties = [`-p:Game=${ARENA_DLL}`, `-p:Engine=${inClone(engine)}`, `-p:ObjFolder=${obj}`];
-  dotnet(['publish', 'src/packages/Egregore/tab/Egregore.GameTab.csproj', ...RELEASE, ...properties]);
+  dotnet(['publish', 'src/Packages/Egregore/tab/Egregore.GameTab.csproj', ...RELEASE, ...properties]);
   remove(tab);
   cpSync(`${obj}publish/wwwroot/_framework`, tab, { recursive: true });
   writeFileSync(stamp, hash);

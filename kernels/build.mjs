@@ -87,7 +87,7 @@ for (const name of Object.keys(KERNELS)) await compile(name, join(folder, `${nam
 if (!only) {
   const pairs = Object.keys(KERNELS).flatMap((name) => [
     join(folder, `${name}.wasm`),
-    join(here, folderOf(name) === 'examples' ? '../games/VoxelArena/Kernels' : name, `${name}.wasm`),
+    join(here, folderOf(name) === 'examples' ? '../samples/VoxelArena/Kernels' : name, `${name}.wasm`),
   ]);
   execFileSync('dotnet', ['run', join(here, 'meter.cs'), '--', ...pairs], { stdio: 'inherit' });
   rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-#:project ../src/modules/Egregore.Sandbox/Egregore.Sandbox.csproj
+#:project ../modules/Helpers/Egregore.Sandbox/Egregore.Sandbox.csproj
 #:property PublishAot=false
 
 // Meters compiled kernels: [--any-nan] IN OUT [IN OUT ...]. Changing the options changes every kernel's hash.

@@ -77,7 +77,7 @@ const ENGINE: Entries = {
 
 /**
  * `vite build --mode NAME` builds src/modules/NAME, with the files in its folder `public`, to dist-modules/NAME. The
- * module's server assembly embeds the result (src/modules/ServerModule.props).
+ * module's server assembly embeds the result (modules/ServerModule.props).
  */
 const MODULES: Record<string, Entries> = {
   accounts: { account: 'account.html', 'modules/accounts': 'session.ts' },

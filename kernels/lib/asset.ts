@@ -1,5 +1,5 @@
 // Reads and writes assets in a kernel (docs/guides/content-kernels.md). They are FlatBuffers: a table has
-// its fields by number, in the order of src/modules/Egregore.Content/content.fbs.
+// its fields by number, in the order of modules/Content/Egregore.Content/content.fbs.
 import { answer, room } from './abi';
 export { alloc } from './abi';
 

@@ -10,9 +10,10 @@ public sealed partial class DocumentedNamesTests
         "build",
         "deploy",
         "engines",
-        "games",
         "kernels",
-        "schema",
+        "libs",
+        "modules",
+        "samples",
         "src",
         "tests",
         "tools",
@@ -87,7 +88,7 @@ public sealed partial class DocumentedNamesTests
     public void A_name_must_be_in_the_sources_or_in_the_code_of_its_page() =>
         Assert.Equal(
             ["Gone", "src/Gone.cs"],
-            Missing("`Game.Gone`, `src/Gone.cs`, `src/sdk`, `Own`\n```\nclass Own;\n```", ["Game"]).Distinct()
+            Missing("`Game.Gone`, `src/Gone.cs`, `src/Sdk`, `Own`\n```\nclass Own;\n```", ["Game"]).Distinct()
         );
 
     private static IEnumerable<string> Missing(string page, HashSet<string> names)
@@ -126,6 +127,6 @@ public sealed partial class DocumentedNamesTests
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Span();
 
-    [GeneratedRegex(@"^(?:build|deploy|docs|games|schema|src|tests|tools|web/src)/[\w./-]+$")]
+    [GeneratedRegex(@"^(?:build|deploy|docs|libs|modules|samples|src|tests|tools|web/src)/[\w./-]+$")]
     private static partial Regex SourcePath();
 }

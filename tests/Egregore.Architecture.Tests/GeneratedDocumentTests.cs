@@ -23,7 +23,7 @@ public sealed class GeneratedDocumentTests
         [
             .. Directory
                 .EnumerateFiles(
-                    Path.Combine(Repository.Root, "src", "modules"),
+                    Path.Combine(Repository.Root, "modules"),
                     "*.csproj",
                     SearchOption.AllDirectories
                 )

@@ -8,17 +8,20 @@ namespace Egregore.Architecture.Tests;
 /// </summary>
 public sealed class ReferenceTests
 {
-    /// <summary>For each folder of <c>src</c>, the folders that its projects may reference.</summary>
+    /// <summary>For each folder, the folders that its projects may reference.</summary>
     private static readonly Dictionary<string, string[]> Layers = new(StringComparer.Ordinal)
     {
         ["libs"] = [],
-        ["sdk"] = ["sdk", "core"],
-        ["core"] = ["sdk", "core", "libs"],
-        ["testing"] = ["sdk", "core"],
-        ["hosts"] = ["sdk", "core", "libs", "hosts"],
-        ["modules"] = ["sdk", "core", "libs", "hosts", "modules"],
-        ["packages"] = ["sdk", "hosts", "modules"],
+        ["Protocol"] = ["Sdk"],
+        ["Simulation"] = ["Sdk", "Protocol"],
+        ["Sdk"] = ["Sdk", "Protocol", "Simulation"],
+        ["Client"] = ["Sdk", "Protocol", "Simulation", "libs", "Client"],
+        ["Server"] = ["Sdk", "Protocol", "Simulation", "libs", "Client", "Server"],
+        ["modules"] = ["Sdk", "Protocol", "Simulation", "libs", "Client", "Server", "modules"],
+        ["Packages"] = ["Sdk", "Server", "modules"],
     };
+
+    private static readonly string[] EngineFolders = ["src", "modules", "libs"];
 
     /// <summary>What browsers load. It must not lead to the server's code.</summary>
     private static readonly string[] InBrowsers =
@@ -36,10 +39,7 @@ public sealed class ReferenceTests
 
     private static readonly Dictionary<string, string> Engine = Repository
         .Projects()
-        .Where(path =>
-            path.Contains("/src/", StringComparison.Ordinal)
-            && !path.EndsWith("GameTab.csproj", StringComparison.Ordinal)
-        )
+        .Where(path => EngineFolders.Contains(FoldersOf(path)[0]))
         .ToDictionary(path => Path.GetFileNameWithoutExtension(path));
 
     [Fact]
@@ -78,32 +78,18 @@ public sealed class ReferenceTests
     [Fact]
     public void No_engine_project_names_a_game_or_what_is_in_it()
     {
-        var games = Repository.Projects().Where(path => path.Contains("/games/", StringComparison.Ordinal));
+        var games = Repository.Projects().Where(path => path.Contains("/samples/", StringComparison.Ordinal));
         string[] words = [.. games.Select(path => Path.GetFileNameWithoutExtension(path)!), "[Cc]rates?", "[Rr]ubble"];
         var names = new Regex($@"\b({string.Join('|', words)})\b");
-        var wrong = new List<string>();
-        foreach (var path in Repository.Projects().Where(path => path.Contains("/src/", StringComparison.Ordinal)))
-        {
-            wrong.AddRange(
-                References(path).Where(name => names.IsMatch(name)).Select(game => $"{path} references {game}")
-            );
-            foreach (
-                var file in Directory.EnumerateFiles(Path.GetDirectoryName(path)!, "*.cs", SearchOption.AllDirectories)
-            )
-            {
-                if (!file.Contains("/obj/", StringComparison.Ordinal))
-                {
-                    wrong.AddRange(
-                        File.ReadLines(file)
-                            .Where(line => !line.TrimStart().StartsWith("///", StringComparison.Ordinal))
-                            .Where(line => names.IsMatch(line))
-                            .Select(line => $"{file} names a game: {line.Trim()}")
-                    );
-                }
-            }
-        }
-
-        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+        Assert.Empty(
+            from folder in EngineFolders
+            from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs*", SearchOption.AllDirectories)
+            where !file.Contains("/obj/", StringComparison.Ordinal) && !file.Contains("/bin/", StringComparison.Ordinal)
+            where !file.Contains("/Egregore.Templates/", StringComparison.Ordinal)
+            from line in File.ReadLines(file)
+            where !line.TrimStart().StartsWith("///", StringComparison.Ordinal) && names.IsMatch(line)
+            select $"{file} names a game: {line.Trim()}"
+        );
     }
 
     [Fact]
@@ -133,10 +119,14 @@ public sealed class ReferenceTests
         }
     }
 
-    private static string LayerOf(string project) => new FileInfo(Engine[project]).Directory!.Parent!.Name;
+    private static string[] FoldersOf(string path) => Path.GetRelativePath(Repository.Root, path).Split('/');
+
+    // The test world hosts both cores, as the server's command line does.
+    private static string LayerOf(string project) =>
+        project == "Egregore.Testing" ? "Server" : FoldersOf(Engine[project]).First(folder => folder != "src");
 
     private static bool IsCore(string project) =>
-        LayerOf(project) is "core" or "testing"
+        project is "Egregore.Wire" or "Egregore.World" or "Egregore.Authority" or "Egregore.Peer" or "Egregore.Testing"
         || project is "Egregore" or "Egregore.Language" or "Egregore.Kernels" or "Egregore.Tasks"
         || InBrowsers.AsSpan(1).Contains(project);
 

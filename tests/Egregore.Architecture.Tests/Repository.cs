@@ -10,7 +10,7 @@ internal static class Repository
     public static string Snapshots { get; } = Path.Combine(Root, "tests", "Egregore.Architecture.Tests", "api");
 
     public static IEnumerable<string> Projects() =>
-        new[] { "src", "games", "tools", "tests" }
+        new[] { "src", "modules", "libs", "samples", "tools", "tests" }
             .Select(folder => Path.Combine(Root, folder))
             .Where(Directory.Exists)
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*.csproj", SearchOption.AllDirectories))

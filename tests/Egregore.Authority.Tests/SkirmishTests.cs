@@ -6,7 +6,7 @@ using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>The rules of games/Skirmish. On a map with one spawn point a team, two players leave no bot.</summary>
+/// <summary>The rules of samples/Skirmish. On a map with one spawn point a team, two players leave no bot.</summary>
 public sealed class SkirmishTests
 {
     private const ushort Right = 0;

@@ -18,7 +18,7 @@ internal static class CoinRushPlayer
     public static Task WaitForDotnetAsync(Player player) => player.Page.RouteAsync("**/main.js", async route =>
         {
             var script = await File.ReadAllTextAsync(
-                Path.Combine(ServerProcess.Root(), "games/CoinRush/wwwroot/main.js")
+                Path.Combine(ServerProcess.Root(), "samples/CoinRush/wwwroot/main.js")
             );
             var body = script.Replace("join({", "join({ runtime: 'first',", StringComparison.Ordinal);
             await route.FulfillAsync(new() { ContentType = "text/javascript", Body = body });

@@ -13,8 +13,8 @@ internal static partial class DocumentedCommands
         [
             $"{root}/README.md",
             $"{root}/CONTRIBUTING.md",
-            .. Directory.GetDirectories($"{root}/games").Select(game => $"{game}/README.md"),
-            .. Directory.GetDirectories($"{root}/src/packages").Select(package => $"{package}/README.md"),
+            .. Directory.GetDirectories($"{root}/samples").Select(game => $"{game}/README.md"),
+            .. Directory.GetDirectories($"{root}/src/Packages").Select(package => $"{package}/README.md"),
             .. Directory.GetFiles($"{root}/docs", "*.md", SearchOption.AllDirectories),
         ];
         return files

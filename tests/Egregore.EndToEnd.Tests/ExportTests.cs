@@ -20,7 +20,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     {
         var export = await games.ExportAsync("CoinRush", "c");
         Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 10_000_000);
-        var inC = await games.BuildCAsync(export, "games/CoinRush.C/main.c");
+        var inC = await games.BuildCAsync(export, "samples/CoinRush.C/main.c");
         var inMono = await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
         using var screen = await VirtualScreen.StartAsync();
         using var server = await games.ServeAsync("CoinRush");

@@ -89,7 +89,7 @@ internal sealed class Maker : IDisposable
     /// <summary>Copies the sources of a sample, without anything that was built.</summary>
     public void CopySample(string name)
     {
-        Copy(new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games", name)), Path.Combine(_folder, name));
+        Copy(new DirectoryInfo(Path.Combine(ServerProcess.Root(), "samples", name)), Path.Combine(_folder, name));
 
         void Copy(DirectoryInfo from, string to)
         {

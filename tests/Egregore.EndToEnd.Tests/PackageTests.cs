@@ -21,9 +21,7 @@ public sealed class PackageTests
     public void The_main_package_has_at_most_18_MB_and_its_server_has_no_module_and_no_tool()
     {
         Assert.InRange(new FileInfo(PathOf("Egregore")).Length, 1, 18_000_000);
-        var modules = Directory
-            .GetDirectories(Path.Combine(ServerProcess.Root(), "src/modules"))
-            .Select(Path.GetFileName);
+        var modules = ProjectsIn("modules").Where(name => name != "Egregore.Judges");
         var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Stripe|Bench|Simulation";
         Assert.Contains("tools/net10.0/any/egregore.dll", FilesOf("Egregore"));
         Assert.All(FilesOf("Egregore"), file => Assert.DoesNotMatch(others, file));
@@ -33,11 +31,9 @@ public sealed class PackageTests
     public void Each_library_is_in_exactly_one_package()
     {
         string[] programs = ["Egregore.Cli", "Egregore.Tab"];
-        var projects = "core hosts libs modules testing"
+        var projects = "src/Protocol src/Simulation src/Server src/Client src/Sdk/Egregore.Testing libs modules"
             .Split(' ')
-            .SelectMany(layer => Directory.GetDirectories(Path.Combine(ServerProcess.Root(), "src", layer)))
-            .Where(folder => Directory.EnumerateFiles(folder, "*.csproj").Any())
-            .Select(Path.GetFileName);
+            .SelectMany(ProjectsIn);
         var packed = Libraries
             .SelectMany(package => FilesOf(package))
             .Where(file => Regex.IsMatch(file, @"^lib/net10\.0/.*\.dll$"))
@@ -82,4 +78,9 @@ public sealed class PackageTests
         using var archive = ZipFile.OpenRead(PathOf(package, kind));
         return [.. archive.Entries.Select(entry => entry.FullName)];
     }
+
+    private static IEnumerable<string> ProjectsIn(string folder) =>
+        Directory
+            .EnumerateFiles(Path.Combine(ServerProcess.Root(), folder), "*.csproj", SearchOption.AllDirectories)
+            .Select(path => Path.GetFileNameWithoutExtension(path));
 }

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The samples of games/, copied out of the repository and built from the packages alone.</summary>
+/// <summary>The samples, copied out of the repository and built from the packages alone.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
 public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
@@ -17,7 +17,7 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
     {
         using var maker = new Maker { Name = "VoxelArena" };
         // ExportTests builds the sample in C.
-        var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games"))
+        var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "samples"))
             .GetDirectories()
             .Where(sample => sample.Name != "CoinRush.C")
             .ToArray();
@@ -68,7 +68,7 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
         var page = Path.Combine(maker.Game, "page");
         Directory.CreateSymbolicLink(
             Path.Combine(page, "node_modules"),
-            Path.Combine(ServerProcess.Root(), "games/VoxelArena/page/node_modules")
+            Path.Combine(ServerProcess.Root(), "samples/VoxelArena/page/node_modules")
         );
         using var build = new MakerCommand(maker.Folder, page, ["run", "build"], "npm");
         await build.EndsAsync();

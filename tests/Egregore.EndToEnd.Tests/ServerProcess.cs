@@ -188,8 +188,8 @@ internal sealed class ServerProcess : IDisposable
     public static string Cli =>
         Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net10.0/Egregore.Tools.dll");
 
-    /// <summary>A game of <c>games/</c>, built.</summary>
-    public static string Game(string name, string folder = "games") =>
+    /// <summary>A game of <c>samples/</c>, built.</summary>
+    public static string Game(string name, string folder = "samples") =>
         Path.Combine(Root(), folder, name, "bin", Configuration, "net10.0", name + ".dll");
 
     /// <summary>The checkout.</summary>

@@ -410,7 +410,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await ada.Page.Locator("#own").EvaluateAsync("own => (own.open = true)");
             var chooser = await ada.Page.RunAndWaitForFileChooserAsync(() => ada.Page.GetByText(button).ClickAsync());
-            var folder = Path.GetExtension(file) == ".wasm" ? "games/VoxelArena/Kernels" : "kernels/examples";
+            var folder = Path.GetExtension(file) == ".wasm" ? "samples/VoxelArena/Kernels" : "kernels/examples";
             await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), folder, file));
         }
     }
@@ -526,7 +526,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await using var ada = await OpenAsync(server);
         var installed = ada.Page.Locator("#own-list li");
         var code = await File.ReadAllBytesAsync(
-            Path.Combine(ServerProcess.Root(), "games/VoxelArena/Kernels/spoon.wasm")
+            Path.Combine(ServerProcess.Root(), "samples/VoxelArena/Kernels/spoon.wasm")
         );
         var spoons = await ShareModAsync("Spoons", code);
         var orphan = await ShareModAsync("Orphan", code, new string('1', 64));

@@ -30,7 +30,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
                 DataFolder = server.DataPath,
                 PagesFolder = Path.Combine(ServerProcess.Root(), "web/dist"),
                 BrowserFolder = Path.Combine(ServerProcess.Root(), "artifacts/tab/wwwroot/_framework"),
-                GamePagesFolder = Path.Combine(ServerProcess.Root(), "games/VoxelArena/wwwroot"),
+                GamePagesFolder = Path.Combine(ServerProcess.Root(), "samples/VoxelArena/wwwroot"),
                 Log = false,
             }
         );

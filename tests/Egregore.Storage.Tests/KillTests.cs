@@ -56,7 +56,7 @@ public sealed class KillTests
 
     private static (ulong Session, uint Acknowledged) RunAndKill(string path, ulong session, uint next, int afterLines)
     {
-        var target = Path.Combine(AppContext.BaseDirectory, "Egregore.Storage.KillTarget.dll");
+        var target = typeof(KillTests).Assembly.Location;
         using var process = Process.Start(
             new ProcessStartInfo("dotnet", [target, path, $"{session}", $"{next}"]) { RedirectStandardOutput = true }
         )!;

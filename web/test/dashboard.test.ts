@@ -30,13 +30,17 @@ const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): Wor
 /** Names of the parameters of each record in the server's source, as JSON has them. */
 function serverRecords(): Map<string, string[]> {
   const source = [
-    'core/Egregore.Authority/Telemetry/WorldReport.cs',
-    'core/Egregore.Authority/Telemetry/IncidentInfo.cs',
-    'core/Egregore.Authority/Telemetry/ZoneInfo.cs',
-    'modules/Egregore.Helpers/WorkReport.cs',
-    'modules/Egregore.Physics.Server/PhysicsInfo.cs',
+    'src/Packages/Egregore.Authority
+src/Server/Egregore.Authority/Telemetry/WorldReport.cs',
+    'src/Packages/Egregore.Authority
+src/Server/Egregore.Authority/Telemetry/IncidentInfo.cs',
+    'src/Packages/Egregore.Authority
+src/Server/Egregore.Authority/Telemetry/ZoneInfo.cs',
+    'modules/Helpers/Egregore.Helpers
+src/Packages/Egregore.Helpers/WorkReport.cs',
+    'modules/Physics/Egregore.Physics.Server/PhysicsInfo.cs',
   ]
-    .map((file) => readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8'))
+    .map((file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'))
     .join('')
     .replaceAll(/\/\/\/.*\n/g, '');
   return new Map(

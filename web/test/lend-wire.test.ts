@@ -38,7 +38,7 @@ import {
   writeWorkResult,
 } from '../src/modules/helpers/wire';
 
-const SCHEMA = new URL('../../schema/egregore.fbs', import.meta.url).pathname;
+const SCHEMA = new URL('../../src/Protocol/egregore.fbs', import.meta.url).pathname;
 const GENERATED = new URL('../src/wire/egregore_generated.ts', import.meta.url);
 const PAGE_WIRE = new URL('golden/page-wire.json', import.meta.url);
 /** `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/lend-wire.test.ts` writes the generated code and the pinned bytes. */

@@ -14,7 +14,7 @@ it.each([
   ['Egregore.Content', 'sharing', 'content'],
   ['Egregore.Photos.Server', 'photos', 'photos'],
 ])("has the generated code of today's %s/%s.fbs", (module, name, page) => {
-  const schema = new URL(`../../src/modules/${module}/${name}.fbs`, import.meta.url).pathname;
+  const schema = new URL(`../../modules/${module}/${name}.fbs`, import.meta.url).pathname;
   execFileSync('flatc', ['--ts', '--ts-flat-files', '-o', folder, schema]);
   const generated =
     '// @ts-nocheck: flatc writes enums, which erasableSyntaxOnly refuses.\n' +

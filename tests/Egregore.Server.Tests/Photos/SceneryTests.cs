@@ -155,7 +155,7 @@ public sealed class SceneryTests
     }
 
     private static string Golden([CallerFilePath] string here = "") =>
-        Path.Combine(Path.GetDirectoryName(here)!, "../../../games/VoxelArena/page/test/helped-chunk.bin");
+        Path.Combine(Path.GetDirectoryName(here)!, "../../../samples/VoxelArena/page/test/helped-chunk.bin");
 
     /// <summary>One player in a world with one helper.</summary>
     private sealed class Device

@@ -167,10 +167,10 @@ public sealed class RoomsArea : IBenchArea
     private static string GameOf(BenchContext context)
     {
         var path = Path.GetFullPath(
-            Path.Combine(context.PeersDirectory, "../../../games/CoinRush/bin/Release/net10.0/CoinRush.dll")
+            Path.Combine(context.PeersDirectory, "../../../samples/CoinRush/bin/Release/net10.0/CoinRush.dll")
         );
         return File.Exists(path)
             ? path
-            : throw new BenchException("games/CoinRush is not built: dotnet build games/CoinRush -c Release");
+            : throw new BenchException("samples/CoinRush is not built: dotnet build samples/CoinRush -c Release");
     }
 }

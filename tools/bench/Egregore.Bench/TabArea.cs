@@ -178,7 +178,7 @@ public sealed class TabArea : IBenchArea
         var root = Path.GetFullPath(Path.Combine(context.PeersDirectory, "..", "..", ".."));
         if (
             !File.Exists(Path.Combine(root, "web", "dist", "egregore.js"))
-            || !File.Exists(Path.Combine(root, "games", game, "wwwroot", "index.html"))
+            || !File.Exists(Path.Combine(root, "samples", game, "wwwroot", "index.html"))
             || !Directory.Exists(Path.Combine(root, "artifacts", "tab"))
         )
         {

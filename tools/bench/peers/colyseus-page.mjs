@@ -25,7 +25,7 @@ async function play() {
 
 /** Adds the page to an Express application. */
 export function servePage(app) {
-  const html = read('../../../games/CoinRush/wwwroot/index.html');
+  const html = read('../../../samples/CoinRush/wwwroot/index.html');
   for (const [path, type, text] of [
     ['/index.html', 'html', html.replace(/<link rel="modulepreload".*/, '<script defer src="colyseus.js"></script>')],
     ['/colyseus.js', 'js', read('node_modules/@colyseus/sdk/dist/colyseus.js')],

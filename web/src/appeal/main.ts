@@ -3,7 +3,7 @@ import { cryptoStart } from '../edge/crypto';
 import { post, Refused, sessionTicket } from '../edge/session';
 import './appeal.css';
 
-/** `PenaltyInfo` in src/hosts/Egregore.Server/Api/AppealApi.cs. */
+/** `PenaltyInfo` in src/Server/Egregore.Server/Api/AppealApi.cs. */
 interface PenaltyInfo {
   penalty?: string | null;
   minutes: number;

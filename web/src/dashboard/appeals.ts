@@ -1,6 +1,6 @@
 import { askAsOperator, keepKey, needsKey } from './key';
 
-/** `AppealInfo` in src/hosts/Egregore.Server/Api/AppealApi.cs. */
+/** `AppealInfo` in src/Server/Egregore.Server/Api/AppealApi.cs. */
 interface AppealInfo {
   peer: string;
   name: string;

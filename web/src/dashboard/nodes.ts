@@ -3,7 +3,7 @@ import { askAsOperator, needsKey, sendKeyWith } from './key';
 import { formatCount, formatDuration } from './model';
 import { table } from './table';
 
-/** `NodesReport` in src/hosts/Egregore.Server/Nodes/NodesReport.cs. */
+/** `NodesReport` in src/Server/Egregore.Server/Nodes/NodesReport.cs. */
 interface NodesReport {
   nodes: { url: string; state: string; sinceMs: number; seenMs: number }[];
   worlds: { name: string; node: string; epoch: number; sinceMs: number; players: number }[];

@@ -1,6 +1,6 @@
 /**
  * What `/api/stream` sends once a second as a server-sent event named `report`: the JSON of `WorldReport`
- * (src/core/Egregore.Authority/Telemetry/WorldReport.cs, where every field is explained). The server leaves a field out
+ * (src/Server/Egregore.Authority/Telemetry/WorldReport.cs explains every field). The server leaves a field out
  * that is null. A test holds the names here against the server's.
  */
 export interface WorldReport {

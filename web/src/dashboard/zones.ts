@@ -4,7 +4,7 @@ import type { ZoneInfo } from './types';
 
 const UNITS_PER_CELL = 16;
 
-/** By `LoadStep` in src/core/Egregore.World/Zones/LoadShedder.cs. */
+/** By `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
 const STEPS: Record<string, string> = {
   Normal: 'no',
   NoExtras: '1 of 4: no pictures',

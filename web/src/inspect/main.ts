@@ -8,7 +8,7 @@ import { formatCount, formatMs } from '../dashboard/model';
 import { argumentOf, askFor, exampleOf } from './calls';
 import { inSight, matching, Rows, textOf, type Row } from './rows';
 
-/** `InspectedWorld` in src/hosts/Egregore.Server/Api/InspectApi.cs. */
+/** `InspectedWorld` in src/Server/Egregore.Server/Api/InspectApi.cs. */
 interface InspectedWorld {
   transaction: number;
   tables: InspectedTable[];

@@ -1,5 +1,5 @@
-// Generated from src/hosts/Egregore.Tab/FrameFormat.cs by:
-// EGREGORE_UPDATE_GOLDEN=1 dotnet test tests/Egregore.Peer.Tests --filter FrameFormat
+// Generated from src/Client/Egregore.Tab/FrameFormat.cs by:
+// EGREGORE_UPDATE_GOLDEN=1 dotnet test tests/Egregore.Tests/Client --filter FrameFormat
 import { fixedValue } from '../client/values';
 
 export const RecordType = {

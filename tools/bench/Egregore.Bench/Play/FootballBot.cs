@@ -12,7 +12,7 @@ internal sealed class FootballBot : Bot
     private const int GoalX = 20;
     private const int Chasers = 2;
 
-    // As in games/Football/wwwroot/main.js, whose 3.5 seconds are rounded up.
+    // As in samples/Football/wwwroot/main.js, whose 3.5 seconds are rounded up.
     private const int ReplayAfterMs = 800;
     private const int ReplaySeconds = 4;
 

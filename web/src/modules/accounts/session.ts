@@ -4,7 +4,7 @@ import type { AccountSession, Device } from '../../edge/device';
 import { DETOUR, SIGN_IN, tabValue } from '../../edge/store';
 import { runPasskey } from './passkeys';
 
-/** `LoginResponse` in src/modules/Egregore.Accounts.Server/Api/PlayerApi.cs. */
+/** `LoginResponse` in modules/Accounts/Egregore.Accounts.Server/Api/PlayerApi.cs. */
 interface Login {
   account: Account;
   device: string;

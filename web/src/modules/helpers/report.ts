@@ -1,4 +1,4 @@
-/** The module's report: src/modules/Egregore.Helpers/WorkReport.cs. */
+/** The module's report: modules/Helpers/Egregore.Helpers/WorkReport.cs. */
 export interface WorkReport {
   enabled: boolean;
   stats: WorkStats;

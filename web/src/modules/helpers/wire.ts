@@ -2,7 +2,7 @@ import { copyBytes, ReceivedBuffer, WireError, writeBuffer, writeBytes } from '.
 import * as wire from '../../wire/egregore_generated';
 import { Kind, WorkFault, WorkVerdict } from '../../wire/egregore_generated';
 
-/** The helper's messages in `schema/egregore.fbs`, as plain objects. Readers throw a {@link WireError}. */
+/** The helper's messages in `src/Protocol/egregore.fbs`, as plain objects. Readers throw a {@link WireError}. */
 export { Kind, WorkFault as Fault };
 
 export type Verdict = Lowercase<keyof typeof WorkVerdict>;

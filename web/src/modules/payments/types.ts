@@ -1,4 +1,4 @@
-/** The answers of `/api/payments`; see src/modules/Egregore.Payments.Server/Views. Numbers are credits. */
+/** The answers of `/api/payments`; see modules/Payments/Egregore.Payments.Server/Views. Numbers are credits. */
 import type { Currency } from '../../dashboard/money';
 
 export interface Terms extends Currency {

@@ -1,7 +1,7 @@
 import { formatCount, formatMs } from '../../dashboard/model';
 import { showValues } from '../../dashboard/table';
 
-/** The module's report: src/modules/Egregore.Physics.Server/PhysicsInfo.cs. */
+/** The module's report: modules/Physics/Egregore.Physics.Server/PhysicsInfo.cs. */
 export interface PhysicsInfo {
   awake: number;
   islands: number;

@@ -1,0 +1,93 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
+using System.Security.Cryptography;
+
+namespace Egregore.Server.Pages;
+
+/// <summary>One of a game's assemblies as browsers get it: without the code that only the server runs.</summary>
+internal sealed class BrowserAssembly
+{
+    // The engine's assemblies that every browser has, and those that only run on the server.
+    private static readonly string[] NotSent =
+    [
+        typeof(Game).Assembly.GetName().Name!,
+        "Egregore.Peer",
+        "Egregore.Wire",
+        "Egregore.World",
+        "Egregore.Authority",
+        "Egregore.Effects",
+        "Egregore.Server",
+    ];
+
+    // A process may start many servers, and stripping takes a few tenths of a second.
+    private static readonly ConditionalWeakTable<Assembly, BrowserAssembly> Games = [];
+    private static readonly ConditionalWeakTable<Assembly, BrowserAssembly> Libraries = [];
+
+    private readonly AssemblyName[] _references;
+
+    private BrowserAssembly(Assembly assembly, bool isGame)
+    {
+        Name = Path.GetFileName(assembly.Location);
+        Bytes = File.ReadAllBytes(assembly.Location);
+        _references = assembly.GetReferencedAssemblies();
+        // The engine's modules keep their server parts in assemblies of their own, except for effects.
+        var sign = Name.StartsWith("Egregore.", StringComparison.Ordinal) ? "Egregore.Effects" : NotSent[0];
+        var hasRules = _references.Any(one => one.Name == sign);
+        if (isGame || hasRules)
+        {
+            (Bytes, var used) = ServerCodeStripper.Strip(Bytes, Path.GetDirectoryName(assembly.Location)!, isGame);
+            _references = [.. _references.Where(reference => used.Contains(reference.Name!))];
+        }
+
+        Hash = Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 8));
+    }
+
+    /// <summary>The file's name.</summary>
+    public string Name { get; }
+
+    public byte[] Bytes { get; }
+
+    /// <summary>Of <see cref="Bytes"/>.</summary>
+    public string Hash { get; }
+
+    /// <summary>The game's assembly, and the libraries that its remaining code uses.</summary>
+    public static List<BrowserAssembly> Collect(Assembly game, Func<Assembly, bool> follows)
+    {
+        return [.. Collect(game, follows, assembly => Of(assembly)._references).Select(Of)];
+
+        BrowserAssembly Of(Assembly assembly) =>
+            (assembly == game ? Games : Libraries).GetValue(assembly, _ => new(assembly, assembly == game));
+    }
+
+    /// <summary>The same as the server runs them, so also the libraries that only server code uses.</summary>
+    public static List<Assembly> CollectOriginals(Assembly game) =>
+        Collect(game, static _ => true, static assembly => assembly.GetReferencedAssemblies());
+
+    /// <summary>
+    /// The game's assembly and its transitive references, as far as they lie in its folder. That leaves out .NET and
+    /// ASP.NET Core, and the server parts of modules, which nothing references.
+    /// </summary>
+    private static List<Assembly> Collect(
+        Assembly game,
+        Func<Assembly, bool> follows,
+        Func<Assembly, AssemblyName[]> referencesOf
+    )
+    {
+        List<Assembly> found = game.Location.Length > 0 ? [game] : [];
+        for (var i = 0; i < found.Count; i++)
+        {
+            foreach (var name in referencesOf(found[i]))
+            {
+                var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
+                if (NotSent.Contains(name.Name) || !File.Exists(beside))
+                    continue;
+                var assembly = AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name);
+                if (!found.Contains(assembly) && follows(assembly))
+                    found.Add(assembly);
+            }
+        }
+
+        return found;
+    }
+}
