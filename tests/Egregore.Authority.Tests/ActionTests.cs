@@ -15,7 +15,7 @@ public sealed class ActionTests
         watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         watcher.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
         actor.Act(1, "set-mark", new SetMark { Id = 3, Text = "hello" }.ToArray());
-        var result = actor.Receive(Kind.ActionResult).As<ActionResult>();
+        var result = actor.Receive(Kind.CallResult).As<CallResult>();
         Assert.Equal((RefusalCode.None, 1u), (result.Code, result.Request));
         Assert.NotEqual(0UL, result.Transaction);
 
@@ -50,9 +50,9 @@ public sealed class ActionTests
         var client = RawClient.Join(world);
         var arguments = new SetMark { Id = 1, Text = "x" }.ToArray();
         client.Act(1, "set-mark", arguments);
-        var first = client.Receive(Kind.ActionResult).As<ActionResult>();
+        var first = client.Receive(Kind.CallResult).As<CallResult>();
         client.Act(1, "set-mark", arguments);
-        var second = client.Receive(Kind.ActionResult).As<ActionResult>();
+        var second = client.Receive(Kind.CallResult).As<CallResult>();
         Assert.Equal(first, second);
     }
 
@@ -77,7 +77,7 @@ public sealed class ActionTests
     private static RefusalCode Result(RawClient client, uint request, string reducer, byte[] arguments)
     {
         client.Act(request, reducer, arguments);
-        var result = client.Receive(Kind.ActionResult, r => r.As<ActionResult>().Request == request).As<ActionResult>();
+        var result = client.Receive(Kind.CallResult, r => r.As<CallResult>().Request == request).As<CallResult>();
         Assert.Equal(result.Code == RefusalCode.None, result.Transaction != 0);
         return result.Code;
     }

@@ -44,7 +44,7 @@ public sealed class CheatTests
     public void Without_a_server_the_others_remove_a_speed_hacker_and_tell_the_server_later()
     {
         var kim = _world.Join("Kim");
-        JudgePart[] judges = [new(), new(), new()];
+        JudgesClient[] judges = [new(), new(), new()];
         foreach (var (player, judge) in new[] { _ada, _bob, kim }.Zip(judges))
             player.ClientCore.Modules.Add("judges", judge);
         // They learn which players each of them monitors.
@@ -62,7 +62,7 @@ public sealed class CheatTests
         _world.StartServer();
         _world.Add("Mallory", "", null, _key).WaitUntilJoined();
         _world.Advance(seconds: 10);
-        var incident = Assert.Single(_world.Conduct().Incidents);
+        var incident = Assert.Single(_world.Reputation().Incidents);
         Assert.Equal(_mallory.Id.ToString(), incident.Peer);
     }
 

@@ -11,7 +11,7 @@ public sealed class HostileInputTests
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
-        foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind != Kind.Action))
+        foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind != Kind.Call))
         {
             // Refusals are thinned to ten a second, so the clock steps between two.
             world.Advance(seconds: 0.2);

@@ -95,7 +95,7 @@ public sealed class LinkTests
     [Fact]
     public void A_large_mesh_gets_long_links_to_players_that_the_server_has_drawn()
     {
-        var world = Start(() => new Lounge { Side = 360 }, new() { Crowd = new() { SightBlocks = 40 } });
+        var world = Start(() => new Lounge { Side = 360 }, new() { Interest = new() { Radius = 40 } });
         var players = Enumerable.Range(0, 24).Select(i => world.Join($"P{i}")).ToArray();
         world.Advance(seconds: 8);
         var far = players.Count(one =>
@@ -160,7 +160,7 @@ public sealed class LinkTests
         Assert.Equal(hasMesh, ada.ClientCore.Broadcast("x", world.NowMs));
         Assert.Equal(hasMesh, ada.ClientCore.Share("key", "x", world.NowMs));
         Assert.True(ada.IsConnected && ada.PositionOf(bob) is not null);
-        Assert.Empty(world.Conduct().Incidents);
+        Assert.Empty(world.Reputation().Incidents);
 
         bob.Leave();
         world.AdvanceUntil(() => ada.PositionOf(bob) is null, secondsMax: 10);

@@ -89,7 +89,7 @@ public sealed partial class LoopTests
     {
         var client = RawClient.Join(new TestWorld<Horde>());
         client.Act(1, "tick", Horde.Calls.Tick().Arguments.ToArray());
-        Assert.Equal(RefusalCode.UnknownReducer, client.Receive(Kind.ActionResult).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.UnknownReducer, client.Receive(Kind.CallResult).As<CallResult>().Code);
     }
 
     [Fact]

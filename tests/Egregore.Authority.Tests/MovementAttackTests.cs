@@ -71,7 +71,7 @@ public sealed class MovementAttackTests
 
         world.Advance(seconds: 2);
         Assert.Equal(400, ada.Position.RawX);
-        Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.ActionResult));
+        Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.CallResult));
         Assert.All(world.Log, line =>
             Assert.Contains("is being corrected all the time", line, StringComparison.Ordinal)
         );
@@ -218,7 +218,7 @@ public sealed class MovementAttackTests
         // Ten a second at most.
         Assert.InRange(received.Count(message => message.Kind == Kind.Motion), 1, 201);
         Assert.Equal(-3_000, HeaderOf(received.Last(message => message.Kind == Kind.Snapshot)).EarlyMs);
-        Assert.Empty(world.Conduct().Incidents);
+        Assert.Empty(world.Reputation().Incidents);
     }
 
     [Fact]
@@ -258,7 +258,7 @@ public sealed class MovementAttackTests
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
         var first = eve.Welcome.StateTick;
-        for (var tick = first + 1; world.Conduct().Incidents.Count == 0; tick++)
+        for (var tick = first + 1; world.Reputation().Incidents.Count == 0; tick++)
         {
             Assert.True(tick < first + 800, "The server saw nothing in 20 s.");
             world.Advance(seconds: 0.025);
@@ -266,16 +266,16 @@ public sealed class MovementAttackTests
             Assert.InRange(eve.Position.RawX, 0, (eve.Tick - first) * Step);
         }
 
-        var steps = Assert.Single(world.Conduct().Incidents).Steps;
+        var steps = Assert.Single(world.Reputation().Incidents).Steps;
         Assert.Contains("sees it (more movement than time)", steps[0].Text);
         Assert.Equal(IncidentType.Penalty, steps[1].Type);
 
         // The count starts again.
         world.Advance(seconds: 3);
-        var penalty = world.Conduct().PenaltyOf(eve.Id, world.NowMs);
+        var penalty = world.Reputation().PenaltyOf(eve.Id, world.NowMs);
         eve.SendInputs(eve.Tick + 100, Right);
         world.Advance(seconds: 1);
-        Assert.Equal(penalty, world.Conduct().PenaltyOf(eve.Id, world.NowMs));
+        Assert.Equal(penalty, world.Reputation().PenaltyOf(eve.Id, world.NowMs));
     }
 
     [Fact]
@@ -436,7 +436,7 @@ public sealed class MovementAttackTests
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
 
-        world.World(null).Crowd!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs + 5_000, null, world.NowMs);
+        world.World(null).Motion!.Ticks.Start(world.Sessions().Find(eve.Id)!, world.NowMs + 5_000, null, world.NowMs);
         eve.Walk(Right);
 
         Assert.Equal(Step, eve.Position.RawX);
@@ -450,7 +450,7 @@ public sealed class MovementAttackTests
         var session = world.Sessions().Find(eve.Id)!;
 
         session.IsMoving = true;
-        world.World(null).Crowd!.Hide(session);
+        world.World(null).Motion!.Hide(session);
         eve.Send(Kind.LinkedPlayers, new LinkedPlayers { Handles = [1] });
         eve.Walk(Right);
 
@@ -462,8 +462,8 @@ public sealed class MovementAttackTests
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        var (ticks, session) = (world.World(null).Crowd!.Ticks, world.Sessions().Find(eve.Id)!);
-        var call = new ActionRequest
+        var (ticks, session) = (world.World(null).Motion!.Ticks, world.Sessions().Find(eve.Id)!);
+        var call = new CallRequest
         {
             Request = 1,
             Reducer = "mark-here",
@@ -516,7 +516,7 @@ public sealed class MovementAttackTests
         eve.Send(Kind.Inputs, [0, 0, 0, 0, 1, 1], sequence: (uint)eve.Tick + 1);
         world.Advance(seconds: 3);
 
-        Assert.False(world.World(null).Crowd!.IsBusy);
+        Assert.False(world.World(null).Motion!.IsBusy);
     }
 
     private static SnapshotHeader HeaderOf(Received snapshot) => MemoryMarshal.Read<SnapshotHeader>(snapshot.Payload);

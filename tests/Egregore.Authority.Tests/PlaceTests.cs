@@ -100,7 +100,7 @@ public sealed class PlaceTests
     )
     {
         client.Act(request, reducer, new SetMark { Id = request }.ToArray(), tick);
-        Assert.Equal(RefusalCode.None, client.Receive(Kind.ActionResult).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, client.Receive(Kind.CallResult).As<CallResult>().Code);
         return int.Parse(world.Rows<Mark>().Single(mark => mark.Id == request).Text, CultureInfo.InvariantCulture);
     }
 }

@@ -23,7 +23,7 @@ public sealed class ProofTests
         _dora.Walk(Walked, ticks: 5);
         _honest = new()
         {
-            Crowd = _dora.Welcome.Crowd,
+            WorldId = _dora.Welcome.WorldId,
             WelcomeTick = _dora.Welcome.StateTick,
             LastTick = _dora.Tick - 1,
             Inputs = LineGame.Inputs(Walked, ticks: 5),
@@ -37,17 +37,17 @@ public sealed class ProofTests
         var lie = _honest with { Inputs = LineGame.Inputs(Decoy) };
         Show(Sign(_honest, _dora.Key));
         Show(Sign(lie, _ada.Key));
-        Assert.Empty(_world.Conduct().Incidents);
+        Assert.Empty(_world.Reputation().Incidents);
 
         var proof = Sign(lie, _dora.Key);
         Show(proof);
         Show(proof);
         Show(Sign(lie, _dora.Key));
 
-        var incident = Assert.Single(_world.Conduct().Incidents);
+        var incident = Assert.Single(_world.Reputation().Incidents);
         var steps = incident.Steps.Select(step => step.Type).Where(type => type != IncidentType.Corrected);
         Assert.Equal([IncidentType.Proved, IncidentType.Penalty], steps);
-        var evidence = InputProof.Read(_world.Conduct().EvidenceOf(incident.Id))!;
+        var evidence = InputProof.Read(_world.Reputation().EvidenceOf(incident.Id))!;
         Assert.Equal(_dora.Id, InputProof.SignerOf(evidence, (device, player) => device == player));
     }
 
@@ -57,13 +57,13 @@ public sealed class ProofTests
         var other = _honest with { Inputs = LineGame.Inputs(Decoy) };
 
         Show(Sign(other with { WelcomeTick = other.WelcomeTick - 1 }, _dora.Key));
-        Show(Sign(other with { Crowd = other.Crowd + 1 }, _dora.Key));
+        Show(Sign(other with { WorldId = other.WorldId + 1 }, _dora.Key));
         Show(Sign(other with { LastTick = _dora.Tick }, _dora.Key));
         // As in a game with a higher tick rate.
         Show(Sign(other with { LastTick = 3 * _dora.Tick }, _dora.Key));
         Show(Sign(other with { LastTick = 1, Inputs = LineGame.Inputs(Decoy, ticks: 255) }, _dora.Key));
 
-        Assert.Empty(_world.Conduct().Incidents);
+        Assert.Empty(_world.Reputation().Incidents);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class ProofTests
             _dora.Ping(1);
         }
 
-        Assert.Empty(_world.Conduct().Incidents);
+        Assert.Empty(_world.Reputation().Incidents);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class ProofTests
         var later = Sign(_honest with { LastTick = _dora.Tick - 1, Inputs = LineGame.Inputs(Decoy) }, _dora.Key);
         Show(later);
 
-        Assert.Equal(later, _world.Conduct().EvidenceOf(Assert.Single(_world.Conduct().Incidents).Id));
+        Assert.Equal(later, _world.Reputation().EvidenceOf(Assert.Single(_world.Reputation().Incidents).Id));
     }
 
     private static byte[] Sign(SignedInputs inputs, EcdsaP256 key) =>

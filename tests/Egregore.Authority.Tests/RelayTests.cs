@@ -7,7 +7,7 @@ public sealed class RelayTests
 {
     [Theory]
     [InlineData(Kind.Delta)]
-    [InlineData(Kind.ActionResult)]
+    [InlineData(Kind.CallResult)]
     [InlineData(Kind.Welcome)]
     [InlineData(Kind.Refusal)]
     [InlineData(Kind.Snapshot)]

@@ -28,8 +28,8 @@ public sealed class ReportTests
             Assert.Equal(i == ReportsPerHour, IsRefused());
         }
 
-        Assert.Null(world.Conduct().PenaltyOf(ada.Id, world.NowMs));
-        var steps = Assert.Single(world.Conduct().Incidents).Steps;
+        Assert.Null(world.Reputation().PenaltyOf(ada.Id, world.NowMs));
+        var steps = Assert.Single(world.Reputation().Incidents).Steps;
         Assert.Equal(ReportsPerHour, steps.Count(step => step.Type == IncidentType.Reported));
         Assert.Equal(IncidentType.Corrected, Assert.Single(steps, step => step.Type != IncidentType.Reported).Type);
         Assert.Contains("flies", steps[0].Text, Ordinal);
@@ -58,7 +58,7 @@ public sealed class ReportTests
         Assert.Empty(Warned());
         Report(others[2], dora);
         Assert.Equal(others, Warned());
-        Assert.Null(world.Conduct().PenaltyOf(dora.Id, world.NowMs));
+        Assert.Null(world.Reputation().PenaltyOf(dora.Id, world.NowMs));
 
         RawClient[] Warned()
         {

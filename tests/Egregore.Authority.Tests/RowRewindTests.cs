@@ -158,10 +158,10 @@ public sealed partial class RowRewindTests
         SeenPlayer[] seen = [new(0, short.MaxValue)];
         mallory.Client.Filter = (_, message, send) =>
         {
-            if (Received.Of(message) is { Kind: Kind.Action } sent && sent.As<ActionRequest>() is var call)
+            if (Received.Of(message) is { Kind: Kind.Call } sent && sent.As<CallRequest>() is var call)
             {
                 message = Envelopes.Write(
-                    Kind.Action,
+                    Kind.Call,
                     0,
                     (call with { Seen = [.. seen], Tick = call.Tick - backdatedTicks }).ToArray()
                 );

@@ -56,7 +56,7 @@ public sealed class SessionTests
         first.Abort();
 
         watcher.Act(1, "set-mark", new SetMark { Id = 5, Text = "while away" }.ToArray());
-        Assert.Equal(RefusalCode.None, watcher.Receive(Kind.ActionResult).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, watcher.Receive(Kind.CallResult).As<CallResult>().Code);
 
         var thief = RawClient.Join(world, session: first.Welcome.Session);
         Assert.False(thief.Welcome.Resumed);

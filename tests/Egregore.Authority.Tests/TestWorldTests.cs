@@ -117,7 +117,7 @@ public sealed class TestWorldTests
         // A retransmission misses the input window. That matters only for the ten changes of input.
         Assert.InRange(ada.Corrections, 0, 10);
         Assert.Equal(hasLinks, bob.ClientCore.IsDirect(ada.Id));
-        Assert.Empty(world.Server!.Services.Conduct.Incidents);
+        Assert.Empty(world.Server!.Services.Reputation.Incidents);
     }
 
     [Fact]

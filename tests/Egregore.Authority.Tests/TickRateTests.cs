@@ -43,7 +43,7 @@ public sealed class TickRateTests
             Assert.All(calls, call => Assert.Equal((true, null), (call.IsDone, call.Error)));
         }
 
-        Assert.Empty(world.Conduct().Incidents);
+        Assert.Empty(world.Reputation().Incidents);
         Assert.Empty(refusals);
         Assert.All(all, player => Assert.Equal((true, 0), (player.IsConnected, player.Corrections)));
     }

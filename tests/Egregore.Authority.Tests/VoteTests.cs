@@ -22,17 +22,17 @@ public sealed class VoteTests
         world.Advance(seconds: 7);
         far.Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
-        Assert.Empty(world.Conduct().Incidents);
+        Assert.Empty(world.Reputation().Incidents);
 
         // Bob has not voted, and is warned as well.
         eve.Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
         Assert.True(bob.WasWarnedOf(ada));
 
-        var steps = Assert.Single(world.Conduct().Incidents).Steps;
+        var steps = Assert.Single(world.Reputation().Incidents).Steps;
         Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
         Assert.Contains("1 of 2 who are near", steps[0].Text, StringComparison.Ordinal);
-        Assert.Null(world.Conduct().PenaltyOf(ada.Id, world.NowMs));
+        Assert.Null(world.Reputation().PenaltyOf(ada.Id, world.NowMs));
     }
 
     [Theory]
@@ -47,8 +47,8 @@ public sealed class VoteTests
         var mob = Enumerable.Range(0, keys).Select(_ => RawClient.Join(world)).ToArray();
         world.Praise(hours, mob.Select(one => one.Id));
         world.Praise(hours: 1, [ada.Id]);
-        var conduct = world.Conduct();
-        var weight = conduct.Snapshot(world.NowMs).WeightOf(ada.Id);
+        var reputation = world.Reputation();
+        var weight = reputation.Snapshot(world.NowMs).WeightOf(ada.Id);
         var offences = Enum.GetValues<Offence>();
 
         // Each offence twice, so that each key stays within its 20 accusations an hour.
@@ -63,7 +63,7 @@ public sealed class VoteTests
             }
 
             world.Advance(seconds: 3);
-            Assert.Null(conduct.PenaltyOf(ada.Id, world.NowMs));
+            Assert.Null(reputation.PenaltyOf(ada.Id, world.NowMs));
         }
 
         // All rounds end.
@@ -71,10 +71,10 @@ public sealed class VoteTests
         world.Advance(seconds: 45);
         mob[0].Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
-        var types = Assert.Single(conduct.Incidents).Steps.Select(step => step.Type);
+        var types = Assert.Single(reputation.Incidents).Steps.Select(step => step.Type);
         Assert.Equal([IncidentType.Seen, IncidentType.Corrected, IncidentType.Reported], types.Distinct().Order());
-        Assert.Null(conduct.PenaltyOf(ada.Id, world.NowMs));
-        Assert.InRange(conduct.Snapshot(world.NowMs).WeightOf(ada.Id), weight, int.MaxValue);
+        Assert.Null(reputation.PenaltyOf(ada.Id, world.NowMs));
+        Assert.InRange(reputation.Snapshot(world.NowMs).WeightOf(ada.Id), weight, int.MaxValue);
         Assert.Equal((true, 0), (ada.IsConnected, ada.Corrections));
     }
 
@@ -83,16 +83,16 @@ public sealed class VoteTests
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var keys = Enumerable.Range(0, 60).Select(_ => RawClient.Join(world)).ToArray();
-        var (cheater, conduct) = (keys[0], world.Conduct());
+        var (cheater, reputation) = (keys[0], world.Reputation());
         world.Advance(seconds: 7);
         Accuse(1..25, _ => cheater);
-        conduct.Convict(world.Sessions().Find(cheater.Id)!, Offence.Pace, world.NowMs);
+        reputation.Convict(world.Sessions().Find(cheater.Id)!, Offence.Pace, world.NowMs);
 
         Accuse(25..60, _ => cheater);
         Accuse(1..60, i => keys[(i % 59) + 1]);
 
-        Assert.Equal(50, conduct.Incidents.Count);
-        var incident = Assert.Single(conduct.Incidents, one => one.Peer == cheater.Id.ToString());
+        Assert.Equal(50, reputation.Incidents.Count);
+        var incident = Assert.Single(reputation.Incidents, one => one.Peer == cheater.Id.ToString());
         Assert.Contains(incident.Steps, step => step.Type == IncidentType.Penalty);
 
         void Accuse(Range voters, Func<int, RawClient> accused)
@@ -117,7 +117,7 @@ public sealed class VoteTests
         }
 
         ada.Act(1, "set-mark", new SetMark { Id = 1 }.ToArray());
-        Assert.Equal(RefusalCode.None, ada.Receive(Kind.ActionResult).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, ada.Receive(Kind.CallResult).As<CallResult>().Code);
     }
 
     [Fact]
@@ -125,11 +125,11 @@ public sealed class VoteTests
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
-        var conduct = world.Conduct();
-        var before = conduct.Export();
+        var reputation = world.Reputation();
+        var before = reputation.Export();
         eve.Send(Kind.MeshReport, new MeshReport { Links = [new(new PeerId(1, 2), 0, 0, LinkType.Direct)] });
         eve.Ping(1);
-        Assert.Equal(before, conduct.Export());
+        Assert.Equal(before, reputation.Export());
     }
 
     [Theory]
@@ -150,12 +150,12 @@ public sealed class VoteTests
         {
             // Everybody is lucky once in five times.
             ada.Act(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
-            ada.Receive(Kind.ActionResult);
+            ada.Receive(Kind.CallResult);
         }
 
-        var conduct = world.Conduct();
-        Assert.Equal(incident, conduct.Incidents.SingleOrDefault()?.Steps[0].Text);
-        Assert.Equal(isPenalised, conduct.PenaltyOf(ada.Id, world.NowMs) is not null);
+        var reputation = world.Reputation();
+        Assert.Equal(incident, reputation.Incidents.SingleOrDefault()?.Steps[0].Text);
+        Assert.Equal(isPenalised, reputation.PenaltyOf(ada.Id, world.NowMs) is not null);
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class VoteTests
         var veteran = RawClient.Join(world);
         var (old, nowMs) = (veteran.Id, world.NowMs);
         for (var minutesAgo = 600; minutesAgo > 0; minutesAgo--)
-            world.Conduct().Saw(old, nowMs - (minutesAgo * 60_000));
+            world.Reputation().RecordPlay(old, nowMs - (minutesAgo * 60_000));
         for (var i = 0; i < 10; i++)
             ada.Send(Kind.Trust, new TrustSnapshot());
         List<Received> received = [];
@@ -189,9 +189,9 @@ public sealed class VoteTests
     {
         var (here, there) = (LineWorld.Start(), LineWorld.Start());
         var bob = RawClient.Join(here);
-        there.Conduct().TakeNews(all: true);
+        there.Reputation().ExportChanges(all: true);
         Convict(there, RawClient.Join(there, bob.Key).Id, times: 4);
-        Assert.Null(here.Conduct().Import(there.Conduct().TakeNews(all: false)!));
+        Assert.Null(here.Reputation().Import(there.Reputation().ExportChanges(all: false)!));
         here.Advance(seconds: 3);
         Assert.True(bob.Connection.IsClosing);
         Assert.Equal(RefusalCode.Removed, bob.ReceiveUntilClosed().Code);
@@ -210,7 +210,7 @@ public sealed class VoteTests
         far.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = (byte)Offence.Reported });
         world.Advance(seconds: 1);
 
-        Assert.Empty(world.Conduct().Incidents);
+        Assert.Empty(world.Reputation().Incidents);
         // A refusal would name her.
         Assert.DoesNotContain(far.Drain(), message => message.Kind == Kind.Refusal);
     }
@@ -243,7 +243,7 @@ public sealed class VoteTests
         {
             world.Advance(seconds: 3);
             var nowMs = world.NowMs;
-            world.Conduct().Convict(session, Offence.Pace, nowMs);
+            world.Reputation().Convict(session, Offence.Pace, nowMs);
         }
     }
 }

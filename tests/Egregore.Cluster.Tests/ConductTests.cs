@@ -40,12 +40,12 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         var (first, second) = (NewNode(), NewNode());
         await ShareAsync(first, second);
         for (var i = 0; i < 4; i++)
-            Convict(first.Conduct, _cheat, NowMs + (i * 3_000));
+            Convict(first.Reputation, _cheat, NowMs + (i * 3_000));
         await ShareAsync(first, second);
         var third = NewNode();
         await ShareAsync(third);
         foreach (var node in (Node[])[second, third])
-            Assert.Equal(PenaltyStep.Removal, node.Conduct.PenaltyOf(_cheat, NowMs + 10_000));
+            Assert.Equal(PenaltyStep.Removal, node.Reputation.PenaltyOf(_cheat, NowMs + 10_000));
     }
 
     [Fact]
@@ -53,12 +53,12 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     {
         var (first, second) = (NewNode(), NewNode());
         await ShareAsync(first, second);
-        Convict(first.Conduct, _cheat, NowMs);
-        Convict(first.Conduct, _cheat, NowMs + 3_000);
-        Convict(second.Conduct, _cheat, NowMs + 4_000);
+        Convict(first.Reputation, _cheat, NowMs);
+        Convict(first.Reputation, _cheat, NowMs + 3_000);
+        Convict(second.Reputation, _cheat, NowMs + 4_000);
         await ShareAsync(first, second, first);
         foreach (var node in (Node[])[first, second])
-            Assert.Equal(PenaltyStep.SecondWarning, node.Conduct.PenaltyOf(_cheat, NowMs + 5_000));
+            Assert.Equal(PenaltyStep.SecondWarning, node.Reputation.PenaltyOf(_cheat, NowMs + 5_000));
     }
 
     [Fact]
@@ -67,11 +67,11 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         var node = NewNode();
         await ShareAsync(node);
         for (ulong i = 0; i < 100; i++)
-            node.Conduct.Heard(Witness, new PeerId(9, i), NowMs);
-        Assert.Null(node.Conduct.TakeNews(all: true));
+            node.Reputation.RecordWitness(Witness, new PeerId(9, i), NowMs);
+        Assert.Null(node.Reputation.ExportChanges(all: true));
         for (var i = 0; i < 200; i++)
         {
-            Convict(node.Conduct, new PeerId(3, (ulong)i), NowMs);
+            Convict(node.Reputation, new PeerId(3, (ulong)i), NowMs);
             await ShareAsync(node);
         }
 
@@ -79,7 +79,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         Assert.InRange((long)(await count.ExecuteScalarAsync())!, 1, 65);
         var other = NewNode();
         await ShareAsync(other);
-        Assert.Equal(PenaltyStep.SoftCorrection, other.Conduct.PenaltyOf(new PeerId(3, 0), NowMs));
+        Assert.Equal(PenaltyStep.SoftCorrection, other.Reputation.PenaltyOf(new PeerId(3, 0), NowMs));
     }
 
     [Fact]
@@ -101,8 +101,8 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         Assert.Equal(keys[0], keys[1]);
     }
 
-    private static void Convict(Conduct conduct, PeerId player, long nowMs) =>
-        conduct.Convict(new Session(1, player, "Eve", nowMs) { Address = "" }, Offence.Movement, nowMs);
+    private static void Convict(ReputationService reputation, PeerId player, long nowMs) =>
+        reputation.Convict(new Session(1, player, "Eve", nowMs) { Address = "" }, Offence.Movement, nowMs);
 
     private static async Task ShareAsync(params Node[] nodes)
     {
@@ -112,10 +112,10 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
 
     private Node NewNode()
     {
-        var conduct = new Conduct(new ServerOptions());
+        var reputation = new ReputationService(new ServerOptions());
         var log = NullLogger<ReputationSharer>.Instance;
-        return new Node(conduct, new ReputationSharer(conduct, _data, log));
+        return new Node(reputation, new ReputationSharer(reputation, _data, log));
     }
 
-    private sealed record Node(Conduct Conduct, ReputationSharer Sharer);
+    private sealed record Node(ReputationService Reputation, ReputationSharer Sharer);
 }

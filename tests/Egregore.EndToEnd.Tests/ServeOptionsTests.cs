@@ -43,7 +43,7 @@ public sealed class ServeOptionsTests : IDisposable
                 + $"--turn-user ada:p:w --turn-secret {Write("secret", "hush\n")}"
         );
         Assert.Equal((5171, false, 4L << 30), (options.LanPort, options.Log, options.JournalBytesMax));
-        Assert.Equal((128, 65_536), (options.Crowd.Focus, options.Crowd.BytesPerSecond));
+        Assert.Equal((128, 65_536), (options.Interest.Focus, options.Interest.BytesPerSecond));
         Assert.Equal((7, 7), (options.ZoneLoad.BusySeconds, options.ZoneLoad.CalmSeconds));
         Assert.Equal(["stun:a", "turn:b"], options.IceServers);
         Assert.Equal(("ada", "p:w", "hush"), (options.TurnUsername, options.TurnPassword, options.TurnSecret));

@@ -13,7 +13,7 @@ public sealed class ActionTests
         {
             await using var actor = await TestClient.JoinAsync(server);
             await actor.ActAsync(1, "set-mark", new SetMark { Id = 7, Text = "kept" }.ToArray());
-            await actor.ReceiveAsync(Kind.ActionResult);
+            await actor.ReceiveAsync(Kind.CallResult);
         }
 
         await using (var server = await TestServer.StartAsync(folder: folder.Path))

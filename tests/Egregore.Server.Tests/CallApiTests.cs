@@ -148,7 +148,7 @@ public sealed class CallApiTests
         foreach (var (index, name) in names.Index())
         {
             await mallory.ActAsync((uint)index + 1, name, Vault.Calls.Notify("mallory").Arguments.ToArray());
-            var result = (await mallory.ReceiveAsync(Wire.Kind.ActionResult)).As<Wire.ActionResult>();
+            var result = (await mallory.ReceiveAsync(Wire.Kind.CallResult)).As<Wire.CallResult>();
             Assert.Equal(Wire.RefusalCode.UnknownReducer, result.Code);
         }
     }

@@ -86,7 +86,7 @@ public sealed class ClientGoldenTests
         {
             transactor.Calls.Submit(
                 session,
-                new ActionRequest
+                new CallRequest
                 {
                     Request = ++request,
                     Reducer = "put_thing",

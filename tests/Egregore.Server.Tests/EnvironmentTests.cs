@@ -86,7 +86,7 @@ public sealed class EnvironmentTests
         {
             Assert.InRange(request, 1u, 2000u);
             await client.ActAsync(request, "set-mark", new SetMark { Id = request % 1000, Text = text }.ToArray());
-            var result = (await client.ReceiveAsync(Kind.ActionResult)).As<ActionResult>();
+            var result = (await client.ReceiveAsync(Kind.CallResult)).As<CallResult>();
             if (result.Code == RefusalCode.None)
                 continue;
             Assert.Equal(RefusalCode.StorageUnavailable, result.Code);
@@ -100,7 +100,7 @@ public sealed class EnvironmentTests
     [Theory]
     [InlineData("Url")]
     [InlineData("TickRateHz")]
-    [InlineData("Crowd")]
+    [InlineData("Interest")]
     [InlineData("AllowedOrigins")]
     public async Task An_option_out_of_its_bounds_is_named(string option)
     {
@@ -110,7 +110,7 @@ public sealed class EnvironmentTests
                 {
                     "Url" => o with { Url = "nonsense" },
                     "TickRateHz" => o with { TickRateHz = 0 },
-                    "Crowd" => o with { Crowd = o.Crowd with { SightBlocks = 0 } },
+                    "Interest" => o with { Interest = o.Interest with { Radius = 0 } },
                     _ => o with { AllowedOrigins = ["evil"] },
                 }
             )

@@ -98,7 +98,7 @@ public sealed class GameFilesTests
 
     private sealed class WithClient : Module
     {
-        public override ClientModule CreateClient() => new JudgePart();
+        public override ClientModule CreateClient() => new JudgesClient();
     }
 
     private sealed class WithTable : Module

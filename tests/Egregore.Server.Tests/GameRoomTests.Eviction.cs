@@ -209,7 +209,7 @@ public sealed partial class GameRoomTests
             if (reducer is not null)
             {
                 await player.ActAsync(1, reducer, new SetMark().ToArray());
-                Assert.Equal(RefusalCode.None, (await player.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+                Assert.Equal(RefusalCode.None, (await player.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
             }
 
             await player.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = player.Key.Id });

@@ -42,7 +42,7 @@ public sealed partial class GameRoomTests
             room = await MatchAsync(server);
             ada = await EnterAsync(server, room);
             await ada.ActAsync(1, "close", new SetMark().ToArray());
-            await ada.ReceiveAsync(Kind.ActionResult);
+            await ada.ReceiveAsync(Kind.CallResult);
             await ada.DisposeAsync();
         }
 

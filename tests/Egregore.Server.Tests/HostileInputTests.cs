@@ -21,7 +21,7 @@ public sealed class HostileInputTests
         await using var good = await TestClient.JoinAsync(server);
         await using var bad = await TestClient.JoinAsync(server);
         var random = new Random(7);
-        var action = new ActionRequest
+        var action = new CallRequest
         {
             Request = 1,
             Reducer = "set-mark",
@@ -43,7 +43,7 @@ public sealed class HostileInputTests
         }
 
         await good.ActAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
-        Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class HostileInputTests
         Assert.Equal(RefusalCode.RateLimited, (await closed).Code);
         await good.PingAsync(9);
         await good.ActAsync(1, "set-mark", new SetMark { Id = 1, Text = "fine" }.ToArray());
-        Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class HostileInputTests
         await using var client = await TestClient.JoinAsync(server);
         for (var id = 1u; id <= 500; id++)
             await client.ActAsync(id, "set-mark", new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray());
-        await client.ReceiveAsync(Kind.ActionResult, result => result.As<ActionResult>().Request == 500);
+        await client.ReceiveAsync(Kind.CallResult, result => result.As<CallResult>().Request == 500);
         await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         var rows = 0;
         while (rows < 500)

@@ -107,7 +107,7 @@ public sealed class OptionsTests
             { "Egregore": {
                 "Proxies": ["10.0.0.1", "10.0.0.2"], "HostNames": ["a", "b"], "IceServers": ["stun:a"],
                 "FrameAncestors": ["*", "'self'"], "AllowedOrigins": [], "LanPort": null,
-                "ZoneLoad": { "BusyPlayers": 5, "BusySeconds": 6 }, "Crowd": {} } }
+                "ZoneLoad": { "BusyPlayers": 5, "BusySeconds": 6 }, "Interest": {} } }
             """;
         using var json = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(Json));
         var configuration = new ConfigurationBuilder()

@@ -101,7 +101,7 @@ public sealed class ProxyTests
         bool Act(TestClient client)
         {
             var session = sessions.Find(client.Key.Id)!;
-            return queue.TryAdd(Command.Message(session.Connection!, session, Kind.Action, []));
+            return queue.TryAdd(Command.Message(session.Connection!, session, Kind.Call, []));
         }
     }
 

@@ -98,8 +98,8 @@ public sealed class ValueTests
         var rejected = cache.Act(Calls.Initial("?"), 0)!;
         // The answer runs the first prediction again.
         cache.Receive(
-            Kind.ActionResult,
-            new ActionResult { Request = rejected.Request, Code = RefusalCode.Rejected }.ToArray()
+            Kind.CallResult,
+            new CallResult { Request = rejected.Request, Code = RefusalCode.Rejected }.ToArray()
         );
         Assert.Equal(["initial ArgumentOutOfRangeException"], failures);
     }

@@ -94,8 +94,8 @@ public sealed class VoteTests
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
         var appeal = Assert.Single((await server.Http.GetFromJsonAsync<AppealInfo[]>("api/appeals"))!);
         Assert.Equal(("Bob", "It was my cat."), (appeal.Name, appeal.Text));
-        var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        var stale = conduct.Export();
+        var reputation = server.Server.Services.GetRequiredService<ReputationService>();
+        var stale = reputation.Export();
 
         using var stranger = new HttpClient { BaseAddress = server.Http.BaseAddress };
         Assert.Equal(HttpStatusCode.Unauthorized, await DecideAsync(stranger));
@@ -103,10 +103,10 @@ public sealed class VoteTests
         Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
 
         // Nodes come to the same end, in whatever order they hear of it.
-        var other = new Conduct(new ServerOptions());
-        Assert.Null(other.Import(stale) ?? other.Import(conduct.Export()) ?? conduct.Import(stale));
+        var other = new ReputationService(new ServerOptions());
+        Assert.Null(other.Import(stale) ?? other.Import(reputation.Export()) ?? reputation.Import(stale));
         var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var node in (Conduct[])[conduct, other])
+        foreach (var node in (ReputationService[])[reputation, other])
         {
             Assert.Equal(isGranted, node.TextFor(key.Id, nowMs) is null);
             Assert.Equal(isGranted ? AppealState.Granted : AppealState.Refused, node.Describe(key.Id, nowMs).Appeal);
@@ -153,7 +153,7 @@ public sealed class VoteTests
         {
             server.Time.Advance(TimeSpan.FromSeconds(3));
             var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
-            services.GetRequiredService<Conduct>().Convict(session, Offence.Pace, nowMs);
+            services.GetRequiredService<ReputationService>().Convict(session, Offence.Pace, nowMs);
         }
     }
 }

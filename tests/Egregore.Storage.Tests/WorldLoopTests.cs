@@ -82,7 +82,7 @@ public sealed class WorldLoopTests
         using var running = host;
         var session = await inbox.InvokeAsync((t, now) => t.Sessions.Open(new PeerId(1, 1), 0, 0, now).Session);
         uint request = 0;
-        ActionResult result;
+        CallResult result;
         do
         {
             result = await output.Act(
@@ -286,14 +286,14 @@ public sealed class WorldLoopTests
     {
         private readonly System.Collections.Concurrent.ConcurrentDictionary<
             (ulong, uint),
-            TaskCompletionSource<ActionResult>
+            TaskCompletionSource<CallResult>
         > _waiting = new();
 
-        public Task<ActionResult> Act(Inbox inbox, ulong session, uint request, Add arguments)
+        public Task<CallResult> Act(Inbox inbox, ulong session, uint request, Add arguments)
         {
-            var done = new TaskCompletionSource<ActionResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var done = new TaskCompletionSource<CallResult>(TaskCreationOptions.RunContinuationsAsynchronously);
             _waiting[(session, request)] = done;
-            var action = new ActionRequest
+            var action = new CallRequest
             {
                 Request = request,
                 Reducer = "add",
@@ -306,8 +306,8 @@ public sealed class WorldLoopTests
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
             if (
-                kind == Kind.ActionResult
-                && ActionResult.TryRead(payload, out var result) == VerifyError.None
+                kind == Kind.CallResult
+                && CallResult.TryRead(payload, out var result) == VerifyError.None
                 && _waiting.TryRemove((session, result!.Request), out var done)
             )
             {

@@ -126,8 +126,8 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         Persist();
         Transactor.Replicator.Flush();
         _cache!.Receive(
-            Kind.ActionResult,
-            new ActionResult { Request = request, Transaction = Transactor.Transaction }.ToArray()
+            Kind.CallResult,
+            new CallResult { Request = request, Transaction = Transactor.Transaction }.ToArray()
         );
     }
 

@@ -52,7 +52,7 @@ public sealed class MovementTests
         var rules = WorldDefinition.Of(new VoxelArenaGame()).Motion!;
         var crowd = (IStateCompression)rules;
         var land = Walk.Land(7);
-        var look = new byte[crowd.LookBytes];
+        var look = new byte[crowd.PackedBytes];
         Span<byte> seen = stackalloc byte[rules.StateSizeBytes];
         for (ulong seed = 1; seed <= 24; seed++)
         {

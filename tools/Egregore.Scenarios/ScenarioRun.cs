@@ -276,7 +276,7 @@ internal sealed class ScenarioRun
     {
         foreach (var player in _swarm.Players.Except(_liars))
         {
-            var penalty = _swarm.Conduct.PenaltyOf(player.Id, _swarm.World.NowMs);
+            var penalty = _swarm.Reputation.PenaltyOf(player.Id, _swarm.World.NowMs);
             _swarm.Require(penalty is null, $"{player.Name} is honest, and has the penalty {penalty}");
         }
 

@@ -22,7 +22,7 @@ internal sealed class Swarm
 
     private readonly SimulationSettings _settings;
     private readonly CancellationToken _cancel;
-    private readonly Conduct _firstConduct;
+    private readonly ReputationService _firstConduct;
     private readonly Dictionary<VirtualClient, int> _numbers = [];
     private readonly Dictionary<(int, int), TestNetwork?> _paths = [];
     private readonly HashSet<VirtualClient> _vanished = [];
@@ -48,14 +48,14 @@ internal sealed class Swarm
             },
         };
         World = new TestWorld(newGame, settings.Seed, options) { Path = Path };
-        _firstConduct = World.Server!.Services.Conduct;
+        _firstConduct = World.Server!.Services.Reputation;
         Every(CheckMs, Check);
     }
 
     public TestWorld World { get; }
 
     /// <summary>The server's reputations and penalties; while it is down, those of its first run.</summary>
-    public Conduct Conduct => World.Server?.Services.Conduct ?? _firstConduct;
+    public ReputationService Reputation => World.Server?.Services.Reputation ?? _firstConduct;
 
     /// <summary>The players who have not left.</summary>
     public IReadOnlyList<TestPlayer> Players => _players;

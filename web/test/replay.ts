@@ -9,7 +9,7 @@ import { fromBase64, toBase64 } from '../src/edge/bytes';
 import { canTakeOver, writeTakeover } from '../src/runtime/takeover';
 import { ThinCore } from '../src/thin/core';
 import { Kind, RefusalCode } from '../src/wire/egregore_generated';
-import { ActionRequest, Envelope, Hello } from '../src/wire/messages';
+import { CallRequest, Envelope, Hello } from '../src/wire/messages';
 
 export interface Conversation {
   name: string;
@@ -58,8 +58,8 @@ function loggingHost(game: GameDescription, lines: string[], now: () => number):
     now,
     send(message) {
       const { header, payload } = Envelope.read(message);
-      if (header.kind === Kind.Action) {
-        const { request, reducer } = ActionRequest.read(payload);
+      if (header.kind === Kind.Call) {
+        const { request, reducer } = CallRequest.read(payload);
         lines.push(`send ${request} ${reducer}`);
       } else if (header.kind === Kind.Hello) {
         const hello = Hello.read(payload);

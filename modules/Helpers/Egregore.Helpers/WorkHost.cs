@@ -57,9 +57,9 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         (_time, _lifetime, _log, _startTimestamp) = (time, lifetime, log, time.GetTimestamp());
         _sandbox = new KernelSandbox(options.Sandbox, time);
         Library = new KernelLibrary(_sandbox, log);
-        Signer = new ReceiptSigner(TruthKey.Load(server));
+        Signer = new ReceiptSigner(SigningKey.Load(server));
         Demand = new WorkDemand(server.World);
-        Earnings = payroll is null ? null : new EarningsBatches(payroll, TruthKey.Load(server), Credits, () => NowMs);
+        Earnings = payroll is null ? null : new EarningsBatches(payroll, SigningKey.Load(server), Credits, () => NowMs);
         _threads = new KernelThreads(Library, options.Coordinator.LocalRunsMax, OnRunEnded);
         var random = new SecureRandom();
         _coordinator = new(options.Coordinator, (IWorkLedger?)Earnings ?? Credits, random, _threads.Start);

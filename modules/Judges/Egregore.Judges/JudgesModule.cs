@@ -8,5 +8,5 @@ namespace Egregore.Judges;
 public sealed class JudgesModule : Module
 {
     /// <inheritdoc/>
-    public override ClientModule CreateClient() => new JudgePart();
+    public override ClientModule CreateClient() => new JudgesClient();
 }

@@ -59,7 +59,7 @@ public sealed class PaymentsServer : ServerModule
         var (options, server, time) = (Get<PaymentOptions>(), Get<ServerOptions>(), Get<TimeProvider>());
         if (services.GetService<HelpersMarker>() is null)
             options = options with { HelperPercent = 0, WorldHelperPercent = 0 };
-        using var key = TruthKey.Load(server);
+        using var key = SigningKey.Load(server);
         var host = new PaymentEnvironment(
             services.OpenDatabase(Schema.Name),
             new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) })

@@ -51,10 +51,12 @@ public sealed class BodyIndex : IObstacles
     /// <summary>The bodies that stop players.</summary>
     public int SolidCount { get; private set; }
 
-    /// <summary>On the server: told of a body whose row has changed.</summary>
+    /// <summary>On the server: called with a body whose row has changed.</summary>
     public Action<TrackedBody>? BodyChanged { get; set; }
 
-    /// <summary>On the server: told of a changed row that walls may depend on, with its cell if it has one.</summary>
+    /// <summary>
+    /// On the server: called with a changed row that walls may depend on, with its cell if it has one.
+    /// </summary>
     public Action<Cell?>? WallsChanged { get; set; }
 
     /// <summary>The body of a row of a table with bodies.</summary>

@@ -44,7 +44,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
     ];
 
     /// <inheritdoc/>
-    public int LookBytes => 6;
+    public int PackedBytes => 6;
 
     /// <inheritdoc/>
     public Type StateType => typeof(MoveState);

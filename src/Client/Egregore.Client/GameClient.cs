@@ -35,7 +35,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly long _startMs;
     private readonly long _startStamp;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
-    private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, ActionResult Result)> _answered = new();
+    private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, CallResult Result)> _answered = new();
     private readonly string[] _moduleNames;
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
@@ -344,7 +344,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (Refusal is { } refusal)
         {
             foreach (var call in _calls.Values)
-                _answered.Enqueue((call, new ActionResult { Code = RefusalCode.Rejected, Text = refusal }));
+                _answered.Enqueue((call, new CallResult { Code = RefusalCode.Rejected, Text = refusal }));
             _calls.Clear();
         }
 
@@ -476,7 +476,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             Console.Error.WriteLine($"The module {module} failed: {exception}");
     }
 
-    private void Settled(ActionResult result)
+    private void Settled(CallResult result)
     {
         if (_calls.TryRemove(result.Request, out var call))
             _answered.Enqueue((call, result));

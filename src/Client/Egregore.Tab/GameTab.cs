@@ -199,7 +199,7 @@ internal sealed class GameTab
         bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
     }
 
-    private void OnSettled(ActionResult result)
+    private void OnSettled(CallResult result)
     {
         var head = new ResultHead { Request = result.Request, Code = result.Code };
         if (result.Code == RefusalCode.None)

@@ -278,7 +278,7 @@ public sealed partial class TestPlayer
         _calls.Clear();
     }
 
-    private void OnSettled(ActionResult result)
+    private void OnSettled(CallResult result)
     {
         if (_calls.Remove(result.Request, out var call))
             call.Settle(result.Code, result.Text, result.Value);

@@ -248,7 +248,7 @@ public partial class TestWorld
     {
         var server = Server ?? throw new InvalidOperationException("The server is down already.");
         Server = null;
-        _reputations = server.Services.Conduct.Export();
+        _reputations = server.Services.Reputation.Export();
         if (kill)
             server.Kill();
         else

@@ -34,9 +34,9 @@ internal sealed partial class VirtualServer : IZoneTransport
         Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
         _journal = new VirtualScheduler(test.Clock, CommitMs);
         var options = test.Options.Server;
-        var conduct = new Conduct(options);
+        var reputation = new ReputationService(options);
         if (reputations is not null)
-            conduct.Import(reputations);
+            reputation.Import(reputations);
         var services = test.Services;
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         var game = test.NewGame();
@@ -57,8 +57,8 @@ internal sealed partial class VirtualServer : IZoneTransport
             test.Clock,
             test.Random,
             new Tickets(test.Clock, test.Random, new LoginKeys(test.Clock, test.Random)),
-            conduct,
-            new TrustSigner(test.ServerKey, conduct),
+            reputation,
+            new TrustSigner(test.ServerKey, reputation),
             new SchemaDigest(definition),
             AuthorityServices.SlotsFor(options),
             this,

@@ -113,7 +113,7 @@ public static class Saves
             new TableImage<ScheduledCall, ScheduledId>(scheduled, calls),
             .. room.DurableImages().Where(rows => IsSaved(rows.Definition)),
         ];
-        var job = SnapshotJob.OfRows(room.Definition, images, new KeptTables(), transaction, worldTimeMs);
+        var job = SnapshotJob.OfRows(room.Definition, images, new RetainedTables(), transaction, worldTimeMs);
         var image = new PartWriter();
         while (job.Next(out var part))
             image.Raw(part.Span);

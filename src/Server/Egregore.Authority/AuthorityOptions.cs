@@ -64,7 +64,7 @@ public record AuthorityOptions : IValidatableObject
     public MatchmakingOptions Matchmaking { get; init; } = new();
 
     /// <summary>Interest management.</summary>
-    public InterestOptions Crowd { get; init; } = new();
+    public InterestOptions Interest { get; init; } = new();
 
     /// <summary>
     /// The STUN and TURN servers for WebRTC, each <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>. If it has a STUN

@@ -15,7 +15,7 @@ namespace Egregore.Authority;
 /// <param name="Time">The clock.</param>
 /// <param name="Random">The source of randomness.</param>
 /// <param name="Tickets">Authenticates players.</param>
-/// <param name="Conduct">Reputations and sanctions.</param>
+/// <param name="Reputation">Reputations and sanctions.</param>
 /// <param name="Trust">Signs snapshots of the reputations.</param>
 /// <param name="Schemas">The game's schema, which clients must match.</param>
 /// <param name="Slots">The connection slots of all worlds.</param>
@@ -27,7 +27,7 @@ internal sealed record AuthorityServices(
     TimeProvider Time,
     RandomSource Random,
     Tickets Tickets,
-    Conduct Conduct,
+    ReputationService Reputation,
     TrustSigner Trust,
     SchemaDigest Schemas,
     AddressSlots Slots,

@@ -61,9 +61,9 @@ internal static class GameBounds
     {
         if (definition.ZoneCells is not 0 and < ZonePartition.SideCellsMin)
             return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {ZonePartition.SideCellsMin}";
-        var bytes = definition.Motion is { } rules ? UncompressedStates.Of(rules).LookBytes : 0;
-        return bytes > InterestManager.LookBytesMax
-            ? $"its motion's state and input take {bytes} bytes; the limit is {InterestManager.LookBytesMax}"
+        var bytes = definition.Motion is { } rules ? UncompressedStates.Of(rules).PackedBytes : 0;
+        return bytes > InterestManager.PackedBytesMax
+            ? $"its motion's state and input take {bytes} bytes; the limit is {InterestManager.PackedBytesMax}"
             : null;
     }
 }

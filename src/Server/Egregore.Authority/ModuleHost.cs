@@ -141,7 +141,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
     public bool IsStopping => world.Loop.IsFinishing;
 
     public IBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state) =>
-        world.Crowd!.AddBot(id, name, at, state);
+        world.Motion!.AddBot(id, name, at, state);
 
     public ulong NextRandom() => world.Random.NextUInt64();
 

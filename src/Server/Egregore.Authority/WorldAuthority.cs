@@ -81,7 +81,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Transactor.Journal.BeforeGroup = () =>
         {
             Modules.BeforeCommit(NowMs);
-            Crowd?.Ticks.Rollback?.Store();
+            Motion?.Ticks.Rollback?.Store();
         };
         var zone = ZoneId.TryParse(Name, out var named) ? named : default;
         Room = new RoomState(Game, Transactor, isZone: zone != default);
@@ -111,8 +111,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Effects = new EffectHost(this, options.Effects, services, gameLog, setup.Log);
         if (Definition.Motion is IMotion rules)
         {
-            Crowd = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
-            Moderation = new Moderation(Transactor, Sessions, services.Conduct, Crowd);
+            Motion = new MotionHost(this, Game, rules, options, (uint)Random.Next(int.MaxValue));
+            Moderation = new Moderation(Transactor, Sessions, services.Reputation, Motion);
             Transactor.Context.Kicked = Moderation.Kick;
         }
 
@@ -131,13 +131,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _queue.Woken = Loop.Wake;
         try
         {
-            if (setup.Room is null && Definition.ZoneCells > 0 && Crowd is not null)
+            if (setup.Room is null && Definition.ZoneCells > 0 && Motion is not null)
                 Zone = new ZoneHost(this, zone, options, services, setup.Log);
             Router = new MessageRouter(options, Definition, Sessions, _queue, services, Zone?.Ghosts);
             Modules.Start(this, services);
             if (setup.HostReports is { } hostReports)
             {
-                Statistics = new WorldStatistics(this, options, services.Conduct, nowMs =>
+                Statistics = new WorldStatistics(this, options, services.Reputation, nowMs =>
                     Modules.Reports(hostReports, Sessions.Count, nowMs)
                 );
             }
@@ -218,7 +218,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public EffectHost? Effects { get; }
 
     /// <summary>Null if the game has no motion.</summary>
-    public MotionHost? Crowd { get; }
+    public MotionHost? Motion { get; }
 
     /// <summary>Null if the game has no motion.</summary>
     public Moderation? Moderation { get; }
@@ -246,7 +246,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
                 return RestUntil(_options.TickRateHz, NextDeadlineMs());
             _isResting =
                 !isBusy
-                && Crowd is { IsBusy: false }
+                && Motion is { IsBusy: false }
                 && Modules.AreIdle
                 && Zone is not { IsBusy: true }
                 && Step < LoadStep.FewerUpdates;
@@ -259,12 +259,12 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public void Dispose() => Loop.Dispose();
 
     /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
-    public void RunTicks(long nowMs) => Crowd?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow);
+    public void RunTicks(long nowMs) => Motion?.Ticks.RunUntil(Math.Min(nowMs, _queue.OldestMs ?? nowMs), IsSlow);
 
     public void StorePositions()
     {
         foreach (var session in Sessions.All)
-            Crowd?.Store(session);
+            Motion?.Store(session);
     }
 
     void ILoopWork.Take(long nowMs)
@@ -284,7 +284,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Effects?.Settle(nowMs);
         RunTicks(nowMs);
         StorePositions();
-        Crowd?.Ticks.Rollback?.Store();
+        Motion?.Ticks.Rollback?.Store();
     }
 
     void ILoopWork.Tick(long tick, long nowMs)
@@ -296,7 +296,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (runsGame)
         {
             RunTicks(nowMs);
-            Crowd?.Update(nowMs);
+            Motion?.Update(nowMs);
             Transactor.Tick(nowMs);
         }
 
@@ -322,7 +322,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Statistics?.TickDone(elapsed);
         if (!IsDue(_options.TickRateHz))
             return;
-        Crowd?.Ticks.Rollback?.Store();
+        Motion?.Ticks.Rollback?.Store();
         _relays.Tick(Log.Logger, nowMs);
         Zone?.Measure(Loop.TakeLoadPercent(), nowMs);
         _pace?.Update(Loop.TakeLoadPercent(), nowMs);
@@ -408,7 +408,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Camera;
         Admission.RebuildRows(nowMs);
-        Crowd?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
+        Motion?.Ticks.Rollback?.Recover((IMotion)Definition.Motion!, nowMs);
         // A restart has dropped everybody.
         Departures.ReportPresence(nowMs);
         Seats?.Update(nowMs);
@@ -419,18 +419,18 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         var sendRateHz = Step >= LoadStep.FewerUpdates ? Math.Max(1, SendRateHz / 2) : SendRateHz;
         var sends = _tick * sendRateHz / _options.TickRateHz != _tickBefore * sendRateHz / _options.TickRateHz;
-        Crowd?.Ticks.Rollback?.Send(nowMs);
+        Motion?.Ticks.Rollback?.Send(nowMs);
         if (sends)
         {
             Transactor.Replicator.Flush();
             // Calls run in the tick, so their outcomes would otherwise wait for the next one.
-            _sendsAfterCommit = Crowd?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
+            _sendsAfterCommit = Motion?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
         }
 
         Sender.SendBacklogs(nowMs);
         if (sends)
-            Crowd?.Broadcast(nowMs);
-        Crowd?.Ticks.Report(nowMs);
+            Motion?.Broadcast(nowMs);
+        Motion?.Ticks.Report(nowMs);
         Departures.RemoveKicked(nowMs);
         if (sends)
             Departures.EndAllIfClosed(nowMs);

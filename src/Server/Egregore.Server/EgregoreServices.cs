@@ -83,9 +83,9 @@ public static class EgregoreServices
         ));
         services.TryAddSingleton<ApiKeyring>();
         services.TryAddSingleton<AuditLog>();
-        services.TryAddSingleton<Conduct>();
-        services.TryAddSingleton<IReputationLog>(s => s.GetRequiredService<Conduct>());
-        services.TryAddSingleton(s => new TrustSigner(TruthKey.Load(options), s.GetRequiredService<Conduct>()));
+        services.TryAddSingleton<ReputationService>();
+        services.TryAddSingleton<IReputationLog>(s => s.GetRequiredService<ReputationService>());
+        services.TryAddSingleton(s => new TrustSigner(SigningKey.Load(options), s.GetRequiredService<ReputationService>()));
         services.TryAddSingleton<SchemaDigest>();
         services.TryAddSingleton<UdpServer>();
         services.TryAddSingleton<SocketEndpoint>();
@@ -110,7 +110,7 @@ public static class EgregoreServices
         services.TryAddSingleton(modules);
         foreach (var module in modules)
             module.ConfigureServices(services);
-        services.AddHostedService<ConductKeeper>();
+        services.AddHostedService<ReputationPersistence>();
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
         services.TryAddSingleton<RoomWaker>();

@@ -21,7 +21,7 @@ public sealed partial class ReducerContext
     /// <exception cref="ReducerRejectedException">The sender is not a connected player.</exception>
     public Position Here => PositionOf(Sender) ?? throw new ReducerRejectedException("You are not in the world yet.");
 
-    /// <summary>Told of each player that a committed transaction has kicked. It must not run a reducer.</summary>
+    /// <summary>Called with each player that a committed transaction has kicked. It must not run a reducer.</summary>
     internal Action<PeerId, string>? Kicked { get; set; }
 
     /// <summary>Whether the reducer has read a motion state.</summary>

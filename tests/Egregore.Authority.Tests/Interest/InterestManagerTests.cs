@@ -15,12 +15,12 @@ public sealed class InterestManagerTests
     public void A_viewer_in_a_crowd_that_moves_gets_no_more_than_its_bytes_a_second(int bodies, int bytesPerSecondMax)
     {
         // The hardest crowd: all within sight of all, all moving at every tick.
-        var crowd = new Crowd(new InterestOptions { SightBlocks = 64 }, bodies, radiusBlocks: 20);
+        var crowd = new Crowd(new InterestOptions { Radius = 64 }, bodies, radiusBlocks: 20);
         crowd.Run(ticks: 40);
         var bytes = crowd.Run(ticks: 20 * 20);
         foreach (var viewer in crowd.Handles)
         {
-            Assert.Equal(Math.Min(bodies - 1, 128), crowd.Broadcaster.AttendedCount(viewer));
+            Assert.Equal(Math.Min(bodies - 1, 128), crowd.Broadcaster.RelevantCount(viewer));
             Assert.InRange(bytes[viewer] / 20.0, 1, bytesPerSecondMax);
         }
     }
@@ -42,7 +42,7 @@ public sealed class InterestManagerTests
         {
             for (var i = 0; i < others.Length; i++)
                 broadcaster.Place(others[i], (i + 1) * 3 * Block, tick, 0, new byte[6]);
-            broadcaster.LookAround(viewer);
+            broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, OverheadBytes, buffer);
             broadcaster.EndSnapshots();
             foreach (var record in Read(reader, buffer.AsSpan(0, written)))
@@ -95,7 +95,7 @@ public sealed class InterestManagerTests
     )
     {
         var random = new Random(11);
-        var broadcaster = new InterestManager(new() { AttendedMax = 30 }, capacity: 700, rateHz: 20, lookBytes: 11);
+        var broadcaster = new InterestManager(new() { RelevantMax = 30 }, capacity: 700, rateHz: 20, lookBytes: 11);
         var reader = new SnapshotReader(lookBytes: 11);
         var states = new Dictionary<ushort, string>();
         var (seen, looks) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
@@ -124,7 +124,7 @@ public sealed class InterestManagerTests
                 states[handle] = $"{position} {Convert.ToHexString(look)}";
             }
 
-            broadcaster.LookAround(viewer);
+            broadcaster.UpdateRelevance(viewer);
             foreach (var handle in broadcaster.Entered)
                 reader.Add(handle);
             var written = broadcaster.Compose(viewer, 0, buffer, false, delayTicks == 0 ? null : acked, delayTicks + 1);
@@ -170,7 +170,7 @@ public sealed class InterestManagerTests
         int Step(int x, int z, SnapshotSet acked)
         {
             broadcaster.Place(walker, x, 0, z, new byte[6]);
-            broadcaster.LookAround(viewer);
+            broadcaster.UpdateRelevance(viewer);
             var written = broadcaster.Compose(viewer, 0, new byte[64], false, acked, ackTicks: 5);
             broadcaster.EndSnapshots();
             return written;
@@ -198,25 +198,25 @@ public sealed class InterestManagerTests
     [Fact]
     public void Who_goes_out_of_sight_or_leaves_is_told_once()
     {
-        var broadcaster = Create(new InterestOptions { SightBlocks = 64 });
+        var broadcaster = Create(new InterestOptions { Radius = 64 });
         broadcaster.TryJoin(out var viewer);
         broadcaster.TryJoin(out var walker);
         broadcaster.TryJoin(out var leaver);
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         broadcaster.Place(walker, 60 * Block, 0, 0, new byte[6]);
         broadcaster.Place(leaver, 0, 0, Block, new byte[6]);
-        Assert.True(broadcaster.LookAround(viewer));
+        Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([leaver, walker], broadcaster.Entered.ToArray());
 
         // On the rim's far side it stays; beyond an eighth more it goes.
         broadcaster.Place(walker, 70 * Block, 0, 0, new byte[6]);
-        Assert.False(broadcaster.LookAround(viewer));
+        Assert.False(broadcaster.UpdateRelevance(viewer));
         broadcaster.Place(walker, 73 * Block, 0, 0, new byte[6]);
         broadcaster.Leave(leaver);
-        Assert.True(broadcaster.LookAround(viewer));
+        Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([walker, leaver], broadcaster.Left.ToArray().Order());
         Assert.Empty(broadcaster.Entered.ToArray());
-        Assert.False(broadcaster.LookAround(viewer));
+        Assert.False(broadcaster.UpdateRelevance(viewer));
     }
 
     [Fact]
@@ -228,13 +228,13 @@ public sealed class InterestManagerTests
         Assert.False(broadcaster.TryJoin(out _));
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         broadcaster.Place(first, 0, 0, 0, new byte[6]);
-        broadcaster.LookAround(viewer);
+        broadcaster.UpdateRelevance(viewer);
         broadcaster.Leave(first);
         broadcaster.TryJoin(out var second);
         Assert.Equal(first, second);
         broadcaster.Place(second, 0, 0, 0, new byte[6]);
         Assert.Equal(0, broadcaster.Compose(viewer, 0, new byte[64]));
-        Assert.True(broadcaster.LookAround(viewer));
+        Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([second], broadcaster.Entered.ToArray());
         Assert.Equal([second], broadcaster.Left.ToArray());
         Assert.NotEqual(0, broadcaster.Compose(viewer, 0, new byte[64]));
@@ -291,7 +291,7 @@ public sealed class InterestManagerTests
         broadcaster.TryJoin(out var walker);
         broadcaster.Place(viewer, 0, 0, 0, new byte[6]);
         broadcaster.Place(walker, 1, 0, 0, new byte[6]);
-        broadcaster.LookAround(viewer);
+        broadcaster.UpdateRelevance(viewer);
 
         Assert.Equal([true, false, true], [Sends(default), Sends(default), Sends(new(2, 1))]);
 
@@ -355,7 +355,7 @@ public sealed class InterestManagerTests
 
                 foreach (var viewer in Handles)
                 {
-                    Broadcaster.LookAround(viewer);
+                    Broadcaster.UpdateRelevance(viewer);
                     Broadcaster.Charge(viewer, OtherBytesPerTick);
                     var written = Broadcaster.Compose(viewer, OverheadBytes, _buffer);
                     _bytes[viewer] += written == 0 ? 0 : written + OverheadBytes;

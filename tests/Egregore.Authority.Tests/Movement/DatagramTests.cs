@@ -356,7 +356,7 @@ public sealed class DatagramTests
         _world.Call(Yard.Calls.Send(ada.Id, 50, 60, fails: false));
         _world.Advance(seconds: 1.3);
 
-        Assert.True(_world.World(null).Crowd!.IsBusy);
+        Assert.True(_world.World(null).Motion!.IsBusy);
     }
 
     private void Walk(TestPlayer player, double seconds)

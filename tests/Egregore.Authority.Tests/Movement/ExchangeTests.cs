@@ -168,7 +168,7 @@ public sealed class ExchangeTests
         Assert.InRange(_ada.Draws(_mallory)!.Value.UnitsTo(_world.OnServer(_mallory)), 0, 0.1);
 
         Play(seconds: 3);
-        Assert.Contains(Assert.Single(_world.Conduct().Incidents).Steps, step => step.Type == IncidentType.Proved);
+        Assert.Contains(Assert.Single(_world.Reputation().Incidents).Steps, step => step.Type == IncidentType.Proved);
     }
 
     [Fact]
@@ -344,7 +344,7 @@ public sealed class ExchangeTests
     [Fact]
     public void Nobody_exchanges_inputs_with_a_sanctioned_player()
     {
-        _world.Conduct().Convict(_world.Sessions().Find(_mallory.Id)!, Immunity.Offence.Pace, _world.NowMs);
+        _world.Reputation().Convict(_world.Sessions().Find(_mallory.Id)!, Immunity.Offence.Pace, _world.NowMs);
         Play(seconds: 3);
 
         Assert.Equal((NeighbourPath.Server, 0), (Seen.Path, CountInputsForMallory(seconds: 2)));

@@ -71,12 +71,12 @@ public sealed class LagCompensationTests
         {
             EnvelopeCodec.TryRead(message, out var view);
             if (
-                view.Header.Kind == Kind.Action
-                && ActionRequest.TryRead(view.Payload, out var call) == VerifyError.None
+                view.Header.Kind == Kind.Call
+                && CallRequest.TryRead(view.Payload, out var call) == VerifyError.None
             )
             {
                 var forged = call! with { Seen = [new(call.Seen[1].Handle, agoMs)], Tick = call.Tick - backdatedTicks };
-                message = Envelopes.Write(Kind.Action, 0, forged.ToArray());
+                message = Envelopes.Write(Kind.Call, 0, forged.ToArray());
             }
 
             send(message);
@@ -179,7 +179,7 @@ public sealed class LagCompensationTests
     {
         var (world, eve, bob) = StartRaw();
 
-        eve.Send(Kind.Action, [1, 2, 3]);
+        eve.Send(Kind.Call, [1, 2, 3]);
         Call(eve, 1, Yard.Calls.Shoot(bob.Id), [.. Enumerable.Repeat(new SeenPlayer(bob.Handle, 0), 100)]);
         world.Advance(seconds: 1);
 
@@ -202,8 +202,8 @@ public sealed class LagCompensationTests
 
     private static void Call(RawClient player, uint request, ReducerCall call, params SeenPlayer[] seen) =>
         player.Send(
-            Kind.Action,
-            new ActionRequest
+            Kind.Call,
+            new CallRequest
             {
                 Request = request,
                 Reducer = call.Reducer,

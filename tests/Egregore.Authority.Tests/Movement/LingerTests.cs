@@ -41,7 +41,7 @@ public sealed class LingerTests
 
         var expected = Math.Min(lingerSeconds, WorldAuthority.GraceSecondsDefault);
         Assert.InRange((world.NowMs - sinceMs) / 1_000.0, expected, expected + 1);
-        Assert.Equal(1, world.World(null).Crowd!.Bodies);
+        Assert.Equal(1, world.World(null).Motion!.Bodies);
     }
 
     [Fact]

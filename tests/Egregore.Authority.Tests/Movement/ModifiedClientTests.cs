@@ -36,8 +36,8 @@ public sealed class ModifiedClientTests
         ada.Client.Filter = (_, message, send) =>
         {
             var sent = Received.Of(message);
-            if (sent.Kind == Kind.Action && keys > 0 && sent.As<ActionRequest>() is var call)
-                message = Envelopes.Write(Kind.Action, 0, (call with { Seen = call.Seen.RemoveAt(1) }).ToArray());
+            if (sent.Kind == Kind.Call && keys > 0 && sent.As<CallRequest>() is var call)
+                message = Envelopes.Write(Kind.Call, 0, (call with { Seen = call.Seen.RemoveAt(1) }).ToArray());
             send(message);
         };
 
@@ -145,14 +145,14 @@ public sealed class ModifiedClientTests
         var world = Yard.Start(() => new());
         var mallory = world.Join("Mallory");
         world.Advance(seconds: 2);
-        var call = new ActionRequest
+        var call = new CallRequest
         {
             Request = 1,
             Reducer = Yard.Calls.Mark().Reducer,
             Arguments = Yard.Calls.Mark().Arguments,
         };
 
-        mallory.Client.Connection!.SendDatagram(Envelopes.Write(Kind.Action, 0, call.ToArray()));
+        mallory.Client.Connection!.SendDatagram(Envelopes.Write(Kind.Call, 0, call.ToArray()));
         world.Advance(seconds: 1);
 
         Assert.Empty(world.Texts());
@@ -201,8 +201,8 @@ public sealed class ModifiedClientTests
 
         public void Call(ReducerCall call, long tick) =>
             Send(
-                Kind.Action,
-                new ActionRequest
+                Kind.Call,
+                new CallRequest
                 {
                     Request = ++_request,
                     Reducer = call.Reducer,

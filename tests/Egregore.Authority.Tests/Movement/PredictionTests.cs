@@ -127,7 +127,7 @@ public sealed class PredictionTests
         Assert.InRange(world.OnServer(ada).X, 10.3, 26.1);
         Assert.Equal(world.OnServer(ada), ada.Position);
         Assert.Equal(ada.Position, bob.PositionOf(ada));
-        Assert.Null(world.Server!.Services.Conduct.PenaltyOf(ada.Id, world.NowMs));
+        Assert.Null(world.Server!.Services.Reputation.PenaltyOf(ada.Id, world.NowMs));
     }
 
     [Fact]

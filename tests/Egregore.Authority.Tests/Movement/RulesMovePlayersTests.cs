@@ -133,7 +133,7 @@ public sealed class RulesMovePlayersTests
         world.Advance(seconds: 5);
         Assert.Equal((19 * 256) - 96, world.OnServer(bob).RawX);
         Assert.Equal((bob.Position, bob.Position), (world.OnServer(bob), ada.PositionOf(bob)));
-        Assert.Null(world.Server!.Services.Conduct.PenaltyOf(bob.Id, world.NowMs));
+        Assert.Null(world.Server!.Services.Reputation.PenaltyOf(bob.Id, world.NowMs));
     }
 
     [Theory, InlineData(false), InlineData(true)]

@@ -93,7 +93,7 @@ public sealed class SanctionTests
     {
         var world = Yard.Start(() => new() { BansCheaters = false });
         var mallory = world.Join("Mallory");
-        world.Conduct().Convict(world.Sessions().Find(mallory.Id)!, Immunity.Offence.Pace, world.NowMs);
+        world.Reputation().Convict(world.Sessions().Find(mallory.Id)!, Immunity.Offence.Pace, world.NowMs);
         world.Advance(seconds: 10);
         Assert.Equal(["sanction 1"], world.Texts());
     }

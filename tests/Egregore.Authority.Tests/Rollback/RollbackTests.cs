@@ -471,7 +471,7 @@ public sealed class RollbackTests
         return (world, ada, bob);
     }
 
-    private static RollbackHost HostOf(TestWorld world) => world.World(null).Crowd!.Ticks.Rollback!;
+    private static RollbackHost HostOf(TestWorld world) => world.World(null).Motion!.Ticks.Rollback!;
 
     private static Rink.Puck PuckOf(TestWorld world) => world.Rows<Rink.Puck>()[0];
 

@@ -130,7 +130,7 @@ public sealed class SpectatorTests : ParlourTest
             _ada.Client.Batch(Envelopes.Write(Kind.Vote, 0, new Vote { Peer = accused }.ToArray()));
         World.Advance(seconds: 1);
 
-        var incident = Assert.Single(World.Conduct().Incidents);
+        var incident = Assert.Single(World.Reputation().Incidents);
         Assert.Contains("1 of 1 who are near", incident.Steps[0].Text, StringComparison.Ordinal);
     }
 }

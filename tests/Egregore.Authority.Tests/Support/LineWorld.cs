@@ -32,7 +32,7 @@ internal static class LineWorld
 
     public static AuthorityOptions Linked { get; } = new() { DirectLinks = true };
 
-    public static Conduct Conduct(this TestWorld world) => world.Server!.Services.Conduct;
+    public static ReputationService Reputation(this TestWorld world) => world.Server!.Services.Reputation;
 
     public static SessionTable Sessions(this TestWorld world) => world.World(null).Sessions;
 
@@ -46,7 +46,7 @@ internal static class LineWorld
         foreach (var player in players)
         {
             for (var minute = hours * 60; minute > 0; minute--)
-                world.Conduct().Saw(player, world.NowMs - (minute * 60_000L));
+                world.Reputation().RecordPlay(player, world.NowMs - (minute * 60_000L));
         }
     }
 }

@@ -97,8 +97,8 @@ internal sealed class RawClient : IVirtualClient
     /// <summary>Calls a reducer at a tick; by default at the next one.</summary>
     public void Act(uint request, string reducer, byte[] arguments, long? tick = null) =>
         Send(
-            Kind.Action,
-            new ActionRequest
+            Kind.Call,
+            new CallRequest
             {
                 Request = _request = request,
                 Reducer = reducer,
@@ -125,7 +125,7 @@ internal sealed class RawClient : IVirtualClient
     public void Teleport(int x, int z = 0)
     {
         Act(_request + 1, "teleport", new Teleport { X = x, Z = z }.ToArray());
-        Assert.Equal(RefusalCode.None, Receive(Kind.ActionResult).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, Receive(Kind.CallResult).As<CallResult>().Code);
     }
 
     /// <summary>

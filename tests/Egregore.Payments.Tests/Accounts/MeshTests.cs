@@ -62,17 +62,17 @@ public sealed class MeshTests
     [Fact]
     public void Only_the_device_of_the_session_signs_proofs_against_its_player()
     {
-        var conduct = _world.Server!.Services.Conduct;
+        var reputation = _world.Server!.Services.Reputation;
         _world.SignOut(_first);
         _phone.Move(new TopDownInput(10, 0));
         _world.Advance(1);
         using var stranger = EcdsaP256.Create();
         Accuse(_first.Client.Key, _first.Client.PlayerKey);
         Accuse(stranger, PlayerKeys.Certify(stranger, stranger.PublicKey.Span, _first.Id));
-        Assert.Empty(conduct.Incidents);
+        Assert.Empty(reputation.Incidents);
 
         Accuse(_phone.Client.Key, _phone.Client.PlayerKey);
-        Assert.NotNull(conduct.FindPenalty(_first.Id, _world.NowMs));
+        Assert.NotNull(reputation.FindPenalty(_first.Id, _world.NowMs));
     }
 
     /// <summary>Bob shows the server other inputs than it has run, signed for Ada.</summary>
@@ -82,7 +82,7 @@ public sealed class MeshTests
         var received = world.Sessions.Find(_first.Id)!.Inputs!;
         var inputs = new SignedInputs
         {
-            Crowd = world.Crowd!.Id,
+            WorldId = world.Motion!.Id,
             WelcomeTick = received.WelcomeTick,
             LastTick = received.NewestTick,
             Inputs = new byte[] { 0, 0, 0, 0, 1, 127, 0 },

@@ -81,7 +81,7 @@ internal sealed class Recorder
             if (subscribe!.Area)
                 send(Envelopes.Write(Kind.Subscribe, 0, (subscribe with { RowSchema = 0 }).ToArray()));
         }
-        else if (envelope.Header.Kind is Kind.Action or Kind.Inputs or Kind.Ping)
+        else if (envelope.Header.Kind is Kind.Call or Kind.Inputs or Kind.Ping)
         {
             send(message);
         }

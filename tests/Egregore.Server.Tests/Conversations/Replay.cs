@@ -60,7 +60,7 @@ internal sealed class Replay : IClientCoreHost
     public void SendServer(ReadOnlySpan<byte> message)
     {
         EnvelopeCodec.TryRead(message, out var envelope);
-        if (envelope.Header.Kind == Kind.Action && ActionRequest.TryRead(envelope.Payload, out var call) == default)
+        if (envelope.Header.Kind == Kind.Call && CallRequest.TryRead(envelope.Payload, out var call) == default)
             _lines.Add($"send {call!.Request} {call.Reducer}");
         if (envelope.Header.Kind == Kind.Hello && Hello.TryRead(envelope.Payload, out var hello) == default)
             _lines.Add($"hello {hello!.Game} {hello.Protocol} {hello.Session} {hello.LastTransaction}");

@@ -68,11 +68,11 @@ internal sealed class LineGame : Game
 
         public override bool IsFlat => false;
 
-        public int LookBytes => 6;
+        public int PackedBytes => 6;
 
         protected override double ReachPerTick => 3 * StepMax / 2 / 256.0;
 
-        public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, LookBytes).CopyTo(look);
+        public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, PackedBytes).CopyTo(look);
 
         public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state)
         {

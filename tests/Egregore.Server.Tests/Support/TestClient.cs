@@ -150,8 +150,8 @@ internal sealed class TestClient : IAsyncDisposable
 
     public Task ActAsync(uint request, string reducer, byte[] arguments) =>
         SendAsync(
-            Kind.Action,
-            new ActionRequest
+            Kind.Call,
+            new CallRequest
             {
                 Request = request,
                 Reducer = reducer,
@@ -163,7 +163,7 @@ internal sealed class TestClient : IAsyncDisposable
     public async Task TeleportAsync(int x, int z = 0)
     {
         await ActAsync(1, "teleport", new Teleport { X = x, Z = z }.ToArray());
-        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
     /// <summary>
@@ -183,7 +183,7 @@ internal sealed class TestClient : IAsyncDisposable
     public async Task MarkAsync(uint id, string text)
     {
         await ActAsync(id, "set_mark", new SetMark { Id = id, Text = text }.ToArray());
-        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.CallResult)).As<CallResult>().Code);
     }
 
     /// <summary>All marks in the world of a <see cref="MarkGame"/>.</summary>

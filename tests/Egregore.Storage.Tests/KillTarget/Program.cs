@@ -36,7 +36,7 @@ Console.Out.WriteLine($"session {opening.Session} {world.Transactor.Transaction}
 while (true)
 {
     var number = request++;
-    var action = new ActionRequest
+    var action = new CallRequest
     {
         Request = number,
         Reducer = "add",
@@ -62,7 +62,7 @@ internal sealed class Acknowledge : ITransactorOutput, IDisposable
 
     public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
     {
-        if (kind == Kind.ActionResult && ActionResult.TryRead(payload, out var result) == VerifyError.None)
+        if (kind == Kind.CallResult && CallResult.TryRead(payload, out var result) == VerifyError.None)
         {
             Console.Out.WriteLine(
                 result!.Code == RefusalCode.None

@@ -12,7 +12,7 @@ public sealed class JudgeTests
 {
     private readonly Arena _arena = new();
     private readonly Puppet[] _honest;
-    private readonly JudgePart[] _judges;
+    private readonly JudgesClient[] _judges;
     private readonly Puppet _mallory;
     private readonly Liar _liar = new();
     private readonly Walker[] _walkers;
@@ -21,7 +21,7 @@ public sealed class JudgeTests
     {
         _honest = [.. new[] { "Ada", "Bob", "Eve", "Kim" }.Select(name => _arena.Add(name))];
         _mallory = _arena.Add("Mallory");
-        _judges = [.. _honest.Select(_ => new JudgePart())];
+        _judges = [.. _honest.Select(_ => new JudgesClient())];
         for (var i = 0; i < _honest.Length; i++)
             _honest[i].ClientCore.Modules.Add("judges", _judges[i]);
         _mallory.ClientCore.Modules.Add("judges", _liar);

@@ -11,7 +11,7 @@ public sealed class InputProofTests : IDisposable
     {
         var inputs = new SignedInputs
         {
-            Crowd = 0x04030201,
+            WorldId = 0x04030201,
             WelcomeTick = 5,
             LastTick = 0x0706,
             Inputs = new byte[] { 0, 0, 0, 0, 40, 127, 0 },
@@ -48,7 +48,7 @@ public sealed class InputProofTests : IDisposable
         [
             _signed with
             {
-                Crowd = 9,
+                WorldId = 9,
             },
             _signed with
             {

@@ -130,7 +130,7 @@ public sealed class JudgePartTests
             Part.Start(this);
         }
 
-        public JudgePart Part { get; } = new();
+        public JudgesClient Part { get; } = new();
 
         public HashSet<PeerId> Removed { get; } = [];
 

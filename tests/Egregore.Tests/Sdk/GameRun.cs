@@ -8,7 +8,7 @@ namespace Egregore.Tests;
 internal sealed class GameRun : ITransactorOutput
 {
     private readonly Dictionary<PeerId, ulong> _sessions = [];
-    private readonly List<ActionResult> _results = [];
+    private readonly List<CallResult> _results = [];
     private readonly IJournalStore? _store;
     private uint _request;
 
@@ -53,7 +53,7 @@ internal sealed class GameRun : ITransactorOutput
     /// <summary>Calls a reducer; gives why it was refused, or nothing.</summary>
     public string Call(PeerId player, ReducerCall call)
     {
-        var request = new ActionRequest
+        var request = new CallRequest
         {
             Request = ++_request,
             Reducer = call.Reducer,
@@ -83,9 +83,9 @@ internal sealed class GameRun : ITransactorOutput
 
     void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
     {
-        if (kind == Kind.ActionResult)
+        if (kind == Kind.CallResult)
         {
-            Assert.Equal(VerifyError.None, ActionResult.TryRead(payload, out var result));
+            Assert.Equal(VerifyError.None, CallResult.TryRead(payload, out var result));
             _results.Add(result!);
         }
     }

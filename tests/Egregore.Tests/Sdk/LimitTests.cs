@@ -117,7 +117,7 @@ public sealed class LimitTests
         for (var i = 1; i <= 256; i++)
             Assert.NotNull(cache.Act(Notebook.Calls.Plan(0, 0), 0));
         Assert.Null(cache.Act(Notebook.Calls.Plan(0, 0), 0));
-        cache.Receive(Kind.ActionResult, new ActionResult { Request = 1, Code = RefusalCode.Rejected }.ToArray());
+        cache.Receive(Kind.CallResult, new CallResult { Request = 1, Code = RefusalCode.Rejected }.ToArray());
         Assert.NotNull(cache.Act(Notebook.Calls.Plan(0, 0), 0));
     }
 

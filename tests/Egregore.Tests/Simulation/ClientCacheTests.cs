@@ -9,7 +9,7 @@ public sealed class ClientCacheTests
     private readonly World _world = new();
     private readonly ClientCache _cache;
     private readonly List<(Block? Before, Block? After)> _changes = [];
-    private readonly List<ActionResult> _settled = [];
+    private readonly List<CallResult> _settled = [];
     private readonly ulong _session;
 
     public ClientCacheTests()
@@ -185,7 +185,7 @@ public sealed class ClientCacheTests
             bytes[random.Next(bytes.Length)] ^= (byte)(1 + random.Next(255));
             _cache.Receive(Kind.Delta, bytes.AsSpan(0, random.Next(bytes.Length + 1)));
         }
-        Assert.Equal(RefusalCode.Malformed, _cache.Receive(Kind.ActionResult, new byte[5]));
+        Assert.Equal(RefusalCode.Malformed, _cache.Receive(Kind.CallResult, new byte[5]));
         Assert.Equal(RefusalCode.UnknownTarget, _cache.Receive(Kind.Hello, good));
         var stranger = new Delta { Transaction = 9, Tables = [new TableDelta { Name = "$scheduled" }] };
         var other = new ClientCache(_world.Definition, default);
@@ -221,12 +221,12 @@ public sealed class ClientCacheTests
         Assert.Equal(2u, _cache.NextToSend(9, ref rate, ref bytes, 1_000)!.Request);
     }
 
-    private ActionRequest? Next()
+    private CallRequest? Next()
     {
         var rate = new TokenBucket(1, 1, 0);
         var bytes = new TokenBucket(65_536, 65_536, 0);
         return _cache.NextToSend(1, ref rate, ref bytes, 0);
     }
 
-    private void Send(ActionRequest request) => _world.Transactor.Calls.Submit(_session, request.ToArray(), _world.Now);
+    private void Send(CallRequest request) => _world.Transactor.Calls.Submit(_session, request.ToArray(), _world.Now);
 }

@@ -83,11 +83,11 @@ public sealed class Output : ITransactorOutput
 
     public bool Keep { get; set; } = true;
 
-    public IEnumerable<ActionResult> Results =>
-        Sent.Where(message => message.Kind == Kind.ActionResult)
+    public IEnumerable<CallResult> Results =>
+        Sent.Where(message => message.Kind == Kind.CallResult)
             .Select(message =>
             {
-                Assert.Equal(VerifyError.None, ActionResult.TryRead(message.Payload, out var result));
+                Assert.Equal(VerifyError.None, CallResult.TryRead(message.Payload, out var result));
                 return result!;
             });
 
@@ -97,7 +97,7 @@ public sealed class Output : ITransactorOutput
         {
             Sent.Add((session, kind, payload.ToArray()));
         }
-        if (Caches.TryGetValue(session, out var cache) && kind is Kind.Delta or Kind.ActionResult)
+        if (Caches.TryGetValue(session, out var cache) && kind is Kind.Delta or Kind.CallResult)
         {
             Assert.Equal(RefusalCode.None, cache!.Receive(kind, payload));
         }
@@ -141,7 +141,7 @@ public sealed class World
         where TArgs : class, IFlatTable<TArgs> =>
         Transactor.Calls.Submit(
             session,
-            new ActionRequest
+            new CallRequest
             {
                 Request = request,
                 Reducer = reducer,
@@ -169,7 +169,7 @@ public sealed class World
         Transactor.Replicator.Flush();
     }
 
-    public ActionResult Result(uint request) => Output.Results.Last(result => result.Request == request);
+    public CallResult Result(uint request) => Output.Results.Last(result => result.Request == request);
 
     public static PutItem Item(ulong id, int count, byte fail = 0) =>
         new()

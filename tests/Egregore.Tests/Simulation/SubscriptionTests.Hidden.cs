@@ -131,7 +131,7 @@ public sealed partial class SubscriptionTests
             checks = 0;
             output.Sent.Clear();
 
-            var call = new ActionRequest
+            var call = new CallRequest
             {
                 Request = 1,
                 Reducer = "put",

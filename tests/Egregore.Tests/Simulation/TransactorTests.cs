@@ -65,7 +65,7 @@ public sealed class TransactorTests
         );
         world.Transactor.Calls.Submit(
             session,
-            new ActionRequest
+            new CallRequest
             {
                 Request = 5,
                 Reducer = "put-item",
@@ -104,7 +104,7 @@ public sealed class TransactorTests
         world.Persist();
         var before = world.Transactor.Db.StateHash();
         var random = new DeterministicRandom(99);
-        var good = new ActionRequest
+        var good = new CallRequest
         {
             Request = 1,
             Reducer = "put-item",
@@ -151,7 +151,7 @@ public sealed class TransactorTests
         world.Act(session, 2, "put-item", World.Item(1, 9, fail: 1));
         world.Act(session, 2, "put-item", World.Item(1, 9));
         Assert.Equal(1, world.Transactor.Db.Table(world.Game.Items).Find(1)!.Count);
-        ActionResult[] results = [.. world.Output.Results];
+        CallResult[] results = [.. world.Output.Results];
         Assert.Equal([1u, 1u, 2u, 2u], results.Select(result => result.Request));
         Assert.Equal(results[0], results[1]);
         Assert.Equal(results[2], results[3]);

@@ -381,13 +381,13 @@ public sealed partial class ZoneTests
                 var request = ++client.Request;
                 client.Waiting =
                     _random.Next(2) == 0
-                        ? new ActionRequest
+                        ? new CallRequest
                         {
                             Request = request,
                             Reducer = "take",
                             Arguments = new TakeBlock { Key = Any(client.Zone) }.ToArray(),
                         }
-                        : new ActionRequest
+                        : new CallRequest
                         {
                             Request = request,
                             Reducer = "drop",
@@ -417,9 +417,9 @@ public sealed partial class ZoneTests
         {
             foreach (var (session, kind, payload) in client.Zone.Output.Sent)
             {
-                if (session != client.Session || kind != Kind.ActionResult)
+                if (session != client.Session || kind != Kind.CallResult)
                     continue;
-                ActionResult.TryRead(payload, out var result);
+                CallResult.TryRead(payload, out var result);
                 if (result!.Request != client.Waiting?.Request || result.Code == RefusalCode.StorageUnavailable)
                     continue;
                 // A session that has left gives no answers.
@@ -579,7 +579,7 @@ public sealed partial class ZoneTests
 
             public uint Request { get; set; }
 
-            public ActionRequest? Waiting { get; set; }
+            public CallRequest? Waiting { get; set; }
 
             public int Coins { get; set; }
 

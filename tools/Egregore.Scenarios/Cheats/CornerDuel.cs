@@ -133,12 +133,12 @@ internal sealed class GhostPeek : Modification
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (envelope.Header.Kind != Kind.Action)
+        if (envelope.Header.Kind != Kind.Call)
             return true;
-        ActionRequest.TryRead(envelope.Payload, out var call);
+        CallRequest.TryRead(envelope.Payload, out var call);
         var (away, back, tick) = (Bytes(CornerDuel.Out), Bytes(CornerDuel.Back), _sentTick = _player.Core.Player.Tick);
         _player.SendInputs(to, tick - 2, 0, [away, away]);
-        _player.Send(to, Kind.Action, envelope.Header.Sequence, (call! with { Tick = (uint)(tick - 1) }).ToArray());
+        _player.Send(to, Kind.Call, envelope.Header.Sequence, (call! with { Tick = (uint)(tick - 1) }).ToArray());
         _player.SendInputs(to, tick + 1, InputRuns.Checksum(_player.Core.Player.Now), [back, back, Bytes(default)]);
         return false;
     }

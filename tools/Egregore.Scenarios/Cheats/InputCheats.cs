@@ -58,13 +58,13 @@ internal sealed class Backdating(Contestant player) : Modification
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
         var (own, ticks) = (player.Core.Player, 2 * player.Rules.TickRateHz);
-        if (!to.IsNone || !(HasInputs(envelope) || envelope.Header.Kind == Kind.Action))
+        if (!to.IsNone || !(HasInputs(envelope) || envelope.Header.Kind == Kind.Call))
             return true;
-        if (envelope.Header.Kind == Kind.Action)
+        if (envelope.Header.Kind == Kind.Call)
         {
-            ActionRequest.TryRead(envelope.Payload, out var call);
+            CallRequest.TryRead(envelope.Payload, out var call);
             var backdated = call! with { Tick = call.Tick - (uint)ticks };
-            player.Send(to, Kind.Action, envelope.Header.Sequence, backdated.ToArray());
+            player.Send(to, Kind.Call, envelope.Header.Sequence, backdated.ToArray());
             return false;
         }
 
@@ -167,11 +167,11 @@ internal sealed class ForgedSight(Contestant player, bool isBeyondRewind) : Modi
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        if (envelope.Header.Kind != Kind.Action || _claimedMs is not { } agoMs)
+        if (envelope.Header.Kind != Kind.Call || _claimedMs is not { } agoMs)
             return true;
-        ActionRequest.TryRead(envelope.Payload, out var call);
+        CallRequest.TryRead(envelope.Payload, out var call);
         var forged = call! with { Seen = [.. call.Seen.Select(seen => new SeenPlayer(seen.Handle, agoMs))] };
-        player.Send(to, Kind.Action, envelope.Header.Sequence, forged.ToArray());
+        player.Send(to, Kind.Call, envelope.Header.Sequence, forged.ToArray());
         return false;
     }
 }

@@ -155,7 +155,7 @@ internal sealed class Match
         foreach (var seat in _seats)
         {
             var player = seat.Player.Test;
-            var penalty = _world.Server!.Services.Conduct.PenaltyOf(player.Id, _world.NowMs);
+            var penalty = _world.Server!.Services.Reputation.PenaltyOf(player.Id, _world.NowMs);
             if (
                 seat != _cheater
                 && _world.Clock.NowUs > WarmupMs * 1_000

@@ -84,7 +84,7 @@ internal sealed class Accusers : Modification
     {
         var player = world.Add("accuser", "", null, world.Random.NextKey());
         for (var minute = TrustedMinutes; minute > 0; minute--)
-            world.Server!.Services.Conduct.Saw(player.Id, world.NowMs - (minute * 60_000L));
+            world.Server!.Services.Reputation.RecordPlay(player.Id, world.NowMs - (minute * 60_000L));
         player.FrameMs = 250;
         player.Client.Filter = (_, message, send) =>
         {

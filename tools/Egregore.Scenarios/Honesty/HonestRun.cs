@@ -92,7 +92,7 @@ public static class HonestRun
         {
             var (random, nowMs) = (_world.Random, _world.NowMs);
             WasDisconnected |= !Test.IsConnected;
-            WasSanctioned |= _world.Server!.Services.Conduct.PenaltyOf(Test.Id, nowMs) is not null;
+            WasSanctioned |= _world.Server!.Services.Reputation.PenaltyOf(Test.Id, nowMs) is not null;
             if (random.Next(10) == 0)
                 Test.Move(random.Next(4) == 0 ? default : new TopDownInput(Axis(), Axis()));
             if (random.Next(100) == 0 && Test.IsConnected)

@@ -39,7 +39,7 @@ internal sealed class ArenaPlayer
     public TestPlayer Test { get; }
 
     /// <summary>Judges others while there is no server.</summary>
-    public JudgePart Judge { get; } = new();
+    public JudgesClient Judge { get; } = new();
 
     public Cheat Cheat { get; }
 
@@ -136,7 +136,7 @@ internal sealed class ArenaPlayer
                     return;
                 Accused.Add(vote!.Peer);
                 break;
-            case (Kind.Action, true, Cheat.Spam):
+            case (Kind.Call, true, Cheat.Spam):
                 // The client core paces its calls.
                 for (var copy = 1; copy < 10; copy++)
                     send(message);

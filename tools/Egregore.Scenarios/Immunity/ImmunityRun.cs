@@ -55,7 +55,7 @@ public sealed class ImmunityRun
         _swarm.Every(ArenaPlayer.PlayMs, Play);
         _swarm.Every(1_000, Observe);
         Populate();
-        var trustBefore = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
+        var trustBefore = _swarm.Reputation.Snapshot(_swarm.World.NowMs);
         _swarm.Advance(WarmupMs - 2_000);
         if (_settings.Server == 0)
             _swarm.World.StopServer(kill: true);
@@ -70,7 +70,7 @@ public sealed class ImmunityRun
         }
 
         Observe();
-        var trust = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
+        var trust = _swarm.Reputation.Snapshot(_swarm.World.NowMs);
         return new ImmunityResult([
             .. _all.Where(player => player.IsHonest || player.OffendedMs is not null)
                 .Select(player => new Outcome(player.Cheat, player.PenalisedMs - (player.OffendedMs ?? 0), player.Views)
@@ -94,10 +94,10 @@ public sealed class ImmunityRun
         {
             // Each has played for 2 to 20 hours before.
             for (var minute = 60 * (2 + _swarm.Next(19)); minute > 0; minute--)
-                _swarm.Conduct.Saw(key.Peer, nowMs - (minute * 60_000L));
+                _swarm.Reputation.RecordPlay(key.Peer, nowMs - (minute * 60_000L));
         }
 
-        var trust = _swarm.Conduct.Snapshot(nowMs);
+        var trust = _swarm.Reputation.Snapshot(nowMs);
         var weightLeft = _settings.Colluders * keys.Sum(key => trust.WeightOf(key.Peer));
         var cheatsLeft = (int)(_settings.Cheats * keys.Length);
         var cheats = new Dictionary<PeerId, Cheat>();
@@ -137,7 +137,7 @@ public sealed class ImmunityRun
 
     private void NotePenalty(ArenaPlayer player)
     {
-        if (player.PenalisedMs is null && _swarm.Conduct.PenaltyOf(player.Test.Id, _swarm.World.NowMs) is not null)
+        if (player.PenalisedMs is null && _swarm.Reputation.PenaltyOf(player.Test.Id, _swarm.World.NowMs) is not null)
             player.PenalisedMs = _swarm.NowMs;
     }
 
@@ -146,7 +146,7 @@ public sealed class ImmunityRun
     /// </summary>
     private void Observe()
     {
-        foreach (var incident in _swarm.Conduct.Incidents)
+        foreach (var incident in _swarm.Reputation.Incidents)
         {
             var player = _all.Find(player => player.Test.Id.ToString() == incident.Peer)!;
             player.IsFlagged = true;

@@ -36,7 +36,7 @@ public sealed class ImmunityArea : IBenchArea
         using var key = EcdsaP256.Create();
         var inputs = new SignedInputs
         {
-            Crowd = 1,
+            WorldId = 1,
             WelcomeTick = 1,
             LastTick = SignedTicks + 1,
             Inputs = ChangingInputs(),

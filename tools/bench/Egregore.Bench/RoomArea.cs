@@ -17,9 +17,9 @@ public sealed class RoomArea : IBenchArea
 {
     private const int Clients = 200;
     private const int RateHz = 20;
-    private const int SightBlocks = 64;
+    private const int Radius = 64;
     private const int SideBlocks = 250;
-    private const int SmallCrowd = 21;
+    private const int FewBodies = 21;
     private const int SmallSideBlocks = 40;
 
     // From the spawn to the farthest home it is 180 blocks: half a minute's run, and trees and lakes on the way.
@@ -38,7 +38,7 @@ public sealed class RoomArea : IBenchArea
 
     private static readonly Load Crowd = new(Clients, SpreadSeconds, [], ["--walk-only", "--side", $"{SideBlocks}"]);
     private static readonly Load Few = new(
-        SmallCrowd,
+        FewBodies,
         SmallSpreadSeconds,
         [],
         ["--walk-only", "--side", $"{SmallSideBlocks}"]
@@ -75,9 +75,9 @@ public sealed class RoomArea : IBenchArea
         yield return Measure.Alone(
             "room.client_bytes",
             "bytes/s",
-            Figure.Of(small.Select(window => window.Bytes / SmallCrowd)),
+            Figure.Of(small.Select(window => window.Bytes / FewBodies)),
             $"down to a client with {Others(small):0.0} others around, all of them walking, "
-                + $"{Median(small).Messages / SmallCrowd:0} messages/s"
+                + $"{Median(small).Messages / FewBodies:0} messages/s"
         );
         var ours = await OursAsync(context, Crowd with { Serve = ["--full-rate"] }, cancellation).ConfigureAwait(false);
         // Colyseus before and after the next of ours, so that a machine that grows busier or slower shows.
@@ -119,7 +119,7 @@ public sealed class RoomArea : IBenchArea
     private static string Said(List<Window> all, List<Window> theirs, string policy)
     {
         (var ours, var peer) = (Median(all), Median(theirs));
-        return $"{Clients} clients at {RateHz} Hz, sight {SightBlocks} blocks, others in view {ours.Others:0.0} and "
+        return $"{Clients} clients at {RateHz} Hz, sight {Radius} blocks, others in view {ours.Others:0.0} and "
             + $"{peer.Others:0.0}; {policy}; scaled to {Clients * RateHz} messages/s down; "
             + $"measured {ours.Messages:0} with {ours.Cpu:0.000} CPU s/s and {peer.Messages:0} with {peer.Cpu:0.000}; "
             + $"clients' process {ours.ClientsCpu:0.00} and {peer.ClientsCpu:0.00}";
@@ -182,7 +182,7 @@ public sealed class RoomArea : IBenchArea
         [
             ("CLIENTS", $"{Clients}"),
             ("RATE_HZ", $"{RateHz}"),
-            ("VIEW_BLOCKS", $"{SightBlocks}"),
+            ("VIEW_BLOCKS", $"{Radius}"),
             ("SECONDS", $"{WindowSeconds}"),
             ("WARM_SECONDS", $"{WarmSeconds}"),
             ("WINDOWS", $"{context.Repeats}"),
@@ -255,12 +255,12 @@ public sealed class RoomArea : IBenchArea
     /// </summary>
     private static double SideFor(double others)
     {
-        double low = SightBlocks,
-            high = 100 * SightBlocks;
+        double low = Radius,
+            high = 100 * Radius;
         while (high - low > 0.5)
         {
             double side = (low + high) / 2,
-                q = SightBlocks / side;
+                q = Radius / side;
             if ((Clients - 1) * ((Math.PI * q * q) - (8.0 / 3 * q * q * q) + (q * q * q * q / 2)) > others)
                 low = side;
             else

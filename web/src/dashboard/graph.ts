@@ -8,7 +8,7 @@ const LABELLED_MAX = 60;
 const LATENCIES_MAX = 250;
 const NODES_MAX = 400;
 /** The server's node; no peer has this id. */
-const TRUTH = 'truth';
+const SERVER = 'server';
 
 interface Link {
   a: string;
@@ -68,14 +68,14 @@ export class MeshGraph {
 
   show({ world, mesh, sessions }: WorldReport): void {
     const nodes = [
-      { id: TRUTH, label: world.name || 'server' },
+      { id: SERVER, label: world.name || 'server' },
       ...mesh.nodes.slice(0, NODES_MAX).map((n) => ({ id: n.peer, label: formatPeer(n.peer, n.name) })),
     ];
     const known = new Set(nodes.map((n) => n.id));
     const connected = new Set(sessions.filter((s) => s.connected).map((s) => s.peer));
     const measured = mesh.links.map((l) => ({ ...l, rttMs: roundTrip(l) }));
     const links: Link[] = [
-      ...[...connected].map((peer) => ({ a: TRUTH, b: peer, kind: 'session', rttMs: null, bytesPerSecond: 0 })),
+      ...[...connected].map((peer) => ({ a: SERVER, b: peer, kind: 'session', rttMs: null, bytesPerSecond: 0 })),
       ...measured.filter((l) => l.kind !== 'direct'),
       // Last: drawn over the others, and the first to get a place for the label.
       ...measured.filter((l) => l.kind === 'direct'),
@@ -96,13 +96,13 @@ export class MeshGraph {
     for (const node of nodes) {
       let drawn = this.drawn.get(node.id);
       if (!drawn) {
-        const truth = node.id === TRUTH;
+        const isServer = node.id === SERVER;
         const group = create('g');
-        group.setAttribute('class', `node ${truth ? 'truth' : 'peer'}`);
+        group.setAttribute('class', `node ${isServer ? 'server' : 'peer'}`);
         const circle = create('circle');
-        circle.setAttribute('r', truth ? '13' : '9');
+        circle.setAttribute('r', isServer ? '13' : '9');
         const name = create('text');
-        name.setAttribute('y', truth ? '28' : '23');
+        name.setAttribute('y', isServer ? '28' : '23');
         const title = create('title');
         group.append(circle, name, title);
         group.addEventListener('pointerdown', (e) => {
@@ -116,10 +116,10 @@ export class MeshGraph {
         drawn = { group, name, title };
         this.drawn.set(node.id, drawn);
       }
-      const gone = node.id !== TRUTH && !connected.has(node.id);
+      const gone = node.id !== SERVER && !connected.has(node.id);
       drawn.group.classList.toggle('gone', gone);
       drawn.title.textContent =
-        node.id === TRUTH ? 'The server' : `${node.id}${gone ? ': not connected to the server' : ''}`;
+        node.id === SERVER ? 'The server' : `${node.id}${gone ? ': not connected to the server' : ''}`;
       drawn.name.textContent = labelled ? node.label : '';
     }
 

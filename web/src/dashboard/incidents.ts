@@ -34,7 +34,7 @@ function entryOf(incident: IncidentInfo): HTMLElement {
   }
   entry.append(name);
   if (incident.steps.every(({ type }) => type === 'Seen' || type === 'Reported'))
-    entry.append(' · truth has seen nothing of it');
+    entry.append(' · the server has no evidence');
   if (incident.hasEvidence) {
     const evidence = document.createElement('button');
     evidence.textContent = 'Download the signed evidence';

@@ -13,7 +13,7 @@ export const Takeover = wire.message({
   welcome: wire.bytes,
   offsetMs: 'long',
   rttMs: 'int',
-  calls: { vector: wire.ActionRequest },
+  calls: { vector: wire.CallRequest },
   lastRequest: 'uint',
   lastSent: 'uint',
   state: wire.bytes,
@@ -55,7 +55,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
   });
   const messages = [...repeatRows(thin, identity), ...repeatPlayers(thin)];
   for (const { result } of calls)
-    if (result) messages.push(wire.envelope(Kind.ActionResult, wire.ActionResult.write(result)));
+    if (result) messages.push(wire.envelope(Kind.CallResult, wire.CallResult.write(result)));
   if (thin.iceServers) messages.push(thin.iceServers);
   return [session, concat(messages.flatMap((message) => [lengthOf(message), message]))];
 }

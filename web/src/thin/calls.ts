@@ -1,7 +1,7 @@
 import type { CoreHost } from '../client/core';
 import type { GameDescription } from '../client/description';
 import { RefusalCode } from '../wire/egregore_generated';
-import type { ActionResult, Read, Welcome } from '../wire/messages';
+import type { CallResult, Read, Welcome } from '../wire/messages';
 import { Bucket } from './bucket';
 
 const PENDING_MAX = 256;
@@ -16,7 +16,7 @@ export interface Call {
   /** Whether it was sent on this connection. */
   isInFlight?: boolean;
   /** The server's confirmation, until the rows have arrived. */
-  result?: Read<typeof ActionResult>;
+  result?: Read<typeof CallResult>;
 }
 
 /** Unsettled reducer calls. They are sent at the server's rate limit, and again after a reconnect. */
@@ -88,7 +88,7 @@ export class Calls {
     return this.#rate.has(1, nowMs) && this.#bytes.take(bytes, nowMs) && this.#rate.take(1, nowMs);
   }
 
-  onResult(result: Read<typeof ActionResult>): void {
+  onResult(result: Read<typeof CallResult>): void {
     const call = this.pending.get(result.request);
     if (call) call.result ??= result;
   }

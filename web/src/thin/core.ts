@@ -94,7 +94,7 @@ export class ThinCore implements Core {
     else if (sender) return;
     else if (kind === Kind.Welcome) this.#onWelcome(payload);
     else if (kind === Kind.Delta) cache.onDelta(payload);
-    else if (kind === Kind.ActionResult) calls.onResult(wire.ActionResult.read(payload));
+    else if (kind === Kind.CallResult) calls.onResult(wire.CallResult.read(payload));
     else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
     else if (kind === Kind.OwnState) visible.onOwnState(payload);
     else if (kind === Kind.Neighbours) visible.onNeighbours(payload);
@@ -231,7 +231,7 @@ export class ThinCore implements Core {
     this.#subscribe(nowMs);
     const runs = !this.#identity.isSpectator && !this.#identity.game.still && inputs.take();
     if (runs) this.#send(Kind.Inputs, runs, inputs.tick >>> 0);
-    for (const call of this.calls.due()) this.#send(Kind.Action, wire.ActionRequest.write(call));
+    for (const call of this.calls.due()) this.#send(Kind.Call, wire.CallRequest.write(call));
     if (camera && !(this.#sentCamera && distance(camera, this.#sentCamera) < 1) && this.#cameraRate.take(1, nowMs))
       this.#send(Kind.Camera, wire.Camera.write((this.#sentCamera = camera)));
   }

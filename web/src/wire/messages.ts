@@ -93,7 +93,7 @@ export const Welcome = message({
   state: null,
   turnUsername: null,
   turnPassword: null,
-  crowd: null,
+  worldId: null,
   callsPerSecond: 'ushort',
   messagesPerSecond: 'uint',
   bytesPerSecond: 'uint',
@@ -112,14 +112,14 @@ export const PeerLeave = message({ peer: 'peer', reason: 'string' });
 export const Vote = message({ peer: 'peer', offence: 'ubyte', reason: 'string' });
 export const ModuleMessage = message({ name: 'string', body: bytes });
 
-export const ActionRequest = message({
+export const CallRequest = message({
   request: 'uint',
   reducer: 'string',
   arguments: bytes,
   state: null,
   tick: 'uint',
 });
-export const ActionResult = message({
+export const CallResult = message({
   request: 'uint',
   transaction: 'ulong',
   code: 'ubyte',

@@ -30,7 +30,7 @@ internal sealed partial class ReputationSharer(IReputationLog own, NpgsqlDataSou
     public async Task ShareAsync(bool all, CancellationToken cancel)
     {
         await ReadAsync(cancel);
-        _unsent ??= own.TakeNews(all);
+        _unsent ??= own.ExportChanges(all);
         if (_unsent is null)
             return;
         var row = await data.QueryAsync<long>(Append, new { bytes = _unsent, AppendLock }, cancel);

@@ -55,7 +55,7 @@ internal sealed class RequestPacer(ClientContext context, ServerSession server)
             && context.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, context.NowMs) is { } action
         )
         {
-            server.Send(Kind.Action, action.ToArray());
+            server.Send(Kind.Call, action.ToArray());
         }
     }
 

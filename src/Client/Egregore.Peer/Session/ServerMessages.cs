@@ -72,7 +72,7 @@ internal sealed class ServerMessages(ClientCore client)
         const VerifyError Ok = VerifyError.None;
         switch (kind)
         {
-            case Kind.ActionResult or Kind.Delta:
+            case Kind.CallResult or Kind.Delta:
                 return ReceiveRows(kind, payload) == RefusalCode.None;
             case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
                 return client.Events.Receive(emitted);

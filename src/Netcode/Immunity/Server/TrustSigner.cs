@@ -9,7 +9,7 @@ namespace Egregore.Authority.Sessions;
 /// Signs with the server's key: one snapshot of trust for all players, every ten minutes if somebody asks, and the
 /// certificates of devices. Any thread.
 /// </summary>
-internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
+internal sealed class TrustSigner(EcdsaP256 key, ReputationService reputation) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly byte[] _pseudonymKey = HMACSHA256.HashData(key.ExportPrivateKey(), "pseudonyms"u8);
@@ -23,7 +23,7 @@ internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
         {
             if (_signed?.IsOld(nowMs) == false)
                 return _signed;
-            var snapshot = conduct.Snapshot(nowMs);
+            var snapshot = reputation.Snapshot(nowMs);
             return _signed = snapshot with { PublicKey = key.PublicKey, Signature = key.Sign(snapshot.SigningBytes()) };
         }
     }

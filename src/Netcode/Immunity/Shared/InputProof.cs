@@ -19,7 +19,7 @@ public static class InputProof
     public static byte[] SigningBytes(SignedInputs inputs)
     {
         Span<byte> numbers = stackalloc byte[sizeof(uint) + (2 * sizeof(long))];
-        BinaryPrimitives.WriteUInt32LittleEndian(numbers, inputs.Crowd);
+        BinaryPrimitives.WriteUInt32LittleEndian(numbers, inputs.WorldId);
         BinaryPrimitives.WriteInt64LittleEndian(numbers[4..], inputs.WelcomeTick);
         BinaryPrimitives.WriteInt64LittleEndian(numbers[12..], inputs.LastTick);
         return [.. "egregore/inputs/1"u8, .. numbers, .. inputs.Inputs.Span];

@@ -69,7 +69,7 @@ internal sealed class InputExchanges(
     {
         // A signature names the connection on which the server got the same inputs.
         Sign();
-        _welcome = (welcome.Crowd, welcome.StateTick, context.NowMs);
+        _welcome = (welcome.WorldId, welcome.StateTick, context.NowMs);
         _reported.Clear();
     }
 
@@ -265,7 +265,7 @@ internal sealed class InputExchanges(
         peers.ForEach(static exchange => exchange.IsOwedSignature = false);
         var inputs = new SignedInputs
         {
-            Crowd = _welcome.WorldId,
+            WorldId = _welcome.WorldId,
             WelcomeTick = _welcome.Tick,
             LastTick = _sentTick,
             Inputs = prediction.WriteInputs(first, _sentTick, 0, _payload).ToArray(),

@@ -22,7 +22,7 @@ internal sealed class InputMatcher(IMotion motion)
 
     public bool HasField(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, MotionField field)
     {
-        var packedBytes = _compression.LookBytes;
+        var packedBytes = _compression.PackedBytes;
         Span<byte> changed = stackalloc byte[state.Length];
         Span<byte> packed = stackalloc byte[2 * packedBytes];
         state.CopyTo(changed);

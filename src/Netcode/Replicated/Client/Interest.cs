@@ -22,7 +22,7 @@ internal sealed class Interest(
     private readonly Dictionary<ushort, PeerId> _handles = [];
 
     // Each record ends with its AvatarMarks.
-    private readonly SnapshotReader _snapshotReader = new(compression.LookBytes + 1);
+    private readonly SnapshotReader _snapshotReader = new(compression.PackedBytes + 1);
 
     /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
     public void OnWelcome()

@@ -23,15 +23,15 @@ internal sealed class InterestManager
     /// <summary>
     /// The largest packed state of a game, without its position. The server adds one byte of its own.
     /// </summary>
-    public const int LookBytesMax = 64;
+    public const int PackedBytesMax = 64;
 
     public const int NearRateHzDefault = 4;
 
     private const int FarRateHz = 1;
 
     // Between these numbers of relevant bodies, a viewer's budget grows linearly.
-    private const int SmallCrowd = 20;
-    private const int LargeCrowd = 100;
+    private const int FewBodies = 20;
+    private const int ManyBodies = 100;
 
     private const int CreditMax = 16 * InterestViewer.Due;
 
@@ -74,9 +74,9 @@ internal sealed class InterestManager
         _free = new ushort[capacity];
         for (var i = 0; i < capacity; i++)
             _free[i] = (ushort)(i + 1);
-        _entered = new ushort[options.AttendedMax];
-        _left = new ushort[options.AttendedMax];
-        _due = new long[options.AttendedMax];
+        _entered = new ushort[options.RelevantMax];
+        _left = new ushort[options.RelevantMax];
+        _due = new long[options.RelevantMax];
     }
 
     /// <summary>Says whether a viewer may see a body that is in sight. Null: it may.</summary>
@@ -95,13 +95,13 @@ internal sealed class InterestManager
     public int Count { get; private set; }
 
     /// <summary>
-    /// Bodies that the last <see cref="LookAround"/> added to the viewer's relevant set, nearest first. Valid
+    /// Bodies that the last <see cref="UpdateRelevance"/> added to the viewer's relevant set, nearest first. Valid
     /// until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Entered => _entered.AsSpan(0, _enteredCount);
 
     /// <summary>
-    /// Bodies that the last <see cref="LookAround"/> removed from the viewer's relevant set. A handle in both
+    /// Bodies that the last <see cref="UpdateRelevance"/> removed from the viewer's relevant set. A handle in both
     /// lists now belongs to another body. Valid until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Left => _left.AsSpan(0, _leftCount);
@@ -134,7 +134,7 @@ internal sealed class InterestManager
     /// handle in the low 16 bits, and its squared distance above them. Valid until the next call of any method.
     /// </summary>
     internal ReadOnlySpan<long> Within(ushort viewer, int blocks) =>
-        _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.SightBlocks)));
+        _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.Radius)));
 
     /// <summary>
     /// The viewer has a new connection: the next update of its relevant set lists all bodies again. Its body stays.
@@ -183,9 +183,9 @@ internal sealed class InterestManager
     /// </summary>
     public void SetLinked(ushort viewer, ReadOnlySpan<ushort> others)
     {
-        var attention = ViewerOf(viewer);
-        for (var i = 0; i < attention.Count; i++)
-            attention.List[i].IsLinked = others.Contains(attention.List[i].Handle);
+        var interest = ViewerOf(viewer);
+        for (var i = 0; i < interest.Count; i++)
+            interest.List[i].IsLinked = others.Contains(interest.List[i].Handle);
     }
 
     /// <summary>Whether a body is in a viewer's relevant set, and not an earlier one with its handle.</summary>
@@ -197,61 +197,61 @@ internal sealed class InterestManager
     /// </summary>
     public void Charge(ushort viewer, int bytes)
     {
-        var attention = ViewerOf(viewer);
-        attention.Tokens = Math.Max(
-            attention.Tokens - ((long)bytes * _rateHz),
-            -AllowedBytesPerSecond(attention.Count) * (long)_rateHz
+        var interest = ViewerOf(viewer);
+        interest.Tokens = Math.Max(
+            interest.Tokens - ((long)bytes * _rateHz),
+            -AllowedBytesPerSecond(interest.Count) * (long)_rateHz
         );
     }
 
     /// <summary>Bytes a second that a viewer with this many others in sight may be sent.</summary>
-    public int AllowedBytesPerSecond(int crowd)
+    public int AllowedBytesPerSecond(int bodies)
     {
-        var over = Math.Clamp(crowd, SmallCrowd, LargeCrowd) - SmallCrowd;
-        return _options.BytesPerSecond + (int)(3L * _options.BytesPerSecond * over / (2 * (LargeCrowd - SmallCrowd)));
+        var over = Math.Clamp(bodies, FewBodies, ManyBodies) - FewBodies;
+        return _options.BytesPerSecond + (int)(3L * _options.BytesPerSecond * over / (2 * (ManyBodies - FewBodies)));
     }
 
     /// <summary>The size of a viewer's relevant set.</summary>
-    public int AttendedCount(ushort viewer) => ViewerOf(viewer).Count;
+    public int RelevantCount(ushort viewer) => ViewerOf(viewer).Count;
 
-    /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="AttendedCount"/>.</summary>
-    public ushort Attended(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
+    /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="RelevantCount"/>.</summary>
+    public ushort Relevant(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
 
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
     /// <returns>
     /// Whether the set has changed. <see cref="Entered"/> and <see cref="Left"/> list the changes.
     /// </returns>
-    public bool LookAround(ushort viewer)
+    public bool UpdateRelevance(ushort viewer)
     {
-        var attention = ViewerOf(viewer);
+        var interest = ViewerOf(viewer);
         _enteredCount = 0;
         _leftCount = 0;
         if (!IsPlaced(viewer))
             return false;
 
-        (attention.List, attention.Old) = (attention.Old, attention.List);
-        var oldCount = attention.Count;
+        (interest.List, interest.Old) = (interest.Old, interest.List);
+        var oldCount = interest.Count;
         for (var i = 0; i < oldCount; i++)
-            _mark[attention.Old[i].Handle] = i + 1;
-        var found = IsSightUnlimited ? FindAll(viewer) : Find(viewer, attention, _options.SightBlocks);
+            _mark[interest.Old[i].Handle] = i + 1;
+        var found = IsSightUnlimited ? FindAll(viewer) : Find(viewer, interest, _options.Radius);
         _scratch.AsSpan(0, found).Sort();
-        attention.Count = Math.Min(found, _options.AttendedMax);
-        if (attention.List.Length < attention.Count)
-            attention.List = new InterestViewer.Attended[Math.Min(2 * attention.Count, _options.AttendedMax)];
-        for (var i = 0; i < attention.Count; i++)
-            attention.List[i] = Attend(attention, (ushort)_scratch[i], _scratch[i] >> 16, i);
+        interest.Count = Math.Min(found, _options.RelevantMax);
+        if (interest.List.Length < interest.Count)
+            interest.List = new InterestViewer.Relevant[Math.Min(2 * interest.Count, _options.RelevantMax)];
+        for (var i = 0; i < interest.Count; i++)
+            interest.List[i] = MakeRelevant(interest, (ushort)_scratch[i], _scratch[i] >> 16, i);
         for (var i = 0; i < oldCount; i++)
         {
-            var handle = attention.Old[i].Handle;
+            var handle = interest.Old[i].Handle;
             if (_mark[handle] != 0)
                 _left[_leftCount++] = handle;
             _mark[handle] = 0;
         }
 
         // Snapshots are written in the order of handles.
-        for (var i = 0; i < attention.Count; i++)
-            _scratch[i] = attention.List[i].Handle;
-        _scratch.AsSpan(0, attention.Count).Sort(attention.List.AsSpan(0, attention.Count));
+        for (var i = 0; i < interest.Count; i++)
+            _scratch[i] = interest.List[i].Handle;
+        _scratch.AsSpan(0, interest.Count).Sort(interest.List.AsSpan(0, interest.Count));
         return _enteredCount + _leftCount > 0;
     }
 
@@ -275,25 +275,25 @@ internal sealed class InterestManager
         int ackTicks = 0
     )
     {
-        var attention = ViewerOf(viewer);
-        var allowed = AllowedBytesPerSecond(attention.Count);
-        attention.Tokens = Math.Min(attention.Tokens + allowed, (long)allowed * _rateHz / 2);
+        var interest = ViewerOf(viewer);
+        var allowed = AllowedBytesPerSecond(interest.Count);
+        interest.Tokens = Math.Min(interest.Tokens + allowed, (long)allowed * _rateHz / 2);
         // However much else is sent, players must not freeze.
-        attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _rateHz / 8);
-        var tokens = Math.Max(attention.Tokens, attention.Reserve);
+        interest.Reserve = Math.Min(interest.Reserve + (allowed / 4), (long)allowed * _rateHz / 8);
+        var tokens = Math.Max(interest.Tokens, interest.Reserve);
         var room = (int)Math.Min((tokens / _rateHz) - overheadBytes, destination.Length);
-        var due = CountDue(attention, isAudit, acked.GetValueOrDefault(), ackTicks);
+        var due = CountDue(interest, isAudit, acked.GetValueOrDefault(), ackTicks);
         var sizeMax = _bodies[viewer]!.RecordBytesMax;
         if (due == 0 || room < sizeMax)
             return 0;
         if (due * sizeMax > room)
-            due = ChooseDue(attention, due, room, destination);
+            due = ChooseDue(interest, due, room, destination);
 
         var written = 0;
         ushort last = 0;
         for (var i = 0; i < due; i++)
         {
-            ref var other = ref attention.List[(int)(_due[i] & 0xFFFF)];
+            ref var other = ref interest.List[(int)(_due[i] & 0xFFFF)];
             other.Credit = Math.Min(other.Credit - InterestViewer.Due, InterestViewer.Due - 1);
             written += _bodies[other.Handle]!.Write(destination[written..], other.Handle, last, other.AckedAt);
             other.Sent = other.Sent.With(Number);
@@ -302,8 +302,8 @@ internal sealed class InterestManager
         }
 
         var spent = (long)(written + overheadBytes) * _rateHz;
-        attention.Tokens = Math.Max(attention.Tokens - spent, -(long)allowed * _rateHz);
-        attention.Reserve = Math.Max(0, attention.Reserve - spent);
+        interest.Tokens = Math.Max(interest.Tokens - spent, -(long)allowed * _rateHz);
+        interest.Reserve = Math.Max(0, interest.Reserve - spent);
         return written;
     }
 
@@ -315,14 +315,14 @@ internal sealed class InterestManager
     /// <param name="room">Bytes.</param>
     /// <param name="scratch">At least as long; written over.</param>
     /// <returns>How many fit. They are moved to the front, in the order of their handles.</returns>
-    private int ChooseDue(InterestViewer attention, int due, int room, Span<byte> scratch)
+    private int ChooseDue(InterestViewer interest, int due, int room, Span<byte> scratch)
     {
         _due.AsSpan(0, due).Sort();
         var chosen = 0;
         for (var i = due - 1; i >= 0 && chosen < due; i--)
         {
             // An upper bound: without a preceding record, the handle's encoding is longest.
-            ref var other = ref attention.List[(int)(_due[i] & 0xFFFF)];
+            ref var other = ref interest.List[(int)(_due[i] & 0xFFFF)];
             room -= _bodies[other.Handle]!.Write(scratch, other.Handle, 0, other.AckedAt);
             if (room < 0)
                 break;
@@ -334,14 +334,14 @@ internal sealed class InterestManager
         return chosen;
     }
 
-    private static int IndexOf(InterestViewer attention, ushort handle)
+    private static int IndexOf(InterestViewer interest, ushort handle)
     {
-        for (var (low, high) = (0, attention.Count - 1); low <= high; )
+        for (var (low, high) = (0, interest.Count - 1); low <= high; )
         {
             var middle = (low + high) / 2;
-            if (attention.List[middle].Handle == handle)
+            if (interest.List[middle].Handle == handle)
                 return middle;
-            (low, high) = attention.List[middle].Handle < handle ? (middle + 1, high) : (low, middle - 1);
+            (low, high) = interest.List[middle].Handle < handle ? (middle + 1, high) : (low, middle - 1);
         }
 
         return -1;
@@ -349,12 +349,12 @@ internal sealed class InterestManager
 
     private bool IsPlaced(ushort handle) => _bodies[handle] is { ChangedAt: not 0 };
 
-    private int CountDue(InterestViewer attention, bool isAudit, SnapshotSet acked, int ackTicks)
+    private int CountDue(InterestViewer interest, bool isAudit, SnapshotSet acked, int ackTicks)
     {
         var due = 0;
-        for (var i = 0; i < attention.Count; i++)
+        for (var i = 0; i < interest.Count; i++)
         {
-            ref var other = ref attention.List[i];
+            ref var other = ref interest.List[i];
             var body = _bodies[other.Handle]!;
             var sentAt = other.Sent.Newest;
             other.AckedAt = Math.Max(other.AckedAt, other.Sent.NewestCommon(acked));
@@ -388,7 +388,7 @@ internal sealed class InterestManager
         return count;
     }
 
-    private int Find(ushort viewer, InterestViewer attention, int blocks)
+    private int Find(ushort viewer, InterestViewer interest, int blocks)
     {
         var x = _x[viewer];
         var z = _z[viewer];
@@ -406,7 +406,7 @@ internal sealed class InterestManager
                     var distance = (dx * dx) + (dz * dz);
                     // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not
                     // flicker.
-                    var rim = _mark[other] != 0 && attention.Old[_mark[other] - 1].Life == _life[other] ? outer : inner;
+                    var rim = _mark[other] != 0 && interest.Old[_mark[other] - 1].Life == _life[other] ? outer : inner;
                     if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
                         _scratch[count++] = (distance << 16) | other;
                 }
@@ -416,18 +416,18 @@ internal sealed class InterestManager
         return count;
     }
 
-    private InterestViewer.Attended Attend(InterestViewer attention, ushort handle, long distanceSquared, int rank)
+    private InterestViewer.Relevant MakeRelevant(InterestViewer interest, ushort handle, long distanceSquared, int rank)
     {
         var weight = rank < _options.Focus ? InterestViewer.Due : WeightAt((long)Math.Sqrt(distanceSquared));
         var mark = _mark[handle];
-        if (mark != 0 && attention.Old[mark - 1].Life == _life[handle])
+        if (mark != 0 && interest.Old[mark - 1].Life == _life[handle])
         {
             _mark[handle] = 0;
-            return attention.Old[mark - 1] with { Weight = weight };
+            return interest.Old[mark - 1] with { Weight = weight };
         }
 
         _entered[_enteredCount++] = handle;
-        return new InterestViewer.Attended
+        return new InterestViewer.Relevant
         {
             Handle = handle,
             Life = _life[handle],
@@ -438,7 +438,7 @@ internal sealed class InterestManager
 
     private int WeightAt(long distance)
     {
-        var sight = (long)_options.SightBlocks << 8;
+        var sight = (long)_options.Radius << 8;
         var nearRateHz = Math.Min(NearRateHz, _rateHz);
         var fall = (nearRateHz - FarRateHz) * (long)InterestViewer.Due * Math.Min(distance, sight) / sight;
         return (int)(((nearRateHz * (long)InterestViewer.Due) - fall) / _rateHz);

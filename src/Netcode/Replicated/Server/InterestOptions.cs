@@ -7,11 +7,11 @@ public sealed record InterestOptions
 {
     /// <summary>The horizontal radius in which other players are relevant to a player, in units.</summary>
     [Range(1, 96)]
-    public int SightBlocks { get; init; } = 64;
+    public int Radius { get; init; } = 64;
 
     /// <summary>The limit of players that are relevant to one player. The nearest are chosen.</summary>
     [Range(1, 1_024)]
-    public int AttendedMax { get; init; } = 128;
+    public int RelevantMax { get; init; } = 128;
 
     /// <summary>
     /// How many of the nearest players are sent in every snapshot. The others are sent one to four times a second.

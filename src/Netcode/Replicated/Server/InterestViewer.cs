@@ -10,8 +10,8 @@ internal sealed class InterestViewer
     /// <summary>The credit at which a body is due. Each tick adds the body's weight.</summary>
     public const int Due = 1 << 12;
 
-    public Attended[] List = [];
-    public Attended[] Old = [];
+    public Relevant[] List = [];
+    public Relevant[] Old = [];
     public int Count;
 
     /// <summary>The remaining bytes, multiplied by the snapshot rate so that each tick adds a whole number.</summary>
@@ -23,7 +23,7 @@ internal sealed class InterestViewer
     public bool Active;
 
     /// <summary>One body of the relevant set.</summary>
-    public struct Attended
+    public struct Relevant
     {
         public ushort Handle;
         public ushort Life;

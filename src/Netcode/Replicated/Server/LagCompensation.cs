@@ -24,7 +24,7 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
     /// <summary>Takes the claims of the call that runs next.</summary>
     public void Begin(Session caller, ReadOnlySpan<byte> request)
     {
-        if (motion.RewindMs == 0 || ActionRequestView.TryRead(request, out var call) != VerifyError.None)
+        if (motion.RewindMs == 0 || CallRequestView.TryRead(request, out var call) != VerifyError.None)
             return;
         (_caller, _callTick) = (caller, MotionClock.Expand(call.Tick, simulation.Tick));
         for (_count = 0; _count < Math.Min(call.Seen.Count, _seen.Length); _count++)

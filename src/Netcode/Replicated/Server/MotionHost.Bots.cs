@@ -21,7 +21,7 @@ internal sealed partial class MotionHost
                 _rules.Teleport(_state, position);
         }
 
-        if (_bots == _botsMax || !_crowd.TryJoin(out var handle))
+        if (_bots == _botsMax || !_motion.TryJoin(out var handle))
             throw new InvalidOperationException($"The world has no room for another bot: BotsMax is {_botsMax}.");
         var nowMs = _world.NowMs;
         var session = new Session(0, id, name, nowMs)
@@ -37,13 +37,13 @@ internal sealed partial class MotionHost
         SetState(session, _state);
         Ticks.Add(session, session.Bot);
         Place(session);
-        UrgeViewersOf(session);
+        InvalidateViewersOf(session);
         return session.Bot;
     }
 
     public void RemoveBot(Session session)
     {
-        UrgeViewersOf(session);
+        InvalidateViewersOf(session);
         Remove(session);
         session.IsOpen = false;
         _world.Sessions.RemoveBot(session);
@@ -56,7 +56,7 @@ internal sealed partial class MotionHost
         // The nearest players, and then the nearest bots. Sorting a whole crowd costs far more.
         Span<long> nearest = stackalloc long[2 * countMax];
         nearest.Fill(long.MaxValue);
-        foreach (var found in _crowd.Within(bot.Handle, units))
+        foreach (var found in _motion.Within(bot.Handle, units))
         {
             var kept = nearest.Slice(_byHandle[(ushort)found]!.Bot is null ? 0 : countMax, countMax);
             if (found > kept[^1])
@@ -84,10 +84,10 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>A bot has no relevant set from which to find its viewers.</summary>
-    private void UrgeViewersOf(Session bot)
+    private void InvalidateViewersOf(Session bot)
     {
-        foreach (var found in _crowd.Within(bot.Handle, _options.Crowd.SightBlocks))
-            _byHandle[(ushort)found]!.IsUrgedToLook = true;
+        foreach (var found in _motion.Within(bot.Handle, _options.Motion.Radius))
+            _byHandle[(ushort)found]!.IsRelevanceStale = true;
         StayBusy();
     }
 }

@@ -20,10 +20,10 @@ namespace Egregore.Authority.Movement;
 internal sealed partial class MotionHost
 {
     // The interval between updates of a relevant set.
-    private const int LookAroundMs = 1_000;
+    private const int RelevanceIntervalMs = 1_000;
 
     // A viewer hears at once that a player has come or gone, but not more often than this.
-    private const int UrgentLookAroundMs = 200;
+    private const int StaleRelevanceIntervalMs = 200;
 
     // In a game with lag compensation, every moment of a forged input costs shots.
     private const int FightAuditMsMax = 300;
@@ -53,7 +53,7 @@ internal sealed partial class MotionHost
     private readonly Simulation _simulation;
     private readonly IStateCompression _states;
     private readonly AuthorityOptions _options;
-    private readonly InterestManager _crowd;
+    private readonly InterestManager _motion;
     private readonly Session?[] _byHandle;
     private readonly byte[] _state;
     private readonly byte[] _look;
@@ -75,11 +75,11 @@ internal sealed partial class MotionHost
         var isRollback = world.Definition.IsRollback;
         if (isRollback)
             _botsMax = Math.Min(_botsMax, RollbackHost.BotsMax);
-        _crowd = new InterestManager(
-            isRollback ? options.Crowd with { AttendedMax = byte.MaxValue } : options.Crowd,
+        _motion = new InterestManager(
+            isRollback ? options.Interest with { RelevantMax = byte.MaxValue } : options.Interest,
             capacity: Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _botsMax),
             rate,
-            _states.LookBytes + 1
+            _states.PackedBytes + 1
         )
         {
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
@@ -89,7 +89,7 @@ internal sealed partial class MotionHost
         };
         _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _botsMax + 1];
         _state = new byte[rules.StateSizeBytes];
-        _look = new byte[_states.LookBytes + 1];
+        _look = new byte[_states.PackedBytes + 1];
         Ticks = new TickRunner(world, rules, OnChanged);
     }
 
@@ -108,7 +108,7 @@ internal sealed partial class MotionHost
 
     public long FramesSent { get; private set; }
 
-    public int Bodies => _crowd.Count;
+    public int Bodies => _motion.Count;
 
     private bool HasMesh => _world.Links.Policy != LinkPolicy.None;
 
@@ -127,11 +127,11 @@ internal sealed partial class MotionHost
             Ticks.Remove(before);
         }
 
-        if (handle == 0 && !_crowd.TryJoin(out handle))
+        if (handle == 0 && !_motion.TryJoin(out handle))
             return;
-        _crowd.ClearView(handle);
+        _motion.ClearView(handle);
         session.Handle = handle;
-        session.LookedAroundMs = 0;
+        session.RelevanceUpdatedMs = 0;
         session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
@@ -188,9 +188,9 @@ internal sealed partial class MotionHost
     {
         if (session.Handle == 0)
             return;
-        UrgeNeighbours(session);
+        InvalidateNeighbours(session);
         _byHandle[session.Handle] = null;
-        _crowd.Leave(session.Handle);
+        _motion.Leave(session.Handle);
         session.Handle = 0;
     }
 
@@ -203,8 +203,8 @@ internal sealed partial class MotionHost
     /// <summary>Interest management uses x and z only, so a flat game's y and z are swapped.</summary>
     private bool TryPosition(ushort handle, out int x, out int y, out int z) =>
         _rules.IsFlat
-            ? _crowd.TryPosition(handle, out x, out z, out y)
-            : _crowd.TryPosition(handle, out x, out y, out z);
+            ? _motion.TryPosition(handle, out x, out z, out y)
+            : _motion.TryPosition(handle, out x, out y, out z);
 
     /// <summary>The stored state of a player who has arrived from another zone; empty if the motion fails.</summary>
     public ReadOnlySpan<byte> Restore(PeerId player)
@@ -264,7 +264,7 @@ internal sealed partial class MotionHost
             : null;
         SetState(session, _simulation.Avatars.Find(session.Peer));
         // OnJoin may have moved the player.
-        session.MovedSinceKept |= session.Avatar!.Changes != AvatarChanges.None;
+        session.MovedSinceStored |= session.Avatar!.Changes != AvatarChanges.None;
         session.NeedsStoring |= session.Avatar.Changes.HasFlag(AvatarChanges.Teleported);
         Ticks.Start(session, owedSinceMs, opening.CameMs is null ? _startedMs + ReconnectMs : null, nowMs);
         _world.Transactor.Sessions.Find(session.Id)!.Feed.Simulates =
@@ -278,14 +278,14 @@ internal sealed partial class MotionHost
     /// <summary>Stores a player's state, if it has changed since it was stored.</summary>
     public void Store(Session session)
     {
-        if (session.Inputs is null || (!session.MovedSinceKept && session.Avatar!.Changes == AvatarChanges.None))
+        if (session.Inputs is null || (!session.MovedSinceStored && session.Avatar!.Changes == AvatarChanges.None))
             return;
         Keep(session);
     }
 
     private void Keep(Session session)
     {
-        session.MovedSinceKept = session.NeedsStoring = false;
+        session.MovedSinceStored = session.NeedsStoring = false;
         _rules.Keep(
             _world.Transactor,
             session.Peer,
@@ -302,7 +302,7 @@ internal sealed partial class MotionHost
         for (var i = 0; i < handles.Length; i++)
             handles[i] = linked.Handles[i];
         if (viewer.Handle != 0)
-            _crowd.SetLinked(viewer.Handle, handles);
+            _motion.SetLinked(viewer.Handle, handles);
         StayBusy();
     }
 
@@ -344,7 +344,7 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>Whether a viewer has been told of a player.</summary>
-    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _crowd.Knows(viewer.Handle, other.Handle);
+    public bool Sees(Session viewer, Session other) => viewer.Handle != 0 && _motion.Knows(viewer.Handle, other.Handle);
 
     /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long nowMs)
@@ -355,20 +355,20 @@ internal sealed partial class MotionHost
                 Broadcast(session, connection, nowMs);
         }
 
-        _crowd.EndSnapshots();
+        _motion.EndSnapshots();
         _mustCheckVisibility = false;
     }
 
     private void Broadcast(Session session, Connection connection, long nowMs)
     {
-        var isNew = session.LookedAroundMs == 0;
-        if (LookAround(session, nowMs))
+        var isNew = session.RelevanceUpdatedMs == 0;
+        if (UpdateRelevance(session, nowMs))
             SendNeighbours(session);
-        isNew &= session.LookedAroundMs != 0;
+        isNew &= session.RelevanceUpdatedMs != 0;
         if (isNew && HasMesh)
             IntroduceToNeighbours(session);
         else if (isNew)
-            UrgeNeighbours(session);
+            InvalidateNeighbours(session);
         if (session is { IsThin: true, IsOwedState: true })
             SendOwnState(session);
         // The lists of neighbours say everything if no player moves, or if the client computes all moves.
@@ -380,7 +380,7 @@ internal sealed partial class MotionHost
         session.ChargedBytes = queued;
         // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
         if (_rules.RewindMs == 0 && !(isNew && session.IsThin))
-            _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
+            _motion.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
         var isAudit = nowMs >= session.AuditAtMs;
         if (isAudit)
         {
@@ -393,8 +393,8 @@ internal sealed partial class MotionHost
             ? 0
             : 1 + ((session.RttMs + ProtocolLimits.SnapshotAckMs) * _world.SendRateHz / 1_000);
         var records = _frame.AsSpan(SnapshotHeader.SizeBytes);
-        var written = _crowd.Compose(viewer, SnapshotOverheadBytes, records, isAudit, acked, ackTicks);
-        var header = new SnapshotHeader(_crowd.Number);
+        var written = _motion.Compose(viewer, SnapshotOverheadBytes, records, isAudit, acked, ackTicks);
+        var header = new SnapshotHeader(_motion.Number);
         if (!Ticks.Acknowledge(session, ref header, isDue: written > 0, nowMs))
             return;
         if (written > 0)
@@ -410,26 +410,26 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
-    private bool LookAround(Session session, long nowMs)
+    private bool UpdateRelevance(Session session, long nowMs)
     {
         if (session.IsSpectator && _world.Game.SpectatorDelaySeconds > 0)
             return false;
         var intervalMs =
-            _mustCheckVisibility || _crowd.AttendedCount(session.Handle) == 0 ? 0
+            _mustCheckVisibility || _motion.RelevantCount(session.Handle) == 0 ? 0
             : HidesPlayers ? VisibilityMs
-            : session.IsUrgedToLook ? UrgentLookAroundMs
-            : LookAroundMs;
-        if (nowMs - session.LookedAroundMs < intervalMs || session.Inputs?.CatchUp is not null)
+            : session.IsRelevanceStale ? StaleRelevanceIntervalMs
+            : RelevanceIntervalMs;
+        if (nowMs - session.RelevanceUpdatedMs < intervalMs || session.Inputs?.CatchUp is not null)
             return false;
-        (session.LookedAroundMs, session.IsUrgedToLook) = (nowMs, false);
-        return _crowd.LookAround(session.Handle);
+        (session.RelevanceUpdatedMs, session.IsRelevanceStale) = (nowMs, false);
+        return _motion.UpdateRelevance(session.Handle);
     }
 
     /// <summary>The players in sight of one who has come or gone update their relevant sets soon.</summary>
-    private void UrgeNeighbours(Session session)
+    private void InvalidateNeighbours(Session session)
     {
-        for (var i = 0; i < _crowd.AttendedCount(session.Handle); i++)
-            _byHandle[_crowd.Attended(session.Handle, i)]?.IsUrgedToLook = true;
+        for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
+            _byHandle[_motion.Relevant(session.Handle, i)]?.IsRelevanceStale = true;
         StayBusy();
     }
 
@@ -438,11 +438,11 @@ internal sealed partial class MotionHost
     /// </summary>
     private void IntroduceToNeighbours(Session newcomer)
     {
-        for (var i = 0; i < _crowd.AttendedCount(newcomer.Handle); i++)
+        for (var i = 0; i < _motion.RelevantCount(newcomer.Handle); i++)
         {
             if (
-                _byHandle[_crowd.Attended(newcomer.Handle, i)] is not { Connection: not null } other
-                || !_crowd.LookAround(other.Handle)
+                _byHandle[_motion.Relevant(newcomer.Handle, i)] is not { Connection: not null } other
+                || !_motion.UpdateRelevance(other.Handle)
             )
             {
                 continue;
@@ -453,8 +453,8 @@ internal sealed partial class MotionHost
 
     private void SendNeighbours(Session session)
     {
-        var peers = ImmutableArray.CreateBuilder<Neighbour>(_crowd.Entered.Length);
-        foreach (var handle in _crowd.Entered)
+        var peers = ImmutableArray.CreateBuilder<Neighbour>(_motion.Entered.Length);
+        foreach (var handle in _motion.Entered)
         {
             if (_byHandle[handle] is { } other && Introduce(other) is { } neighbour)
                 peers.Add(neighbour);
@@ -462,10 +462,10 @@ internal sealed partial class MotionHost
 
         // The viewer may have got this round's snapshot already.
         if (peers.Count > 0)
-            session.Connection?.Datagrams?.FollowSocket(_crowd.Number + 1);
+            session.Connection?.Datagrams?.FollowSocket(_motion.Number + 1);
         session.Send(
             Kind.Neighbours,
-            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()
+            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _motion.Left] }.ToArray()
         );
     }
 
@@ -521,7 +521,7 @@ internal sealed partial class MotionHost
     {
         var isEdited = changes.HasFlag(AvatarChanges.Edited);
         if (changes != AvatarChanges.None)
-            (session.MovedMs, session.MovedSinceKept, session.IsOwedState) = (_world.NowMs, true, true);
+            (session.MovedMs, session.MovedSinceStored, session.IsOwedState) = (_world.NowMs, true, true);
         session.NeedsStoring |= changes.HasFlag(AvatarChanges.Teleported);
         session.Edits += isEdited ? (byte)1 : (byte)0;
         session.Bot?.WasChanged |= isEdited;
@@ -538,7 +538,7 @@ internal sealed partial class MotionHost
         // In a fight, a player must not be able to hide a step out of cover between two audits.
         var isTurn = changes.HasFlag(AvatarChanges.Steered) && _rules.RewindMs > 0 && session.Bot is null;
         if (session.Handle != 0 && (changes == AvatarChanges.None || isEdited || hasBotStopped || isTurn))
-            _crowd.SendAtOnce(session.Handle);
+            _motion.SendAtOnce(session.Handle);
     }
 
     private void StayBusy() => _busyUntilMs = _world.NowMs + BusyMs;
@@ -560,7 +560,7 @@ internal sealed partial class MotionHost
         _look[^1] = (byte)session.Marks;
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
-        _crowd.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
+        _motion.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
         StayBusy();
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
     }
 
     public void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen) =>
-        world.Crowd!.FindNearby(session, units, countMax, seen);
+        world.Motion!.FindNearby(session, units, countMax, seen);
 
     public CallOutcome Call(ReducerCall call) =>
         world.Room.ClosedBecause is { } reason
@@ -44,5 +44,5 @@ internal sealed class ServerBot(WorldAuthority world, Session session) : IBot, I
             world.NowMs
         );
 
-    public void Remove() => world.Crowd!.RemoveBot(session);
+    public void Remove() => world.Motion!.RemoveBot(session);
 }

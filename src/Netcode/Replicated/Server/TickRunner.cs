@@ -53,7 +53,7 @@ internal sealed class TickRunner
     /// <param name="world">Runs the calls.</param>
     /// <param name="motion">The game's.</param>
     /// <param name="changed">
-    /// Told when an avatar has changed, or when its viewers may have predicted it wrongly.
+    /// Called when an avatar has changed, or when its viewers may have predicted it wrongly.
     /// </param>
     public TickRunner(WorldAuthority world, IMotion motion, Action<Session, AvatarChanges> changed)
     {
@@ -172,7 +172,7 @@ internal sealed class TickRunner
 
     /// <summary>Holds a reducer call until the start of its tick. A late one runs in the next tick.</summary>
     /// <param name="session">The sender.</param>
-    /// <param name="request">An <see cref="ActionRequest"/>, not yet validated.</param>
+    /// <param name="request">An <see cref="CallRequest"/>, not yet validated.</param>
     /// <param name="isExcess">Whether it is over the rate limit. Its refusal must not overtake earlier calls.</param>
     /// <param name="arrivedMs">When it reached the socket.</param>
     public void ReceiveCall(Session session, ReadOnlySpan<byte> request, bool isExcess, long arrivedMs)
@@ -181,7 +181,7 @@ internal sealed class TickRunner
         // A client sends the inputs that it is owed first. After a call, it must not choose them any more.
         EndCatchUp(session);
         var tick =
-            ActionRequestView.TryRead(request, out var call) == VerifyError.None
+            CallRequestView.TryRead(request, out var call) == VerifyError.None
                 ? MotionClock.Expand(call.Tick, nextTick)
                 : nextTick;
         if (tick < nextTick || _clock.TimeOf(tick) > arrivedMs + ProtocolLimits.LeadMsMax)

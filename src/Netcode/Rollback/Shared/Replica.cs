@@ -207,7 +207,7 @@ public sealed class Replica : ISimulationHost
     }
 
     /// <summary>Predicts a call of the own player from its tick on, until the server confirms or answers it.</summary>
-    public void AddCall(ActionRequest call, long tick)
+    public void AddCall(CallRequest call, long tick)
     {
         if (_simulation.Db.Definition.FindReducer(call.Reducer) is not { IsPredicted: true } reducer)
             return;

@@ -97,7 +97,7 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>Whether an event that waits for its confirmation was emitted since this was cleared.</summary>
     public bool HasHeldEvent { get; set; }
 
-    /// <summary>Told what <c>OnTick</c> has used that only the server has.</summary>
+    /// <summary>Called with what <c>OnTick</c> has used that only the server has.</summary>
     public Action<string>? TickUsedSecret { get; init; }
 
     /// <summary>Clients run <c>OnTick</c> in every step, so they cannot compute one without it.</summary>

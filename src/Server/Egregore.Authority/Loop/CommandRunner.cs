@@ -45,8 +45,8 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     /// <summary>Takes a reducer call. In a game with ticks, it waits for its tick.</summary>
     public void OnCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
     {
-        if (world.Crowd is { Ticks.HasTicks: true } && !session.IsSpectator)
-            world.Crowd.Ticks.ReceiveCall(session, payload, isExcess, _receivedMs);
+        if (world.Motion is { Ticks.HasTicks: true } && !session.IsSpectator)
+            world.Motion.Ticks.ReceiveCall(session, payload, isExcess, _receivedMs);
         else
             RunCall(session, payload, isExcess, nowMs);
     }
@@ -105,7 +105,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         switch (command.Type)
         {
             case CommandType.Hello:
-                world.Admission.Open(command.Connection, command.Greeting!);
+                world.Admission.Open(command.Connection, command.VerifiedHello!);
                 break;
             case CommandType.Closed:
                 world.Departures.OnClosed(command.Connection);
@@ -116,7 +116,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
                 MessageKinds.Find(command.Kind)!.OnLoop!(world, session, command.Payload, nowMs);
                 break;
             case CommandType.Inputs when command.Session?.Connection == command.Connection:
-                var ticks = world.Crowd!.Ticks;
+                var ticks = world.Motion!.Ticks;
                 var inputs =
                     command.Kind == Kind.Inputs
                         ? command.Payload
@@ -136,7 +136,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
     private bool IsPlay(in Command command) =>
         command.Type switch
         {
-            CommandType.Message => command.Kind is Kind.Action or Kind.Chat or Kind.Module or Kind.Camera,
+            CommandType.Message => command.Kind is Kind.Call or Kind.Chat or Kind.Module or Kind.Camera,
             CommandType.Inputs => command
                 .Payload[^world.Definition.Motion!.InputSizeBytes..]
                 .ContainsAnyExcept((byte)0),
@@ -150,7 +150,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         world.Statistics?.Actions += isExcess ? 0 : 1;
         if (CallRefusal(session, payload, isExcess) is not var (code, text))
             _transactor.Calls.Submit(session.Id, payload, nowMs);
-        else if (!session.IsMoving && ActionRequestView.TryRead(payload, out var call) == VerifyError.None)
+        else if (!session.IsMoving && CallRequestView.TryRead(payload, out var call) == VerifyError.None)
             _transactor.Calls.Decline(session.Id, call.Request, code, text);
     }
 
@@ -159,7 +159,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         isExcess ? (RefusalCode.RateLimited, "too many actions")
         : world.Room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
         : session.IsSpectator
-        && ActionRequestView.TryRead(payload, out var call) == VerifyError.None
+        && CallRequestView.TryRead(payload, out var call) == VerifyError.None
         && world.Definition.FindReducer(call.Reducer) is { IsInternal: false, IsForSpectators: false } reducer
             ? (RefusalCode.Rejected, $"Spectators cannot call {reducer.Name}.")
         : null;

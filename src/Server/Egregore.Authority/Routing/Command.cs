@@ -23,7 +23,7 @@ internal enum CommandType : byte
 }
 
 /// <summary>A hello with a valid ticket.</summary>
-internal sealed record Greeting(Identity.Login Login, Hello Hello)
+internal sealed record VerifiedHello(Identity.Login Login, Hello Hello)
 {
     public PeerId Peer => Login.Player;
 }
@@ -33,7 +33,7 @@ internal readonly record struct Command(
     CommandType Type,
     Connection Connection,
     Session? Session,
-    Greeting? Greeting,
+    VerifiedHello? VerifiedHello,
     Kind Kind,
     byte[] Rented,
     int Length
@@ -47,7 +47,7 @@ internal readonly record struct Command(
 
     public ReadOnlySpan<byte> Payload => Rented.AsSpan(0, Length);
 
-    public static Command Hello(Connection connection, Greeting greeting) =>
+    public static Command Hello(Connection connection, VerifiedHello greeting) =>
         new(CommandType.Hello, connection, null, greeting, Kind.Hello, [], 0);
 
     public static Command Closed(Connection connection) =>

@@ -70,7 +70,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     public object? HostState { get; set; }
 
     /// <summary>Whether a hello has arrived.</summary>
-    public bool Greeted { get; set; }
+    public bool HasSentHello { get; set; }
 
     /// <summary>Its messages that were dropped because their receivers read too slowly.</summary>
     public RelayLosses Losses { get; } = new();

@@ -105,7 +105,7 @@ internal static class MessageKinds
             OnConnection = MessageRouter.OnEvidence,
             OnLoop = (world, _, payload, nowMs) => world.Moderation?.ReceiveEvidence(payload, nowMs),
         },
-        new(Kind.Action, "action")
+        new(Kind.Call, "action")
         {
             Budget = Budget.Calls,
             OnLoop = (world, session, payload, nowMs) =>
@@ -153,7 +153,7 @@ internal static class MessageKinds
         {
             IsValid = (session, payload) =>
                 session.IsSpectator && CameraView.TryRead(payload, out _) == VerifyError.None,
-            OnLoop = (world, session, payload, _) => world.Crowd?.MoveCamera(session, payload),
+            OnLoop = (world, session, payload, _) => world.Motion?.MoveCamera(session, payload),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -167,7 +167,7 @@ internal static class MessageKinds
         new(Kind.Upgrade, "upgrade")
         {
             IsValid = (_, payload) => payload.IsEmpty,
-            OnLoop = (world, session, _, _) => world.Crowd?.Upgrade(session),
+            OnLoop = (world, session, _, _) => world.Motion?.Upgrade(session),
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
@@ -184,7 +184,7 @@ internal static class MessageKinds
             IsValid = (_, payload) =>
                 LinkedPlayersView.TryRead(payload, out var linked) == VerifyError.None
                 && linked.Handles.Count <= ProtocolLimits.LinkedPlayersMax,
-            OnLoop = (world, session, payload, _) => world.Crowd?.SetLinked(session, payload),
+            OnLoop = (world, session, payload, _) => world.Motion?.SetLinked(session, payload),
             Urgency = Urgency.NextTick,
         }
     );

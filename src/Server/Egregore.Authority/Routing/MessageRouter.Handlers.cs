@@ -124,7 +124,7 @@ internal sealed partial class MessageRouter
         {
             // Invented players would push real ones out of the reputation table.
             if (link.Type == LinkType.Direct && router._sessions.Find(link.Peer) is not null)
-                router._services.Conduct.Heard(session.Peer, link.Peer, connection.LastReceivedMs);
+                router._services.Reputation.RecordWitness(session.Peer, link.Peer, connection.LastReceivedMs);
         }
 
         return true;

@@ -189,16 +189,16 @@ internal sealed partial class MessageRouter(
 
     private void OnHello(Connection connection, in Header header, ReadOnlySpan<byte> payload)
     {
-        if (header.Kind != Kind.Hello || connection.Greeted)
+        if (header.Kind != Kind.Hello || connection.HasSentHello)
         {
             connection.Refuse(
                 RefusalCode.Unauthenticated,
-                connection.Greeted ? "wait for the welcome" : "the first message is a hello"
+                connection.HasSentHello ? "wait for the welcome" : "the first message is a hello"
             );
             return;
         }
 
-        connection.Greeted = true;
+        connection.HasSentHello = true;
         if (Hello.TryRead(payload, out var hello) is var error and not VerifyError.None)
         {
             connection.Refuse(RefusalCode.Malformed, Texts.Of(error));
@@ -245,9 +245,9 @@ internal sealed partial class MessageRouter(
     {
         if (login is null)
             connection.Close(RefusalCode.StorageUnavailable, Texts.NoAccounts, CloseStatus.TryAgainLater);
-        else if (_services.Conduct.TextFor(login.Player, connection.LastReceivedMs) is { } text)
+        else if (_services.Reputation.TextFor(login.Player, connection.LastReceivedMs) is { } text)
             connection.Refuse(RefusalCode.Removed, text);
-        else if (!_commands.TryAdd(Command.Hello(connection, new Greeting(login, hello))))
+        else if (!_commands.TryAdd(Command.Hello(connection, new VerifiedHello(login, hello))))
             connection.Close(RefusalCode.Overloaded, "the world is overloaded", CloseStatus.TryAgainLater);
     }
 

@@ -26,15 +26,15 @@ internal sealed class Admission(
     private readonly long _downSinceMs = world.Transactor.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
 
     // Hellos of players who are between two zones or join too often: one for each connection, until its time is over.
-    private readonly Queue<(Connection Connection, Greeting Greeting)> _waiting = [];
+    private readonly Queue<(Connection Connection, VerifiedHello VerifiedHello)> _waiting = [];
 
     public void RetryWaiting()
     {
         for (var left = _waiting.Count; left > 0 && _waiting.TryDequeue(out var hello); left--)
-            Open(hello.Connection, hello.Greeting);
+            Open(hello.Connection, hello.VerifiedHello);
     }
 
-    public void Open(Connection connection, Greeting greeting)
+    public void Open(Connection connection, VerifiedHello greeting)
     {
         if (connection.IsClosing)
             return;
@@ -119,7 +119,7 @@ internal sealed class Admission(
         }
     }
 
-    private void Join(Connection connection, Greeting greeting, Session? old, long now)
+    private void Join(Connection connection, VerifiedHello greeting, Session? old, long now)
     {
         var (hello, peer) = (greeting.Hello, greeting.Peer);
         // A spectator's session continues only over a restart, and never as a player's.
@@ -147,7 +147,7 @@ internal sealed class Admission(
         var opening = _transactor.Sessions.Open(peer, hello.Session, hello.LastTransaction, now, join);
         // A reload keeps the handle, by which shots at the player are rewound.
         if (old is not null && old.Id != opening.Session && old.Id != opening.Replaces)
-            world.Crowd?.Hide(old);
+            world.Motion?.Hide(old);
         if (opening.Code != RefusalCode.None)
         {
             _transactor.Simulation.Avatars.Remove(peer);
@@ -199,12 +199,12 @@ internal sealed class Admission(
         connection.Session = session;
         session.Connection = connection;
         world.Seats?.Joined(session, now);
-        world.Crowd?.Attach(session, opening, storedMs, _downSinceMs, now);
+        world.Motion?.Attach(session, opening, storedMs, _downSinceMs, now);
         world.Departures.ReportPresence(peer, isDropped: false, now);
         Welcome(session, opening.Resumed);
-        world.Crowd?.Join(session, world.Zone?.Ghosts.Release(peer));
+        world.Motion?.Join(session, world.Zone?.Ghosts.Release(peer));
         if (opening.Replaces != 0 || (hello.IsThin && world.Links.Policy != LinkPolicy.None))
-            world.Crowd?.Reintroduce(session);
+            world.Motion?.Reintroduce(session);
         if (hello.SubscribesAll)
             SubscribeToAll(session);
         world.Sender.FlushLater(session);
@@ -229,7 +229,7 @@ internal sealed class Admission(
     {
         try
         {
-            return world.Crowd?.Prepare(player, old) ?? 0;
+            return world.Motion?.Prepare(player, old) ?? 0;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -239,7 +239,7 @@ internal sealed class Admission(
     }
 
     /// <summary>Whether a player belongs in this zone. If not, its client is sent on after the handoff.</summary>
-    private bool IsHere(Connection connection, Greeting greeting)
+    private bool IsHere(Connection connection, VerifiedHello greeting)
     {
         if (!world.Zone!.TryFind(greeting.Peer, out var path))
         {
@@ -255,7 +255,7 @@ internal sealed class Admission(
     }
 
     /// <summary>Why the world does not let a peer in; null if it does. It may end another session for it.</summary>
-    private (RefusalCode, string)? RefusalOf(Greeting greeting, string address, bool hasSession, long nowMs)
+    private (RefusalCode, string)? RefusalOf(VerifiedHello greeting, string address, bool hasSession, long nowMs)
     {
         var (peer, hello) = (greeting.Peer, greeting.Hello);
         if (Sanctions.FindBan(_transactor, peer) is { } ban)
@@ -362,10 +362,10 @@ internal sealed class Admission(
             Links = session.IsSpectator ? LinkPolicy.None : world.Links.Policy,
             FiltersChat = world.Chat.IsFiltered,
             StunPort = session.Connection?.StunPort ?? 0,
-            TakesDatagrams = session.Connection?.Datagrams is not null && world.Crowd is { Ticks.HasTicks: true },
+            TakesDatagrams = session.Connection?.Datagrams is not null && world.Motion is { Ticks.HasTicks: true },
             State = session.LastState,
-            StateTick = world.Crowd?.TickOf(session) ?? 0,
-            Crowd = world.Crowd?.Id ?? 0,
+            StateTick = world.Motion?.TickOf(session) ?? 0,
+            WorldId = world.Motion?.Id ?? 0,
             ServerKey = services.Accounts is null ? default : services.Trust.PublicKey,
             TurnUsername = turn.Username,
             TurnPassword = turn.Password,

@@ -41,7 +41,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         PeerLeaveView.TryRead(payload, out var leave);
         var mayReturn = leave.ReasonUtf8.SequenceEqual("reload"u8);
         if (!mayReturn)
-            world.Crowd?.Ticks.DropCalls(session, runsThem: true);
+            world.Motion?.Ticks.DropCalls(session, runsThem: true);
         if (!session.IsOpen)
             return;
         var connection = session.Connection;
@@ -92,7 +92,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     /// <summary>Takes a session out of the world, without a transaction.</summary>
     public void Remove(Session session)
     {
-        world.Crowd?.Remove(session);
+        world.Motion?.Remove(session);
         session.IsOpen = false;
         _sessions.Remove(session);
     }
@@ -233,7 +233,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         world.Seats?.Invalidate();
         if (!session.IsSpectator)
             world.Modules.PlayerLeft(session.Peer);
-        world.Crowd?.Detach(session, lingers);
+        world.Motion?.Detach(session, lingers);
         _transactor.Sessions.Disconnected(session.Id, nowMs);
     }
 }

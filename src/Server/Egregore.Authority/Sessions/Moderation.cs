@@ -12,7 +12,7 @@ namespace Egregore.Authority.Sessions;
 /// the game's reducers feed.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class Moderation(Transactor transactor, SessionTable sessions, Conduct conduct, MotionHost movement)
+internal sealed class Moderation(Transactor transactor, SessionTable sessions, ReputationService reputation, MotionHost movement)
 {
     private const int IntervalMs = 2_000;
     private const int SuspectedMs = 10_000;
@@ -47,7 +47,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
         }
 
         var couldSee = sessions.All.Where(other => !other.IsSpectator && movement.Sees(other, accused));
-        if (conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs) is not { } round)
+        if (reputation.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs) is not { } round)
         {
             if (vote.Offence == (byte)Offence.Reported)
             {
@@ -61,7 +61,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
         if (!round.IsSeconded)
             return;
         accused.SuspectedUntilMs = nowMs + SuspectedMs;
-        conduct.Corrected(accused.Peer, nowMs);
+        reputation.Corrected(accused.Peer, nowMs);
         Enforce(accused, nowMs);
     }
 
@@ -72,7 +72,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
         if (
             sessions.Find(PeerId.FromPublicKey(signed.PublicKey.Span)) is not { Inputs: { } inputs } accused
             // Another connection of the same player may have had other inputs for these ticks.
-            || (signed.Crowd, signed.WelcomeTick) != (movement.Id, inputs.WelcomeTick)
+            || (signed.WorldId, signed.WelcomeTick) != (movement.Id, inputs.WelcomeTick)
             || !inputs.Contradicts(new InputReader(signed.Inputs.Span, motion.InputSizeBytes, signed.LastTick))
         )
         {
@@ -84,7 +84,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             new MotionClock(motion.TickRateHz).TimeOf(signed.LastTick),
             arrivedMs + ProtocolLimits.LeadMsMax
         );
-        conduct.Prove(accused, Offence.Equivocation, signedMs, payload.ToArray(), arrivedMs);
+        reputation.Prove(accused, Offence.Equivocation, signedMs, payload.ToArray(), arrivedMs);
         Enforce(accused, arrivedMs);
     }
 
@@ -103,7 +103,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             )
             {
                 session.CreditedMs = nowMs;
-                conduct.Saw(session.Peer, nowMs);
+                reputation.RecordPlay(session.Peer, nowMs);
             }
         }
     }
@@ -113,7 +113,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
     /// </summary>
     public bool Enforce(Session session, long nowMs)
     {
-        if (conduct.FindPenalty(session.Peer, nowMs) is not { } penalty)
+        if (reputation.FindPenalty(session.Peer, nowMs) is not { } penalty)
         {
             movement.SetReputation(
                 session,
@@ -122,7 +122,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             return false;
         }
 
-        conduct.Corrected(session.Peer, nowMs);
+        reputation.Corrected(session.Peer, nowMs);
         movement.SetReputation(session, AvatarMarks.ServerOnly);
         if (session.SanctionedUntilMs != penalty.UntilMs)
         {
@@ -130,7 +130,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
             Sanctions.Announce(transactor, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
         }
 
-        if (conduct.TextFor(session.Peer, nowMs) is { } text)
+        if (reputation.TextFor(session.Peer, nowMs) is { } text)
             Kick(session.Peer, text);
         return true;
     }
@@ -148,7 +148,7 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
         session.Haste = (count > HastesMax ? 0 : count, countedMs, nowMs);
         if (count <= HastesMax)
             return;
-        conduct.Convict(session, Offence.Pace, nowMs);
+        reputation.Convict(session, Offence.Pace, nowMs);
         Enforce(session, nowMs);
     }
 
@@ -156,10 +156,10 @@ internal sealed class Moderation(Transactor transactor, SessionTable sessions, C
     public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
         if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))
-            conduct.Suspect(session, Offence.Aim, nowMs);
+            reputation.Suspect(session, Offence.Aim, nowMs);
         if (couldKnow is not { } isKnown || !session.Suspicions.Knowledge.Add(!isKnown, nowMs))
             return;
-        conduct.Convict(session, Offence.Clairvoyance, nowMs);
+        reputation.Convict(session, Offence.Clairvoyance, nowMs);
         // This runs within a reducer call, so the next tick enforces it.
         _checkedMs = 0;
     }

@@ -134,7 +134,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When <see cref="LastState"/> last changed.</summary>
     public long MovedMs { get; set; }
 
-    public bool MovedSinceKept { get; set; }
+    public bool MovedSinceStored { get; set; }
 
     /// <summary>Whether a teleport has to be stored, so that a crash does not undo it.</summary>
     public bool NeedsStoring { get; set; }
@@ -158,10 +158,10 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     public long Corrections { get; set; }
 
     /// <summary>When its relevant set was last updated; 0 if never.</summary>
-    public long LookedAroundMs { get; set; }
+    public long RelevanceUpdatedMs { get; set; }
 
     /// <summary>A player in its sight has joined or left since then.</summary>
-    public bool IsUrgedToLook { get; set; }
+    public bool IsRelevanceStale { get; set; }
 
     /// <summary>
     /// Queues a message. False if there is no connection, or if the client reads too slowly and is disconnected.

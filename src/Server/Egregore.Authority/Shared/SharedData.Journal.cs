@@ -15,7 +15,7 @@ internal sealed partial class SharedData
     // Leaves the lock to the worlds between two parts of a snapshot.
     private const int SnapshotPauseMs = 5;
 
-    private KeptTables _kept = new();
+    private RetainedTables _kept = new();
     private long _bytesSinceSnapshot;
     private long _iterationEnded;
     private volatile SnapshotJob? _snapshot;

@@ -19,7 +19,7 @@ internal sealed class WorldStatistics
     private readonly WorldAuthority _authority;
     private readonly WorldInfo _world;
     private readonly Func<long, IReadOnlyDictionary<string, JsonElement>> _modules;
-    private readonly Conduct _conduct;
+    private readonly ReputationService _reputation;
     private readonly Dictionary<Connection, Totals> _before = [];
     private volatile WorldReport? _latest;
     private volatile bool _isWhole;
@@ -39,11 +39,11 @@ internal sealed class WorldStatistics
     public WorldStatistics(
         WorldAuthority authority,
         AuthorityOptions options,
-        Conduct conduct,
+        ReputationService reputation,
         Func<long, IReadOnlyDictionary<string, JsonElement>> modules
     )
     {
-        (_authority, _conduct, _modules) = (authority, conduct, modules);
+        (_authority, _reputation, _modules) = (authority, reputation, modules);
         var game = authority.Definition;
         _world = new WorldInfo(
             options.World,
@@ -94,7 +94,7 @@ internal sealed class WorldStatistics
 
     public void Refresh(int commands, int relayedPercent, long nowMs)
     {
-        var (loop, sessions, crowd) = (_authority.Loop, _authority.Sessions, _authority.Crowd);
+        var (loop, sessions, motion) = (_authority.Loop, _authority.Sessions, _authority.Motion);
         _startMs = _startMs == 0 ? nowMs : _startMs;
         var journal = loop.Statistics;
         Count(sessions);
@@ -110,14 +110,14 @@ internal sealed class WorldStatistics
             _tickLateMsMax,
             sessions.Count,
             sessions.ConnectionCount,
-            crowd?.Bodies ?? 0,
+            motion?.Bodies ?? 0,
             (_total.MessagesIn - _totalBefore.MessagesIn) / seconds,
             (_total.MessagesOut - _totalBefore.MessagesOut) / seconds,
             (_total.BytesIn - _totalBefore.BytesIn) / seconds,
             (_total.BytesOut - _totalBefore.BytesOut) / seconds,
             (Actions - _actionsBefore) / seconds,
             _authority.Transactor.Simulation.Steps,
-            crowd?.Ticks.Corrections ?? 0,
+            motion?.Ticks.Corrections ?? 0,
             commands,
             _authority.Transactor.Transaction,
             _authority.Transactor.DurableTransaction,
@@ -136,7 +136,7 @@ internal sealed class WorldStatistics
         var infos = isLookedAt
             ? sessions
                 .All.Take(SessionsShownMax)
-                .Select(session => Describe(session, crowd is { HidesPlayers: true } ? null : crowd))
+                .Select(session => Describe(session, motion is { HidesPlayers: true } ? null : motion))
                 .OrderBy(info => info.Peer, StringComparer.Ordinal)
                 .ToArray()
             : _latest!.Sessions;
@@ -146,7 +146,7 @@ internal sealed class WorldStatistics
             infos,
             isLookedAt ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
             isLookedAt ? _modules(nowMs) : _latest!.Modules,
-            _conduct.Incidents,
+            _reputation.Incidents,
             _authority.Zone?.Load.Zones ?? []
         );
         _totalBefore = _total;
@@ -181,12 +181,12 @@ internal sealed class WorldStatistics
             _before.Remove(gone);
     }
 
-    public static SessionInfo Describe(Session session, MotionHost? crowd)
+    public static SessionInfo Describe(Session session, MotionHost? motion)
     {
         int x = 0,
             y = 0,
             z = 0;
-        var placed = !session.IsSpectator && crowd?.TryPosition(session, out x, out y, out z) == true;
+        var placed = !session.IsSpectator && motion?.TryPosition(session, out x, out y, out z) == true;
         var totals = session.Connection is { } connection ? Totals.Of(connection) : default;
         return new SessionInfo(
             session.Peer.ToString(),

@@ -10,7 +10,7 @@ namespace Egregore.Authority.Zones;
 /// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or
 /// have arrived and not connected yet. Any thread may relay messages to them; the rest belongs to the world's loop.
 /// </summary>
-internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
+internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
 {
     private const int RelaysMax = 1_000;
 
@@ -85,7 +85,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
             return;
         var ghost = _ghosts.GetValueOrDefault(peer) ?? Add(peer, name, nowMs);
         (ghost.Zone, ghost.SeenMs) = (zone, nowMs);
-        crowd.Show(ghost.Body, state, teleports);
+        motion.Show(ghost.Body, state, teleports);
     }
 
     /// <summary>A player that is handed off becomes a ghost, and its viewers keep seeing the same body.</summary>
@@ -93,7 +93,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
     {
         if (session.Handle == 0 || session.LastState.Length == 0)
             return;
-        crowd.Join(Add(session.Peer, session.Name, nowMs).Body, session);
+        motion.Join(Add(session.Peer, session.Name, nowMs).Body, session);
         Show(session.Peer, session.Name, zone, session.LastState, teleports: null, nowMs);
     }
 
@@ -104,7 +104,7 @@ internal sealed class ZoneGhosts(MotionHost crowd, int stateBytes)
     public void Forget(ZoneId zone, PeerId peer)
     {
         if (_ghosts.GetValueOrDefault(peer)?.Zone == zone)
-            crowd.Remove(Release(peer)!);
+            motion.Remove(Release(peer)!);
     }
 
     /// <summary>Forgets ghosts that no zone has reported for some time.</summary>

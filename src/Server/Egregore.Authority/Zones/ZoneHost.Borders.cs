@@ -39,7 +39,7 @@ internal sealed partial class ZoneHost
             Ask(from, nowMs);
         if (message.News is { } news)
             _partition.Borders.Apply(Read(news), from, nowMs);
-        foreach (var body in message.Crowd?.Bodies ?? [])
+        foreach (var body in message.Ghosts?.Bodies ?? [])
         {
             // A player who has just arrived may still be on its old zone's list.
             var peer = Read(body.Peer);
@@ -106,7 +106,7 @@ internal sealed partial class ZoneHost
         if (neighbour.IsTelling)
             return;
         ZoneNews? news = null;
-        ZoneCrowd? crowd = null;
+        ZoneGhostList? ghosts = null;
         if (neighbour.Watch is { } watch)
         {
             var seen = _sessions.All.Where(session =>
@@ -115,19 +115,19 @@ internal sealed partial class ZoneHost
             var bodies = seen.ToArray();
             news = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
             var latest = bodies.Select(session => session.MovedMs).Append(bodies.Length).Max();
-            if (latest != neighbour.CrowdMs || nowMs - neighbour.ToldMs >= CrowdEveryMs)
+            if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
-                crowd = new ZoneCrowd { Bodies = [.. bodies.Select(Write)] };
-                (neighbour.CrowdMs, neighbour.ToldMs) = (latest, nowMs);
+                ghosts = new ZoneGhostList { Bodies = [.. bodies.Select(Write)] };
+                (neighbour.GhostsSentMs, neighbour.SentMs) = (latest, nowMs);
             }
         }
 
-        if (news is null && crowd is null && neighbour.Relays.Count == 0)
+        if (news is null && ghosts is null && neighbour.Relays.Count == 0)
             return;
         var message = new ZoneMessage
         {
             News = news,
-            Crowd = crowd,
+            Ghosts = ghosts,
             Gone = [.. (news?.Players ?? []).Where(IsGone).Select(player => player.Peer)],
             Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
         };
@@ -212,9 +212,9 @@ internal sealed partial class ZoneHost
 
         public bool IsTelling { get; set; }
 
-        public long ToldMs { get; set; }
+        public long SentMs { get; set; }
 
-        public long CrowdMs { get; set; }
+        public long GhostsSentMs { get; set; }
 
         public List<byte[]> Relays { get; } = [];
     }

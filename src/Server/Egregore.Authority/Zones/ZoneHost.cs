@@ -18,7 +18,7 @@ internal sealed partial class ZoneHost
     private const int OverCells = 1;
     private const int WatchEveryMs = 2_000;
     private const int WatchedForMs = 3 * WatchEveryMs;
-    private const int CrowdEveryMs = 1_000;
+    private const int GhostIntervalMs = 1_000;
     private const int ReconnectMs = 15_000;
     private const int AnnounceEveryMs = 3_000;
 
@@ -41,7 +41,7 @@ internal sealed partial class ZoneHost
     private readonly Transactor _transactor;
     private readonly ZonePartition _partition;
     private readonly ZoneMap _map;
-    private readonly MotionHost _crowd;
+    private readonly MotionHost _motion;
     private readonly SessionTable _sessions;
     private readonly AuthorityServices _services;
     private readonly ZoneMessenger _mail;
@@ -80,7 +80,7 @@ internal sealed partial class ZoneHost
             throw new EgregoreEnvironmentException($"The zones of {world.Definition.Name} cannot split: {problem}.");
         _partition = _transactor.EnterZone(zone, sideCellsMin > 0, nowMs);
         _map = _partition.Map;
-        _crowd = world.Crowd!;
+        _motion = world.Motion!;
         _sessions = world.Sessions;
         _services = services;
         _sight = options.BorderCells;
@@ -90,7 +90,7 @@ internal sealed partial class ZoneHost
         _wake = world.Loop.Wake;
         _moved = world.Departures.HandOff;
         _log = log;
-        Ghosts = new ZoneGhosts(_crowd, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
+        Ghosts = new ZoneGhosts(_motion, world.Definition.Motion!.StateSizeBytes) { Woken = _wake };
         _mail = new ZoneMessenger(world.Definition, _partition, services.Zones, _wake);
         _land = new ZoneRegions(_transactor, _partition, _mail, _sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
@@ -230,7 +230,7 @@ internal sealed partial class ZoneHost
 
         Settle(nowMs);
         TellNeighbours(nowMs);
-        if (nowMs - _sweptMs < CrowdEveryMs / 2 && _map.Version == _mapVersion)
+        if (nowMs - _sweptMs < GhostIntervalMs / 2 && _map.Version == _mapVersion)
             return;
         if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
             _joinsSentOn.Clear();
@@ -346,8 +346,8 @@ internal sealed partial class ZoneHost
         if (session is not null)
         {
             // The next zone continues from the time of the stored state.
-            session.MovedSinceKept = true;
-            _crowd.Store(session);
+            session.MovedSinceStored = true;
+            _motion.Store(session);
         }
 
         var transaction = _partition.Players.Depart(peer, next, nowMs);
@@ -486,7 +486,7 @@ internal sealed partial class ZoneHost
         var transaction = isTaken ? outcome.Transaction : _partition.Players.Reject(peer, handoff.Number, from, nowMs);
         // A client must not keep its player out of reach by connecting late.
         if (isTaken && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
-            Ghosts.Show(peer, handoff.Name, _map.Here, _crowd.Restore(peer), teleports: null, nowMs);
+            Ghosts.Show(peer, handoff.Name, _map.Here, _motion.Restore(peer), teleports: null, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer

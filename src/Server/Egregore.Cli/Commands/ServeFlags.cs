@@ -55,12 +55,12 @@ internal static class ServeFlags
         new("--zone-seconds", "ZoneLoad:BusySeconds ZoneLoad:CalmSeconds", "The time between steps of load shedding"),
         new(
             "--full-rate",
-            "Crowd:Focus Crowd:BytesPerSecond",
+            "Interest:Focus Interest:BytesPerSecond",
             "Send every player in sight at every tick, with a budget of 64 KiB a second for each client",
             "65536"
         )
         {
-            Convert = bytes => [$"{new InterestOptions().AttendedMax}", bytes],
+            Convert = bytes => [$"{new InterestOptions().RelevantMax}", bytes],
         },
         new("--api-keys", "ApiKeysFile", "A file with API keys, one NAME:ROLE=SECRET on each line"),
         new("--quiet", "Log", "Print nothing but the address", "false"),

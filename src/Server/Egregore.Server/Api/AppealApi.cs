@@ -24,8 +24,8 @@ internal static class AppealApi
             .ProducesProblem(StatusCodes.Status401Unauthorized)
             .ProducesProblem(StatusCodes.Status409Conflict);
         group
-            .MapGet("/appeals", (Conduct conduct, TimeProvider time) =>
-                TypedResults.Ok(conduct.OpenAppeals(MsOf(time)))
+            .MapGet("/appeals", (ReputationService reputation, TimeProvider time) =>
+                TypedResults.Ok(reputation.OpenAppeals(MsOf(time)))
             )
             .WithSummary("Appeals that wait, the oldest first")
             .RequireApiKey(ApiRoles.Auditor);
@@ -40,7 +40,7 @@ internal static class AppealApi
     private static async Task<IResult> AskAsync(
         PenaltyRequest request,
         PlayerLogins logins,
-        Conduct conduct,
+        ReputationService reputation,
         TimeProvider time
     )
     {
@@ -50,13 +50,13 @@ internal static class AppealApi
         var (player, _, refusal) = await logins.RedeemAsync(request.Ticket);
         if (refusal is not null)
             return refusal;
-        return text is null || conduct.TryAppeal(player, text, MsOf(time))
-            ? TypedResults.Ok(conduct.Describe(player, MsOf(time)))
+        return text is null || reputation.TryAppeal(player, text, MsOf(time))
+            ? TypedResults.Ok(reputation.Describe(player, MsOf(time)))
             : Problem(StatusCodes.Status409Conflict, "You have no penalty, or have appealed against it already.");
     }
 
-    private static IResult Decide(string player, AppealDecision decision, Conduct conduct, TimeProvider time) =>
-        PeerId.TryParse(player, out var peer) && conduct.TryDecide(peer, decision.IsGranted, MsOf(time))
+    private static IResult Decide(string player, AppealDecision decision, ReputationService reputation, TimeProvider time) =>
+        PeerId.TryParse(player, out var peer) && reputation.TryDecide(peer, decision.IsGranted, MsOf(time))
             ? TypedResults.NoContent()
             : Problem(StatusCodes.Status404NotFound, "No appeal of this player waits.");
 

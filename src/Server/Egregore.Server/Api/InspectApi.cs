@@ -113,7 +113,7 @@ internal static class InspectApi
                         }
                     ),
                 ],
-                [.. world.Sessions.All.Take(PlayersMax).Select(one => WorldStatistics.Describe(one, world.Crowd))]
+                [.. world.Sessions.All.Take(PlayersMax).Select(one => WorldStatistics.Describe(one, world.Motion))]
             ))
         );
     }

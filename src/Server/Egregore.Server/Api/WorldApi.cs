@@ -49,13 +49,13 @@ internal static class WorldApi
             )
             .WithSummary("The modules whose report has a dashboard panel, /modules/NAME/panel.js");
         world
-            .MapGet("/incidents", (Conduct conduct) => TypedResults.Ok(conduct.Incidents))
+            .MapGet("/incidents", (ReputationService reputation) => TypedResults.Ok(reputation.Incidents))
             .WithSummary("Players who are said to have broken the rules, the newest first");
         world
             .MapGet(
                 "/incidents/{id:int}/evidence",
-                Results<FileContentHttpResult, NotFound> (int id, Conduct conduct) =>
-                    conduct.EvidenceOf(id) is { } evidence
+                Results<FileContentHttpResult, NotFound> (int id, ReputationService reputation) =>
+                    reputation.EvidenceOf(id) is { } evidence
                         ? TypedResults.File(evidence, "application/octet-stream", $"incident-{id}.accusation")
                         : TypedResults.NotFound()
             )

@@ -10,7 +10,7 @@ internal sealed record HostThreads(LoopThread World, LoopThread Journal) : IDisp
     /// <summary>Starts two threads that end with the one world that uses them.</summary>
     public static Schedulers Dedicated()
     {
-        var threads = new HostThreads(new LoopThread("truth"), new LoopThread("journal"));
+        var threads = new HostThreads(new LoopThread("world"), new LoopThread("journal"));
         return new Schedulers(threads.World, threads.Journal, Owned: threads);
     }
 

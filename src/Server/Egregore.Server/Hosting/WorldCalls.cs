@@ -44,7 +44,7 @@ internal sealed class WorldCalls(
         }
 
         var reply = await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray());
-        _ = ActionResult.TryRead(reply, out var result);
+        _ = CallResult.TryRead(reply, out var result);
         return new CallOutcome(result!.Code, result.Text, result.Transaction) { Value = result.Value };
     }
 
@@ -52,7 +52,7 @@ internal sealed class WorldCalls(
     public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call)
     {
         var outcome = await RunAsync(world, call);
-        return new ActionResult
+        return new CallResult
         {
             Code = outcome.Code,
             Text = outcome.Text,

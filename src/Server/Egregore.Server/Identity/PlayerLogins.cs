@@ -71,7 +71,7 @@ public sealed class PlayerLogins
 
     /// <summary>A player's current sanction, and the state of its appeal.</summary>
     public PenaltyInfo SanctionOf(PeerId player, long nowMs) =>
-        _services.GetRequiredService<Conduct>().Describe(player, nowMs);
+        _services.GetRequiredService<ReputationService>().Describe(player, nowMs);
 
     private static IResult Unreachable(string text) =>
         Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", text);

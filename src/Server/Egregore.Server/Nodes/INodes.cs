@@ -38,7 +38,7 @@ public interface INodes
     Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel);
 
     /// <summary>Runs a reducer in a world, which is started where it does not run. It is sent only once.</summary>
-    /// <returns>An encoded <see cref="ActionResult"/>, when the call is refused or durable.</returns>
+    /// <returns>An encoded <see cref="CallResult"/>, when the call is refused or durable.</returns>
     /// <exception cref="EgregoreEnvironmentException">No node has answered. The call may have run.</exception>
     Task<byte[]> CallAsync(string world, string reducer, byte[] arguments);
 

@@ -18,7 +18,7 @@ internal sealed class RoomThreads : IDisposable
     public HostThreads Next()
     {
         lock (_gate)
-            return new HostThreads(Next(_worlds, "room truths"), Next(_journals, "room journals"));
+            return new HostThreads(Next(_worlds, "room worlds"), Next(_journals, "room journals"));
     }
 
     /// <summary>After all rooms have stopped.</summary>

@@ -22,7 +22,7 @@ internal sealed class SaveFormat(ServerOptions options)
     // Derived from the key that all nodes share, and that backups hold.
     private readonly Lazy<byte[]> _key = new(() =>
     {
-        using var key = TruthKey.Load(options);
+        using var key = SigningKey.Load(options);
         return HKDF.DeriveKey(HashAlgorithmName.SHA256, key.ExportPrivateKey(), 32, info: SealedLine.ToArray());
     });
 

@@ -19,7 +19,7 @@ public sealed class ClientCache
     private readonly ClientCacheOptions _options;
     private readonly PeerId _self;
     private readonly Avatars _statesThen;
-    private readonly List<PendingAction> _pending = [];
+    private readonly List<PendingCall> _pending = [];
     private readonly List<byte[]> _batch = [];
     private readonly List<TableWatch> _watches = [];
     private int _batchBytes;
@@ -83,7 +83,7 @@ public sealed class ClientCache
     /// that succeeded is reported once its rows are in the tables, with its return value or else with
     /// <see cref="RefusalCode.ValueLost"/>.
     /// </summary>
-    public Action<ActionResult>? Settled { get; set; }
+    public Action<CallResult>? Settled { get; set; }
 
     /// <summary>
     /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
@@ -168,7 +168,7 @@ public sealed class ClientCache
     /// <param name="tick">The motion tick at whose start it should run; 0: the next one.</param>
     /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> calls have no answer yet.</returns>
     /// <exception cref="ArgumentException">No such reducer with these arguments.</exception>
-    public ActionRequest? Act<TArgs>(string reducer, TArgs arguments, long worldTimeMs, uint tick = 0)
+    public CallRequest? Act<TArgs>(string reducer, TArgs arguments, long worldTimeMs, uint tick = 0)
         where TArgs : class, IFlatTable<TArgs>
     {
         if (Db.Definition.FindReducer(reducer) is not ReducerDefinition<TArgs> definition)
@@ -180,7 +180,7 @@ public sealed class ClientCache
 
     /// <summary>The same for arguments that are bytes already.</summary>
     /// <exception cref="ArgumentException">No such reducer, or these are not its arguments.</exception>
-    public ActionRequest? Act(
+    public CallRequest? Act(
         ReducerCall call,
         long worldTimeMs,
         uint tick = 0,
@@ -197,7 +197,7 @@ public sealed class ClientCache
         return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen);
     }
 
-    private ActionRequest? Begin(
+    private CallRequest? Begin(
         ReducerDefinition definition,
         object? arguments,
         ReadOnlyMemory<byte> bytes,
@@ -211,7 +211,7 @@ public sealed class ClientCache
             return null;
         }
         Simulation.WorldTimeMs = worldTimeMs;
-        var request = new ActionRequest
+        var request = new CallRequest
         {
             Request = ++_request,
             Reducer = definition.Name,
@@ -219,7 +219,7 @@ public sealed class ClientCache
             Tick = tick,
             Seen = seen.IsDefault ? [] : seen,
         };
-        var action = new PendingAction(request, definition, arguments);
+        var action = new PendingCall(request, definition, arguments);
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
         Predict(action);
@@ -240,13 +240,13 @@ public sealed class ClientCache
             : RefusalCode.None;
     }
 
-    /// <summary>A payload from the server of kind Delta or ActionResult.</summary>
+    /// <summary>A payload from the server of kind Delta or CallResult.</summary>
     /// <returns>None, or why it was refused; the cache is as before then.</returns>
     public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload) =>
         kind switch
         {
             Kind.Delta => ReceiveDelta(payload),
-            Kind.ActionResult => ReceiveResult(payload),
+            Kind.CallResult => ReceiveResult(payload),
             _ => RefusalCode.UnknownTarget,
         };
 
@@ -298,7 +298,7 @@ public sealed class ClientCache
             var reducer = Db.Definition.FindReducer(call.Reducer)
                 ?? throw new ArgumentException($"No reducer {call.Reducer}.", nameof(session));
             var wasSent = call.Request <= session.LastSent;
-            _pending.Add(new PendingAction(call, reducer, null) { WasSent = wasSent, IsInFlight = wasSent });
+            _pending.Add(new PendingCall(call, reducer, null) { WasSent = wasSent, IsInFlight = wasSent });
         }
     }
 
@@ -308,7 +308,7 @@ public sealed class ClientCache
     /// <param name="bytes">Each call takes a token for each byte of its arguments.</param>
     /// <param name="nowMs">The clock of both buckets.</param>
     /// <returns>Null: none waits, or it is too early.</returns>
-    public ActionRequest? NextToSend(int inFlightMax, ref TokenBucket rate, ref TokenBucket bytes, long nowMs)
+    public CallRequest? NextToSend(int inFlightMax, ref TokenBucket rate, ref TokenBucket bytes, long nowMs)
     {
         foreach (var action in _pending)
         {
@@ -347,7 +347,7 @@ public sealed class ClientCache
             {
                 Settle(
                     i--,
-                    new ActionResult
+                    new CallResult
                     {
                         Request = call.Request,
                         Code = RefusalCode.TooLarge,
@@ -360,7 +360,7 @@ public sealed class ClientCache
         }
     }
 
-    private bool IsTooLarge(PendingAction action) => action.Request.Arguments.Length > ArgumentBytesMax;
+    private bool IsTooLarge(PendingCall action) => action.Request.Arguments.Length > ArgumentBytesMax;
 
     private void ForgetPending()
     {
@@ -372,7 +372,7 @@ public sealed class ClientCache
         foreach (var action in lost)
         {
             RaiseSettled(
-                new ActionResult
+                new CallResult
                 {
                     Request = action.Request.Request,
                     Code = RefusalCode.Unauthenticated,
@@ -384,7 +384,7 @@ public sealed class ClientCache
 
     private RefusalCode ReceiveResult(ReadOnlySpan<byte> payload)
     {
-        if (ActionResult.TryRead(payload, out var result) != VerifyError.None)
+        if (CallResult.TryRead(payload, out var result) != VerifyError.None)
         {
             return RefusalCode.Malformed;
         }
@@ -414,7 +414,7 @@ public sealed class ClientCache
         return RefusalCode.None;
     }
 
-    private void Settle(int at, ActionResult result)
+    private void Settle(int at, CallResult result)
     {
         TakeBack();
         _pending.RemoveAt(at);
@@ -449,7 +449,7 @@ public sealed class ClientCache
     private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
     {
         TakeBack();
-        List<PendingAction>? done = null;
+        List<PendingCall>? done = null;
         var applier = new BatchApplier(Db, _options.RowsMax, skipsSimulated: _replica is { Tick: > 0 });
         var code = applier.Apply(_batch, _resync);
         foreach (var table in applier.Unread)
@@ -473,7 +473,7 @@ public sealed class ClientCache
         return code;
     }
 
-    private void Predict(PendingAction action)
+    private void Predict(PendingCall action)
     {
         action.Changes.Clear();
         if (_replica is not null || !action.Reducer.IsPredicted || action.Arguments is null || action.HasExceededBudget)
@@ -514,7 +514,7 @@ public sealed class ClientCache
         action.States ??= Simulation.Context.AskedStates.ToArray();
     }
 
-    private void RaiseSettled(ActionResult result)
+    private void RaiseSettled(CallResult result)
     {
         _replica?.RemoveCall(result.Request);
         Settled?.Invoke(result);
@@ -544,9 +544,9 @@ public sealed class ClientCache
         }
     }
 
-    private sealed class PendingAction(ActionRequest request, ReducerDefinition reducer, object? arguments)
+    private sealed class PendingCall(CallRequest request, ReducerDefinition reducer, object? arguments)
     {
-        public ActionRequest Request { get; } = request;
+        public CallRequest Request { get; } = request;
 
         public ReducerDefinition Reducer { get; } = reducer;
 
@@ -556,7 +556,7 @@ public sealed class ClientCache
         public ulong Transaction { get; set; }
 
         /// <summary>The confirmation, kept until the rows are here.</summary>
-        public ActionResult? Result { get; set; }
+        public CallResult? Result { get; set; }
 
         /// <summary>Whether it ever left, and so may have run.</summary>
         public bool WasSent { get; set; }

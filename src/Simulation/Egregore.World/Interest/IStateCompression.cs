@@ -13,16 +13,16 @@ namespace Egregore.World.Interest;
 public interface IStateCompression
 {
     /// <summary>The constant size of the packed part, 0 to 64 bytes.</summary>
-    int LookBytes { get; }
+    int PackedBytes { get; }
 
     /// <summary>Packs what is not the position.</summary>
     /// <param name="state">A state that the rules accepted, <see cref="IMotionRules.StateSizeBytes"/> long.</param>
-    /// <param name="look">Receives <see cref="LookBytes"/> bytes.</param>
+    /// <param name="look">Receives <see cref="PackedBytes"/> bytes.</param>
     void Pack(ReadOnlySpan<byte> state, Span<byte> look);
 
     /// <summary>Restores a state. The bytes are untrusted, and any content must give some state.</summary>
     /// <param name="position">Where the body is.</param>
-    /// <param name="look">The packed part, <see cref="LookBytes"/> long.</param>
+    /// <param name="look">The packed part, <see cref="PackedBytes"/> long.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state);
 }
@@ -32,7 +32,7 @@ public interface IStateCompression
 public sealed class UncompressedStates(int stateSizeBytes) : IStateCompression
 {
     /// <inheritdoc/>
-    public int LookBytes { get; } = stateSizeBytes;
+    public int PackedBytes { get; } = stateSizeBytes;
 
     /// <summary>The packing of a game: its rules' own, or whole states.</summary>
     public static IStateCompression Of(IMotionRules rules) =>

@@ -136,24 +136,24 @@ internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSc
 internal sealed record StoredReducer(string Name, TableSchema Schema);
 
 /// <summary>Rows of tables that this version of the game lacks, as bytes by key.</summary>
-internal sealed class KeptTables
+internal sealed class RetainedTables
 {
-    private readonly Dictionary<uint, KeptTable> _byId = [];
-    private readonly List<KeptTable> _tables = [];
+    private readonly Dictionary<uint, RetainedTable> _byId = [];
+    private readonly List<RetainedTable> _tables = [];
 
-    public IReadOnlyList<KeptTable> Tables => _tables;
+    public IReadOnlyList<RetainedTable> Tables => _tables;
 
-    public KeptTable? Find(uint id) => _byId.GetValueOrDefault(id);
+    public RetainedTable? Find(uint id) => _byId.GetValueOrDefault(id);
 
     public void Add(StoredTable table)
     {
-        var kept = new KeptTable(table with { IsKept = true });
+        var kept = new RetainedTable(table with { IsKept = true });
         _byId.Add(table.Id, kept);
         _tables.Add(kept);
     }
 }
 
-internal sealed class KeptTable(StoredTable table)
+internal sealed class RetainedTable(StoredTable table)
 {
     public StoredTable Table { get; } = table;
 

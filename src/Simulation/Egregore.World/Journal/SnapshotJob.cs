@@ -20,7 +20,7 @@ public sealed class SnapshotJob
 
     private readonly ulong _transaction;
     private readonly TableImage[] _images;
-    private readonly KeptTable[] _kept;
+    private readonly RetainedTable[] _kept;
     private readonly PartWriter _part = new();
     private readonly byte[] _chain = new byte[JournalFormat.HashBytes];
     private readonly byte[] _header;
@@ -33,7 +33,7 @@ public sealed class SnapshotJob
     internal SnapshotJob(
         WorldDefinition definition,
         TableImage[] images,
-        KeptTables kept,
+        RetainedTables kept,
         ulong number,
         ulong transaction,
         long worldTimeMs,
@@ -150,7 +150,7 @@ public sealed class SnapshotJob
     internal static SnapshotJob OfRows(
         WorldDefinition definition,
         TableImage[] images,
-        KeptTables kept,
+        RetainedTables kept,
         ulong transaction,
         long worldTimeMs
     ) => new(definition, images, kept, number: 1, transaction, worldTimeMs, new byte[JournalFormat.HashBytes], []);

@@ -26,7 +26,7 @@ internal sealed record SnapshotHeader(
     public ReadOnlyMemory<byte> Schemas { get; init; }
 
     /// <summary>Whether a new snapshot would record the same schemas.</summary>
-    public bool Describes(WorldDefinition definition, KeptTables kept)
+    public bool Describes(WorldDefinition definition, RetainedTables kept)
     {
         var part = new PartWriter();
         WriteSchemas(part, definition, kept);
@@ -35,7 +35,7 @@ internal sealed record SnapshotHeader(
 
     public static byte[] Write(
         WorldDefinition definition,
-        KeptTables kept,
+        RetainedTables kept,
         ulong number,
         ulong transaction,
         long worldTimeMs,
@@ -53,7 +53,7 @@ internal sealed record SnapshotHeader(
         return part.Written.ToArray();
     }
 
-    private static void WriteSchemas(PartWriter part, WorldDefinition definition, KeptTables kept)
+    private static void WriteSchemas(PartWriter part, WorldDefinition definition, RetainedTables kept)
     {
         StoredTable[] tables =
         [

@@ -39,10 +39,10 @@ internal sealed class SnapshotTarget
 
     public Database Db { get; }
 
-    public KeptTables Kept { get; } = new();
+    public RetainedTables Kept { get; } = new();
 
     /// <summary>Rows that wait for a migration, which converts only their last state.</summary>
-    public KeptTables Held { get; } = new();
+    public RetainedTables Held { get; } = new();
 
     /// <summary>
     /// Why changes could not be applied, once for each table. Their checksums were right, so these are mismatches

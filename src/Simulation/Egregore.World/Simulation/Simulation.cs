@@ -76,7 +76,7 @@ public sealed class Simulation
     /// <summary>Whether it is a client's copy of a rollback room, in which only the server runs timers.</summary>
     internal bool IsReplica { get; init; }
 
-    /// <summary>Told of the input with which each avatar takes its step.</summary>
+    /// <summary>Called with the input with which each avatar takes its step.</summary>
     internal Rollback.TickRecorder? Recorder { get; set; }
 
     /// <summary>Null if each call has a seed instead.</summary>
@@ -93,7 +93,7 @@ public sealed class Simulation
     /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
     internal ReducerDefinition? TickRule => Db.Definition.FindReducer(TickName);
 
-    /// <summary>Told of an exception in the motion. The avatar stays as it was.</summary>
+    /// <summary>Called with an exception in the motion. The avatar stays as it was.</summary>
     internal Action<Exception>? StepFailed { get; set; }
 
     /// <summary>Avatars' steps since the start.</summary>

@@ -24,7 +24,7 @@ public sealed class ClientCalls
     /// <summary>How many requests have come again after they were answered.</summary>
     public long Repeated { get; private set; }
 
-    /// <summary>Runs an <c>ActionRequest</c>. A request that was answered before gets the same answer again.</summary>
+    /// <summary>Runs an <c>CallRequest</c>. A request that was answered before gets the same answer again.</summary>
     public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
         _transactor.Scheduler.RunDue(nowMs);
@@ -33,7 +33,7 @@ public sealed class ClientCalls
             Refuse(session, 0, RefusalCode.Unauthenticated, "no such session");
             return;
         }
-        var error = ActionRequestView.TryRead(actionRequest, out var view);
+        var error = CallRequestView.TryRead(actionRequest, out var view);
         if (error != VerifyError.None || view.Request == 0)
         {
             var why = error == VerifyError.None ? "request numbers begin with 1" : $"no action: {error}";
@@ -95,7 +95,7 @@ public sealed class ClientCalls
     internal void OnUndone(in PendingAnswer pending, string reason) =>
         Refuse(pending.Session.Id, pending.Answer.Request, RefusalCode.StorageUnavailable, reason);
 
-    private void Run(SessionState state, in ActionRequestView view, ReducerDefinition reducer, object arguments)
+    private void Run(SessionState state, in CallRequestView view, ReducerDefinition reducer, object arguments)
     {
         var previous = state.Request;
         var outcome = _transactor.Execute(
@@ -179,7 +179,7 @@ public sealed class ClientCalls
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
         Send(session, new Answer(request, 0, code, text, IsGiven: true));
 
-    /// <summary>Encodes an <c>ActionResult</c> without allocating.</summary>
+    /// <summary>Encodes an <c>CallResult</c> without allocating.</summary>
     private void Send(ulong session, in Answer answer)
     {
         // An answer without a value has no slot for one.
@@ -198,6 +198,6 @@ public sealed class ClientCalls
             writer.String(textAt, text);
         if (!answer.Value.IsEmpty)
             writer.Bytes(valueAt, answer.Value.Span);
-        _output.Send(session, Kind.ActionResult, _answer.AsSpan(0, writer.Length));
+        _output.Send(session, Kind.CallResult, _answer.AsSpan(0, writer.Length));
     }
 }

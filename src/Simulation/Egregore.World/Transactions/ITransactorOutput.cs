@@ -8,7 +8,7 @@ namespace Egregore.World;
 public interface ITransactorOutput
 {
     /// <summary>
-    /// A message for a session: the payload of an envelope of that kind (ActionResult, Delta, Event, Refusal).
+    /// A message for a session: the payload of an envelope of that kind (CallResult, Delta, Event, Refusal).
     /// </summary>
     /// <param name="session">Its number; it may have gone meanwhile.</param>
     /// <param name="kind">The envelope's kind.</param>

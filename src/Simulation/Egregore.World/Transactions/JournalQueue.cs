@@ -29,7 +29,7 @@ public sealed class JournalQueue
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
-    internal JournalQueue(Transactor transactor, JournalPosition at, KeptTables kept)
+    internal JournalQueue(Transactor transactor, JournalPosition at, RetainedTables kept)
     {
         (_transactor, _db, _head) = (transactor, transactor.Db, [.. at.Head]);
         (DurableTransaction, NextGroup, Kept) = (at.Transaction, at.NextGroup, kept);
@@ -44,7 +44,7 @@ public sealed class JournalQueue
     internal ReadOnlySpan<byte> Head => _head;
 
     /// <summary>Rows of tables that this version of the game no longer has.</summary>
-    internal KeptTables Kept { get; }
+    internal RetainedTables Kept { get; }
 
     /// <summary>How many transactions were undone because their group could not be stored.</summary>
     internal long Undone { get; private set; }

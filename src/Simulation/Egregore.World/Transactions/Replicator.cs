@@ -26,10 +26,12 @@ public sealed class Replicator
     /// <summary>Where a spectator looks; null for other peers.</summary>
     internal Func<PeerId, Position?>? CameraOf { get; set; }
 
-    /// <summary>Told of each durable change of a scheduled call: its row before and after. It must not write.</summary>
+    /// <summary>
+    /// Called with each durable change of a scheduled call: its row before and after. It must not write.
+    /// </summary>
     internal Action<ScheduledCall?, ScheduledCall?>? CallChanged { get; set; }
 
-    /// <summary>Told of the events that the sessions have just been sent. It must not write.</summary>
+    /// <summary>Called with the events that the sessions have just been sent. It must not write.</summary>
     public event Action<IReadOnlyList<EmittedEvent>>? EventsSent;
 
     /// <summary>

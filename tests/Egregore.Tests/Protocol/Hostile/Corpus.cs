@@ -28,7 +28,7 @@ internal static class Corpus
             Kind.Snapshot or Kind.SnapshotAck => null,
             Kind.RollbackInputs or Kind.Confirmation or Kind.Keyframe or Kind.Part or Kind.Replay => null,
             _ when kind.ToString().StartsWith("Reserved", StringComparison.Ordinal) => null,
-            Kind.Action => Of(typeof(ActionRequest)),
+            Kind.Call => Of(typeof(CallRequest)),
             Kind.Introductions => Of(typeof(Neighbours)),
             Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),

@@ -204,7 +204,7 @@ public sealed class TransactorArea : IBenchArea
             .ConfigureAwait(false);
     }
 
-    private static ActionRequest Action(uint request, ulong account) =>
+    private static CallRequest Action(uint request, ulong account) =>
         new()
         {
             Request = request,
@@ -280,7 +280,7 @@ public sealed class TransactorArea : IBenchArea
 
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
-            if (kind == Kind.ActionResult && ActionResultView.TryRead(payload, out var result) == VerifyError.None)
+            if (kind == Kind.CallResult && CallResultView.TryRead(payload, out var result) == VerifyError.None)
             {
                 if (result.Code != RefusalCode.None)
                 {

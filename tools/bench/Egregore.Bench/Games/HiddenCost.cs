@@ -86,7 +86,7 @@ internal static partial class HiddenCost
         var requests = Enumerable
             .Range(1, CallsPerRun / players)
             .Select(number =>
-                new ActionRequest
+                new CallRequest
                 {
                     Request = (uint)number,
                     Reducer = call.Reducer,
@@ -131,11 +131,11 @@ internal static partial class HiddenCost
         {
             payload.CopyTo(_outbox);
             Deltas += kind == Kind.Delta ? 1 : 0;
-            if (kind == Kind.Refusal || (kind == Kind.ActionResult && !IsAccepted(payload)))
+            if (kind == Kind.Refusal || (kind == Kind.CallResult && !IsAccepted(payload)))
                 Refusals++;
 
             static bool IsAccepted(ReadOnlySpan<byte> payload) =>
-                ActionResultView.TryRead(payload, out var result) == VerifyError.None
+                CallResultView.TryRead(payload, out var result) == VerifyError.None
                 && result.Code == RefusalCode.None;
         }
 

@@ -77,9 +77,9 @@ internal sealed class TransportServer : IConnectionHost, IStartupFilter
             return;
         }
 
-        if (!connection.Greeted)
+        if (!connection.HasSentHello)
             _connections.Enqueue(connection);
-        connection.Greeted = true;
+        connection.HasSentHello = true;
         Interlocked.Increment(ref _inputs);
     }
 

@@ -62,13 +62,13 @@ internal sealed class LeanPlayer : IDisposable
     /// <exception cref="BenchException">The server refused.</exception>
     public async Task ActAsync(ReducerCall call, CancellationToken cancellation)
     {
-        var action = new ActionRequest
+        var action = new CallRequest
         {
             Request = ++_request,
             Reducer = call.Reducer,
             Arguments = call.Arguments,
         };
-        await SendAsync(Kind.Action, action.ToArray(), cancellation).ConfigureAwait(false);
+        await SendAsync(Kind.Call, action.ToArray(), cancellation).ConfigureAwait(false);
         while (_answered != _request)
             await ReceiveAsync(cancellation).ConfigureAwait(false);
     }
@@ -127,7 +127,7 @@ internal sealed class LeanPlayer : IDisposable
         {
             case Kind.Refusal when RefusalView.TryRead(envelope.Payload, out var refusal) == VerifyError.None:
                 throw new BenchException($"the server refused: {refusal.Code} {refusal.Text}");
-            case Kind.ActionResult when ActionResultView.TryRead(envelope.Payload, out var result) == VerifyError.None:
+            case Kind.CallResult when CallResultView.TryRead(envelope.Payload, out var result) == VerifyError.None:
                 if (result.Code != RefusalCode.None)
                     throw new BenchException($"an action was refused: {result.Code} {result.Text}");
                 _answered = result.Request;

@@ -100,8 +100,8 @@ internal sealed record Setup(PlayPart Part)
         if (SnapshotHz is { } rateHz)
         {
             // As with `serve --full-rate`, each snapshot has every player in sight.
-            var crowd = options.Crowd with { Focus = options.Crowd.AttendedMax, BytesPerSecond = 65_536 };
-            options = options with { DirectLinks = false, TickRateHz = rateHz, Crowd = crowd };
+            var crowd = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
+            options = options with { DirectLinks = false, TickRateHz = rateHz, Interest = crowd };
         }
 
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);

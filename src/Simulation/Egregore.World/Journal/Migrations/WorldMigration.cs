@@ -94,7 +94,7 @@ internal sealed class WorldMigration
         }
     }
 
-    private static void Fill(TableMigration migration, KeptTable held, Table table)
+    private static void Fill(TableMigration migration, RetainedTable held, Table table)
     {
         foreach (var (key, bytes) in held.Rows)
         {

@@ -10,7 +10,7 @@ namespace Egregore.Authority.Sessions;
 /// The immune system's records for all worlds of a server: reputations, votes, penalties, appeals, and the incidents
 /// that the dashboard shows. Thread-safe.
 /// </summary>
-internal sealed partial class Conduct : IReputationLog
+internal sealed partial class ReputationService : IReputationLog
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;
@@ -26,7 +26,7 @@ internal sealed partial class Conduct : IReputationLog
     private readonly List<Incident> _incidents = [];
     private int _lastIncident;
 
-    public Conduct(AuthorityOptions options)
+    public ReputationService(AuthorityOptions options)
     {
         _penalties = new PenaltyTable(options.RemovalMinutes);
         _accusations = new Accusations(_reputations, _penalties);
@@ -130,7 +130,7 @@ internal sealed partial class Conduct : IReputationLog
     }
 
     /// <summary>The player has moved for another minute without a sanction.</summary>
-    public void Saw(PeerId player, long nowMs)
+    public void RecordPlay(PeerId player, long nowMs)
     {
         lock (_lock)
         {
@@ -140,7 +140,7 @@ internal sealed partial class Conduct : IReputationLog
     }
 
     /// <summary>A witness reports a direct link to the player, and has no complaint.</summary>
-    public void Heard(PeerId witness, PeerId player, long nowMs)
+    public void RecordWitness(PeerId witness, PeerId player, long nowMs)
     {
         lock (_lock)
         {

@@ -2,27 +2,27 @@ using Egregore.Authority.Sessions;
 
 namespace Egregore.Server.Hosting;
 
-/// <summary>Persists players' <see cref="Conduct"/> across restarts, so that removed players stay out.</summary>
-internal sealed class ConductKeeper : IHostedService, IDisposable
+/// <summary>Persists players' <see cref="ReputationService"/> across restarts, so that removed players stay out.</summary>
+internal sealed class ReputationPersistence : IHostedService, IDisposable
 {
     private readonly ReputationStore _keeper;
-    private readonly Conduct _conduct;
+    private readonly ReputationService _reputation;
 
-    public ConductKeeper(ServerOptions options, Conduct conduct, ILogger<ConductKeeper> log)
+    public ReputationPersistence(ServerOptions options, ReputationService reputation, ILogger<ReputationPersistence> log)
     {
-        _conduct = conduct;
+        _reputation = reputation;
         _keeper = new ReputationStore(
             options.DataFolder,
             "players.db",
             "players' trust and penalties",
             everySeconds: 2,
-            () => conduct.Version,
-            conduct.Export,
+            () => reputation.Version,
+            reputation.Export,
             log
         );
         try
         {
-            _keeper.Load(conduct.Import);
+            _keeper.Load(reputation.Import);
         }
         catch (EgregoreEnvironmentException)
         {
@@ -41,7 +41,7 @@ internal sealed class ConductKeeper : IHostedService, IDisposable
 
     public void Dispose()
     {
-        _conduct.KeepPraise();
+        _reputation.MarkGrowthUnsaved();
         _keeper.Dispose();
     }
 }

@@ -5,7 +5,7 @@ using Egregore.Wire;
 namespace Egregore.Authority.Sessions;
 
 // What outlives the server and reaches other nodes: penalties, reputations, the times of proofs, and appeals.
-internal sealed partial class Conduct
+internal sealed partial class ReputationService
 {
     private const string Format = "egregore-conduct-1";
 
@@ -41,7 +41,7 @@ internal sealed partial class Conduct
     /// none. The first call starts collecting them.
     /// </summary>
     /// <param name="all">If false, growing reputations wait until a conviction or an appeal has to go out.</param>
-    public byte[]? TakeNews(bool all)
+    public byte[]? ExportChanges(bool all)
     {
         lock (_lock)
         {
@@ -56,7 +56,7 @@ internal sealed partial class Conduct
     }
 
     /// <summary>
-    /// Merges the result of <see cref="Export()"/> or <see cref="TakeNews"/>. The order does not matter, and neither do
+    /// Merges the result of <see cref="Export()"/> or <see cref="ExportChanges"/>. The order does not matter, and neither do
     /// repeats. Returns why the bytes cannot be read, or null.
     /// </summary>
     public string? Import(byte[] bytes)
@@ -112,7 +112,7 @@ internal sealed partial class Conduct
     }
 
     /// <summary>Raises <see cref="Version"/> if a reputation has grown since it was last stored.</summary>
-    public void KeepPraise()
+    public void MarkGrowthUnsaved()
     {
         lock (_lock)
         {
@@ -176,7 +176,7 @@ internal sealed partial class Conduct
         if (nowMs - _creditStoredMs >= StoreCreditMs)
         {
             _creditStoredMs = nowMs;
-            KeepPraise();
+            MarkGrowthUnsaved();
         }
 
         if (_changed?.Count < PlayersMax && _reputations.WeightOf(player, nowMs) != ReputationTable.NewcomerWeight)

@@ -14,7 +14,7 @@ namespace Egregore.Judges;
 /// </para>
 /// <para>A removal lasts an hour, or until the server is back and decides again.</para>
 /// </remarks>
-public sealed class JudgePart : ClientModule
+public sealed class JudgesClient : ClientModule
 {
     private const int RemovalMs = 3_600_000;
     private const int VoteLifetimeMs = 40_000;

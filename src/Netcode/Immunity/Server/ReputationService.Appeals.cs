@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Authority.Sessions;
 
 // The operator decides appeals, since the server would only repeat its own verdict.
-internal sealed partial class Conduct
+internal sealed partial class ReputationService
 {
     private const int AppealsMax = 200;
 

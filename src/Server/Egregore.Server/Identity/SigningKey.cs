@@ -8,7 +8,7 @@ namespace Egregore.Server.Identity;
 /// The server's key pair, which signs receipts and reputation snapshots. It is stored beside the journal, so that
 /// signatures stay valid after a restart. The nodes of a cluster share one through their database.
 /// </summary>
-public static class TruthKey
+public static class SigningKey
 {
     private const string FileName = "truth.key";
 
