@@ -26,6 +26,7 @@ export function installNpm(...folders) {
 /** The engine's pages. Build them before the modules' assemblies, which embed web/dist-modules. */
 export function buildWeb() {
   installNpm('web');
+  npm('web', 'run --silent generate');
   if (!isStale(inClone(CLIENT), ['web'])) return;
   say('building the pages');
   npm('web', 'run --silent build');

@@ -2,27 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Page, WebSocketRoute } from 'playwright-core';
 import { receiptBytes } from '../src/modules/helpers/receipts';
-import {
-  Kind,
-  readMessage,
-  writeEnvelope,
-  type WorkAssign,
-  type WorkFailure,
-  type WorkResult,
-  type WorkStanding,
-} from '../src/modules/helpers/wire';
-import {
-  readPing,
-  readWorkFailure,
-  readWorkPark,
-  readWorkResult,
-  writeHelperWelcome,
-  writePong,
-  writeRefusal,
-  writeWorkAssign,
-  writeWorkReceipt,
-  writeWorkStanding,
-} from './work-wire';
+import { HelperWelcome, Kind, Ping, Pong, Refusal, WorkAssign, WorkFailure, WorkPark, WorkReceipt, WorkResult, WorkStanding, readMessage, writeEnvelope } from '../src/modules/helpers/wire';
 
 const PROBE = readFileSync(new URL('../test/golden/probe.wasm', import.meta.url));
 const HASH = createHash('sha256').update(PROBE).digest();
@@ -74,7 +54,7 @@ export class FakeCoordinator {
     this.parked--;
     this.send(
       Kind.WorkAssign,
-      writeWorkAssign({
+      WorkAssign.write({
         lease,
         kernel: new Uint8Array(HASH),
         input,
@@ -114,11 +94,11 @@ export class FakeCoordinator {
               receiptBytes({ ...receipt, credits: forged ? credits + 1n : credits }, PEER),
             ),
           );
-    this.send(Kind.WorkReceipt, writeWorkReceipt({ ...receipt, signature: signed }));
+    this.send(Kind.WorkReceipt, WorkReceipt.write({ ...receipt, signature: signed }));
   }
 
   standing(value: Partial<WorkStanding>): void {
-    this.send(Kind.WorkStanding, writeWorkStanding(value));
+    this.send(Kind.WorkStanding, WorkStanding.write(value));
   }
 
   get kernel(): Uint8Array<ArrayBuffer> {
@@ -133,27 +113,27 @@ export class FakeCoordinator {
     for (const { kind, payload } of readMessage(new Uint8Array(data))) {
       if (kind === Kind.HelperHello) {
         this.hellos++;
-        if (this.refusal) this.send(Kind.Refusal, writeRefusal({ code: 4, text: this.refusal }));
+        if (this.refusal) this.send(Kind.Refusal, Refusal.write({ code: 4, text: this.refusal }));
         else
           this.send(
             Kind.HelperWelcome,
-            writeHelperWelcome({
+            HelperWelcome.write({
               peer: PEER,
               creditsMax: 64,
               publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', this.keys!.publicKey)),
             }),
           );
-      } else if (kind === Kind.Ping) this.send(Kind.Pong, writePong(readPing(payload)));
+      } else if (kind === Kind.Ping) this.send(Kind.Pong, Pong.write(Ping.read(payload)));
       else if (kind === Kind.WorkPark) {
-        const park = readWorkPark(payload);
+        const park = WorkPark.read(payload);
         this.paused = park.paused;
         this.parked = park.paused ? 0 : this.parked + park.slots;
       } else if (kind === Kind.WorkFailure) {
-        const failure = readWorkFailure(payload);
+        const failure = WorkFailure.read(payload);
         this.parked += failure.park;
         this.failures.push(failure);
       } else if (kind === Kind.WorkResult) {
-        const result = readWorkResult(payload);
+        const result = WorkResult.read(payload);
         this.parked += result.park;
         this.results.push(result);
       }

@@ -30,14 +30,10 @@ const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): Wor
 /** Names of the parameters of each record in the server's source, as JSON has them. */
 function serverRecords(): Map<string, string[]> {
   const source = [
-    'src/Packages/Egregore.Authority
-src/Server/Egregore.Authority/Telemetry/WorldReport.cs',
-    'src/Packages/Egregore.Authority
-src/Server/Egregore.Authority/Telemetry/IncidentInfo.cs',
-    'src/Packages/Egregore.Authority
-src/Server/Egregore.Authority/Telemetry/ZoneInfo.cs',
-    'modules/Helpers/Egregore.Helpers
-src/Packages/Egregore.Helpers/WorkReport.cs',
+    'src/Server/Egregore.Authority/Telemetry/WorldReport.cs',
+    'src/Server/Egregore.Authority/Telemetry/IncidentInfo.cs',
+    'src/Server/Egregore.Authority/Telemetry/ZoneInfo.cs',
+    'modules/Helpers/Egregore.Helpers/WorkReport.cs',
     'modules/Physics/Egregore.Physics.Server/PhysicsInfo.cs',
   ]
     .map((file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'))

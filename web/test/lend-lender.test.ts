@@ -3,16 +3,7 @@ import { toHex } from '../src/edge/bytes';
 import { Lender } from '../src/modules/helpers/lender';
 import { Link } from '../src/modules/helpers/link';
 import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/modules/helpers/pool';
-import { Fault, Kind, type HelperWelcome } from '../src/modules/helpers/wire';
-import {
-  readWorkFailure,
-  readWorkPark,
-  readWorkResult,
-  writeWorkAssign,
-  writeWorkCancel,
-  writeWorkReceipt,
-  writeWorkStanding,
-} from '../dev/work-wire';
+import { Fault, Kind, WorkAssign, WorkCancel, WorkFailure, WorkPark, WorkReceipt, WorkResult, WorkStanding, type HelperWelcome } from '../src/modules/helpers/wire';
 import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, WELCOME } from './lend-support';
 
 /** Workers that a test answers for. */
@@ -159,7 +150,7 @@ class Scene {
   assign(lease: bigint, more: object = {}): Promise<void> {
     return this.say(
       Kind.WorkAssign,
-      writeWorkAssign({
+      WorkAssign.write({
         lease,
         kernel: Uint8Array.from(Buffer.from(PROBE_NAME, 'hex')),
         input: bytes(0),
@@ -174,11 +165,11 @@ class Scene {
   /** What was sent since the last call, each as its kind and the fields that tell. */
   take(): unknown[] {
     return this.sent.splice(0).map(({ kind, payload }) => {
-      if (kind === Kind.WorkPark && readWorkPark(payload).tried.length > 0)
-        this.tried.push(toHex(readWorkPark(payload).tried));
-      if (kind === Kind.WorkPark) return readWorkPark(payload).paused ? 'pause' : ['park', readWorkPark(payload).slots];
-      if (kind === Kind.WorkResult) return ['result', readWorkResult(payload).lease, readWorkResult(payload).park];
-      return ['failure', readWorkFailure(payload).lease, readWorkFailure(payload).code, readWorkFailure(payload).park];
+      if (kind === Kind.WorkPark && WorkPark.read(payload).tried.length > 0)
+        this.tried.push(toHex(WorkPark.read(payload).tried));
+      if (kind === Kind.WorkPark) return WorkPark.read(payload).paused ? 'pause' : ['park', WorkPark.read(payload).slots];
+      if (kind === Kind.WorkResult) return ['result', WorkResult.read(payload).lease, WorkResult.read(payload).park];
+      return ['failure', WorkFailure.read(payload).lease, WorkFailure.read(payload).code, WorkFailure.read(payload).park];
     });
   }
 }
@@ -210,7 +201,7 @@ describe('the lender', () => {
     FakeRunner.all[0]!.ran();
     expect([scene.take(), [...FakeRunner.all[0]!.task!.input]]).toEqual([[['result', 1n, 1]], [2]]);
     await scene.assign(4n);
-    await scene.say(Kind.WorkCancel, writeWorkCancel({ lease: 4n }));
+    await scene.say(Kind.WorkCancel, WorkCancel.write({ lease: 4n }));
     expect(scene.take()).toEqual([['park', 1]]);
     await scene.assign(5n);
     scene.nowMs += 201;
@@ -281,7 +272,7 @@ describe('the lender', () => {
     const scene = new Scene(1);
     scene.take();
     await scene.assign(1n);
-    await scene.say(Kind.WorkCancel, writeWorkCancel({ lease: 1n }));
+    await scene.say(Kind.WorkCancel, WorkCancel.write({ lease: 1n }));
     expect([scene.take(), scene.lender.ledger.tasks[0]!.state]).toEqual([[], 'cancelled']);
     // It may end by itself; its worker is free then, and nothing else is said.
     FakeRunner.all[0]!.ran();
@@ -292,7 +283,7 @@ describe('the lender', () => {
     const scene = new Scene(1);
     scene.take();
     await scene.assign(1n, { runMs: 60_000 });
-    await scene.say(Kind.WorkCancel, writeWorkCancel({ lease: 1n }));
+    await scene.say(Kind.WorkCancel, WorkCancel.write({ lease: 1n }));
     scene.nowMs += 301;
     scene.tick();
     expect([scene.take(), FakeRunner.all[0]!.ended, FakeRunner.alive().length]).toEqual([[['park', 1]], true, 1]);
@@ -375,7 +366,7 @@ describe('the lender', () => {
     await scene.assign(1n);
     FakeRunner.all[0]!.ran();
     const receipt = (credits: bigint) =>
-      writeWorkReceipt({
+      WorkReceipt.write({
         lease: 1n,
         kernel: new Uint8Array(32),
         verdict: 1,
@@ -396,7 +387,7 @@ describe('the lender', () => {
   it('is paused by a ban until it is over', async () => {
     const scene = new Scene(1);
     scene.take();
-    await scene.say(Kind.WorkStanding, writeWorkStanding({ bannedMs: 1000, reason: 'wrong' }));
+    await scene.say(Kind.WorkStanding, WorkStanding.write({ bannedMs: 1000, reason: 'wrong' }));
     scene.tick();
     expect(scene.take()).toEqual(['pause']);
     scene.nowMs += 1001;

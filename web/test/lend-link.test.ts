@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Refused } from '../src/edge/session';
 import { Link, type SocketPort } from '../src/modules/helpers/link';
-import { Kind, readMessage, writeEnvelope, writeWorkPark } from '../src/modules/helpers/wire';
-import { readHelperHello, readPing, writeHelperWelcome, writePong, writeRefusal } from '../dev/work-wire';
+import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, WorkPark, readMessage, writeEnvelope } from '../src/modules/helpers/wire';
 import { bytes, settle, WELCOME } from './lend-support';
 
 class FakeSocket implements SocketPort {
@@ -46,7 +45,7 @@ describe('the link', () => {
     return { link, clock, socket: () => FakeSocket.all.at(-1)! };
   };
   const welcome = () =>
-    writeEnvelope(Kind.HelperWelcome, 1, writeHelperWelcome({ ...WELCOME, publicKey: new Uint8Array(65).fill(4) }));
+    writeEnvelope(Kind.HelperWelcome, 1, HelperWelcome.write({ ...WELCOME, publicKey: new Uint8Array(65).fill(4) }));
 
   it('greets with its ticket, is welcomed, measures the round trip', async () => {
     const { link, clock, socket } = scene();
@@ -54,7 +53,7 @@ describe('the link', () => {
     await settle();
     socket().onopen!();
     const [hello] = readMessage(socket().sent[0]!);
-    expect(readHelperHello(hello!.payload)).toMatchObject({
+    expect(HelperHello.read(hello!.payload)).toMatchObject({
       ticket: 't',
       protocol: 1,
       name: 'tab',
@@ -63,9 +62,9 @@ describe('the link', () => {
     socket().say(welcome());
     expect([link.state, link.welcome!.peer]).toEqual(['online', WELCOME.peer]);
     link.tick();
-    const ping = readPing(readMessage(socket().sent[1]!)[0]!.payload);
+    const ping = Ping.read(readMessage(socket().sent[1]!)[0]!.payload);
     clock.nowMs = 25;
-    socket().say(writeEnvelope(Kind.Pong, 2, writePong({ ...ping, received: 1n })));
+    socket().say(writeEnvelope(Kind.Pong, 2, Pong.write({ ...ping, received: 1n })));
     expect(link.rttMs).toBe(25);
   });
 
@@ -95,7 +94,7 @@ describe('the link', () => {
     const { link, socket } = scene();
     link.start('tab', 1);
     await settle();
-    socket().say(writeEnvelope(Kind.Refusal, 1, writeRefusal({ code: 4, text: 'banned for an hour' })));
+    socket().say(writeEnvelope(Kind.Refusal, 1, Refusal.write({ code: 4, text: 'banned for an hour' })));
     expect([link.state, link.text, link.retryInS]).toEqual(['refused', 'forbidden: banned for an hour', 60]);
     const again = scene(async () => {
       throw new Refused(1, 'key is malformed');
@@ -127,7 +126,7 @@ describe('the link', () => {
     expect(link.text).toContain('cannot read');
     await online();
     socket().bufferedAmount = 1 << 30;
-    link.send(Kind.WorkPark, writeWorkPark({ slots: 1 }));
+    link.send(Kind.WorkPark, WorkPark.write({ slots: 1 }));
     expect(link.text).toContain('too slow');
     await online();
     const last = socket();

@@ -42,9 +42,12 @@ export const settle = async () => {
   } while (elsewhere.size > 0);
 };
 
-export const WELCOME: HelperWelcome = {
+export const WELCOME = {
   peer: '0123456789abcdeffedcba9876543210',
+  time: 0n,
   creditsMax: 8,
+  taskBytesMax: 0,
+  outputBytesMax: 0,
   publicKey: new Uint8Array(65),
   kernels: new Uint8Array(),
-};
+} satisfies HelperWelcome;

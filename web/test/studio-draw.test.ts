@@ -1,19 +1,7 @@
 import { createHash } from 'node:crypto';
-import { Builder } from 'flatbuffers';
 import { beforeEach, expect, it, vi } from 'vitest';
-import {
-  Affix,
-  Attributes,
-  Character,
-  Asset,
-  Dialog,
-  Item,
-  ItemStats,
-  Map as TileMap,
-  Quest,
-  Reward,
-  AssetData,
-} from '../src/modules/content/content_generated';
+import type { Given, Table } from '../src/wire/table';
+import { AssetData, AssetWith, Character, Dialog, Item, Map as TileMap, Quest } from '../src/modules/content/content_generated';
 import { draw } from '../src/modules/content/picture';
 
 beforeEach(() => {
@@ -46,53 +34,23 @@ function pixelsOf(id: Uint8Array, bytes: Uint8Array): string {
 let ids = 0;
 const nextId = () => hashOf(String(ids++));
 
-function assetOf(type: AssetData, theme: string, write: (builder: Builder) => number): Uint8Array {
-  const builder = new Builder();
-  const asset = write(builder);
-  builder.finish(Asset.createAsset(builder, type, asset, builder.createString(theme), 1, 7n, 0));
-  return builder.asUint8Array();
+function assetOf<T>(dataType: AssetData, theme: string, type: Table<T>, data: Given<T>): Uint8Array {
+  return AssetWith(type as Table<unknown>).write({ dataType, data, theme, level: 1, seed: 7n });
 }
+
+const mapOf = (width: number, height: number, tiles: number[], theme = 'cave') =>
+  assetOf(AssetData.Map, theme, TileMap, { width, height, tiles: Uint8Array.from(tiles) });
 
 /** One of each kind, where every enum has the value. */
 function assetsOf(value: number, theme: string): Uint8Array[] {
   return [
-    assetOf(AssetData.Character, theme, (builder) => {
-      const traits = Character.createTraitsVector(builder, [value, value]);
-      Character.startCharacter(builder);
-      Character.addClass(builder, value);
-      Character.addAttributes(builder, Attributes.createAttributes(builder, 1, 1, 1, 1, 1, 1));
-      Character.addTraits(builder, traits);
-      return Character.endCharacter(builder);
-    }),
-    assetOf(AssetData.Item, theme, (builder) => {
-      Item.startAffixesVector(builder, 1);
-      Affix.createAffix(builder, value, 5);
-      const affixes = builder.endVector();
-      Item.startItem(builder);
-      Item.addKind(builder, value);
-      Item.addRarity(builder, value);
-      Item.addStats(builder, ItemStats.createItemStats(builder, 1, 1, 1, 1));
-      Item.addAffixes(builder, affixes);
-      return Item.endItem(builder);
-    }),
-    assetOf(AssetData.Quest, theme, (builder) => {
-      Quest.startQuest(builder);
-      Quest.addGoal(builder, value);
-      Quest.addDifficulty(builder, value);
-      Quest.addReward(builder, Reward.createReward(builder, 1, 1));
-      return Quest.endQuest(builder);
-    }),
-    assetOf(AssetData.Dialog, theme, (builder) => Dialog.createDialog(builder, 0, 0, value)),
-    assetOf(AssetData.Map, theme, (builder) =>
-      TileMap.createMap(builder, 12, 12, TileMap.createTilesVector(builder, Array(144).fill(value)), 0),
-    ),
+    assetOf(AssetData.Character, theme, Character, { class: value, traits: Uint8Array.of(value, value) }),
+    assetOf(AssetData.Item, theme, Item, { kind: value, rarity: value, affixes: [{ kind: value, percent: 5 }] }),
+    assetOf(AssetData.Quest, theme, Quest, { goal: value, difficulty: value }),
+    assetOf(AssetData.Dialog, theme, Dialog, { topic: value }),
+    mapOf(12, 12, Array(144).fill(value), theme),
   ];
 }
-
-const mapOf = (width: number, height: number, tiles: number[]) =>
-  assetOf(AssetData.Map, 'cave', (builder) =>
-    TileMap.createMap(builder, width, height, TileMap.createTilesVector(builder, tiles), 0),
-  );
 
 it('gives the same bytes the same picture, and others another', () => {
   const assets = [...assetsOf(2, 'sea'), ...assetsOf(3, 'forest')].map((asset) => [nextId(), asset] as const);
@@ -124,7 +82,7 @@ it('draws unknown values, and maps of any size', () => {
     pixelsOf(nextId(), mapOf(width, height, [1]));
   pixelsOf(
     new Uint8Array(),
-    assetOf(99 as AssetData, '', (builder) => Dialog.createDialog(builder, 0, 0, 0)),
+    assetOf(99 as AssetData, '', Dialog, {}),
   );
 });
 

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 using Egregore.Peer;
 using Egregore.Wire;
 
-// The one definition of what a frame sends to the page. FrameFormatTests generates web/src/runtime/frame_generated.ts
-// from this file. A record's body starts with the struct named here, packed and little-endian. Texts are UTF-8.
+// The one definition of what a frame sends to the page. web/generate.mjs writes the page's readers from this file. A
+// record's body starts with the struct named here, packed and little-endian. Texts are UTF-8.
 namespace Egregore.Tab.Format;
 
 internal enum RecordType : byte

@@ -5,9 +5,13 @@ import { fixedValue, shown } from './values';
 /** A row, or the arguments of a reducer: values by their camelCase names. */
 export type Row = Record<string, unknown>;
 
-/** The protocol's messages also have lists of tables, which a game's rows do not. */
-export type WireType = FieldType | { vector: { table: readonly WireField[] } };
+/** The protocol's messages also have nested tables, which a game's rows do not. */
+export type WireType = FieldType | NestedTable | { vector: NestedTable };
+type NestedTable = { readonly table: readonly WireField[] };
 export type WireField = Omit<Field, 'type'> & { type: WireType };
+
+/** How many more bytes and items the current read may return. Overlapping vectors could otherwise fill the memory. */
+let budget = 0;
 
 /**
  * Reads and writes FlatBuffers tables of one kind by their description: rows, arguments and messages. The flatbuffers
@@ -28,9 +32,10 @@ export class RowFormat {
     this.#vtableBytes = Math.max(4, ...this.#fields.map(({ slot }) => slot + 2));
   }
 
-  /** Reads bytes from the server or from this page's .NET. Throws a `RangeError` for an offset out of bounds. */
+  /** Throws a `RangeError` for an offset out of bounds, and for vectors that overlap. */
   read(bytes: Uint8Array): Row {
     const view = viewOf(bytes);
+    budget = 2 * bytes.length;
     return this.readTable(view, view.getUint32(0, true));
   }
 
@@ -116,16 +121,18 @@ interface Codec {
   write(out: Output, at: number, value: unknown, what: string): void;
 }
 
-function codecOf(type: WireType | { table: readonly WireField[] }): Codec {
+function codecOf(type: WireType): Codec {
   if (type === 'string') return indirect('', (view, at) => fromUtf8(readBytes(view, at)), appendText);
   if (typeof type === 'object' && 'vector' in type)
     return type.vector === 'ubyte' ? indirect(new Uint8Array(), readBytes, appendBytes) : listOf(codecOf(type.vector));
   if (typeof type === 'object' && 'table' in type) {
-    const format = new RowFormat(type.table);
+    // On first use, because a table may contain itself.
+    let format: RowFormat | undefined;
+    const formatOf = () => (format ??= new RowFormat(type.table));
     return indirect(
       null,
-      (view, at) => format.readTable(view, at),
-      (out, row) => format.writeTable(out, format.valuesOf(row as Row), true),
+      (view, at) => formatOf().readTable(view, at),
+      (out, row) => formatOf().writeTable(out, formatOf().valuesOf(row as Row), true),
     );
   }
   const value = fixedValue(type);
@@ -150,7 +157,7 @@ function indirect(
 function listOf({ size, align, read, write }: Codec): Codec {
   return indirect(
     [],
-    (view, at) => Array.from({ length: view.getUint32(at, true) }, (_, i) => read(view, at + 4 + i * size)),
+    (view, at) => Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size)),
     (out, given, what) => {
       if (!Array.isArray(given)) throw new TypeError(`${what} is a list, not ${shown(given)}.`);
       const at = out.addVector(given.length, size, align);
@@ -162,7 +169,13 @@ function listOf({ size, align, read, write }: Codec): Codec {
 
 /** Returns a copy, so that the result does not keep the whole message alive. */
 function readBytes(view: DataView, at: number): Uint8Array {
-  return new Uint8Array(view.buffer, view.byteOffset + at + 4, view.getUint32(at, true)).slice();
+  return new Uint8Array(view.buffer, view.byteOffset + at + 4, lengthAt(view, at)).slice();
+}
+
+function lengthAt(view: DataView, at: number): number {
+  const length = view.getUint32(at, true);
+  if (at + 4 + length > view.byteLength || (budget -= length) < 0) throw new RangeError('A vector is too long.');
+  return length;
 }
 
 function appendBytes(out: Output, given: unknown, what: string): number {

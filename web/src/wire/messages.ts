@@ -1,5 +1,5 @@
-// The messages that a page exchanges with the server. flatc's classes for them are several times as large as these
-// descriptions, and would delay every page. test/messages.test.ts compares them with src/Protocol/egregore.fbs.
+// The messages that every page exchanges with the server. Unlike the generated tables, these have only the fields that
+// pages use, which keeps the first download small. test/messages.test.ts compares them with the schema.
 import { RowFormat, type Row, type WireField, type WireType } from '../client/rows';
 import type { Kind } from './egregore_generated';
 

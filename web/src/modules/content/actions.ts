@@ -171,7 +171,7 @@ function stars(asset: AssetInfo): HTMLElement {
     const isDraft = asset.status !== AssetStatus.Accepted;
     // The module can rate only the drafts that it has seen lately, and it sends no event for them.
     if (isDraft) request('Open', asset.bytes);
-    request('AssetRating', asset.idBytes, count, 0n, 0, 0);
+    request('AssetRating', asset.idBytes, count);
     if (isDraft) updateCards({ ...asset, ownStars: count });
     showPreferences();
   };

@@ -1,4 +1,4 @@
-import { Builder, ByteBuffer, type Offset } from 'flatbuffers';
+import type { Given } from '../../wire/table';
 import { FieldForm, FieldValue, ValueKind } from './content_generated';
 
 /** A `FieldValue` of content.fbs as plain data. Texts, enum members and grids are strings. */
@@ -6,19 +6,9 @@ export type Value = null | number | boolean | string | Uint8Array | Value[] | Fi
 export type Fields = { [name: string]: Value };
 
 /** `FieldForm` in content.fbs. */
-export interface Form {
-  name: string;
-  kind: ValueKind;
-  min: number;
-  max: number;
-  isWhole: boolean;
-  isOptional: boolean;
-  options: string[];
-  editor: string;
+export interface Form extends Omit<FieldForm, 'fields' | 'initial'> {
   fields: Form[];
   initial: Value;
-  width: number;
-  height: number;
 }
 
 export function all<T>(length: number, at: (index: number) => T): T[] {
@@ -26,17 +16,15 @@ export function all<T>(length: number, at: (index: number) => T): T[] {
 }
 
 export function readForm(bytes: Uint8Array): Form {
-  return formOf(FieldForm.getRootAsFieldForm(new ByteBuffer(bytes)));
+  return formOf(FieldForm.read(bytes));
 }
 
 export function readFields(bytes: Uint8Array): Fields {
-  return valueOf(FieldValue.getRootAsFieldValue(new ByteBuffer(bytes))) as Fields;
+  return valueOf(FieldValue.read(bytes)) as Fields;
 }
 
 export function writeFields(form: Form, fields: Fields): Uint8Array {
-  const to = new Builder(1024);
-  to.finish(write(to, form, fields));
-  return to.asUint8Array();
+  return FieldValue.write(encode(form, fields));
 }
 
 /** Fills in defaults where a value is missing or has another type, as in a new draft or one from an older game. */
@@ -85,56 +73,35 @@ export function leaves(form: Form, value: Value): [Form, Value][] {
 }
 
 function formOf(form: FieldForm): Form {
-  return {
-    name: form.name() ?? '',
-    kind: form.kind(),
-    min: form.min(),
-    max: form.max(),
-    isWhole: form.isWhole(),
-    isOptional: form.isOptional(),
-    options: all(form.optionsLength(), (i) => form.options(i)),
-    editor: form.editor() ?? '',
-    fields: all(form.fieldsLength(), (i) => formOf(form.fields(i)!)),
-    initial: valueOf(form.initial()),
-    width: form.width(),
-    height: form.height(),
-  };
+  return { ...form, fields: form.fields.map(formOf), initial: valueOf(form.initial) };
 }
 
 function valueOf(value: FieldValue | null): Value {
-  if (!value) return null;
-  const items = all(value.itemsLength(), (i) => value.items(i)!);
-  switch (value.kind()) {
+  switch (value?.kind) {
+    case undefined:
     case ValueKind.None:
       return null;
     case ValueKind.Number:
-      return value.number();
+      return value.number;
     case ValueKind.Flag:
-      return value.number() !== 0;
+      return value.number !== 0;
     case ValueKind.Bytes:
-      return value.dataArray()?.slice() ?? new Uint8Array();
+      return value.data;
     case ValueKind.List:
-      return items.map(valueOf);
+      return value.items.map(valueOf);
     case ValueKind.Record:
-      return Object.fromEntries(items.map((item) => [item.name(), valueOf(item)]));
+      return Object.fromEntries(value.items.map((item) => [item.name, valueOf(item)]));
     default:
-      return value.text() ?? '';
+      return value!.text;
   }
 }
 
-function write(to: Builder, form: Form, value: Value): Offset {
-  const items = Array.isArray(value)
-    ? value.map((item) => write(to, form.fields[0]!, item))
-    : value === null
-      ? []
-      : form.fields.map((field) => write(to, field, (value as Fields)[field.name]!));
-  return FieldValue.createFieldValue(
-    to,
-    to.createString(form.name),
-    value === null ? ValueKind.None : form.kind,
-    typeof value === 'number' ? value : Number(value === true),
-    typeof value === 'string' ? to.createString(value) : 0,
-    value instanceof Uint8Array ? to.createByteVector(value) : 0,
-    items.length ? FieldValue.createItemsVector(to, items) : 0,
-  );
+function encode(form: Form, value: Value): Given<FieldValue> {
+  const { name, kind, fields } = form;
+  if (value === null) return { name };
+  if (typeof value === 'string') return { name, kind, text: value };
+  if (typeof value !== 'object') return { name, kind, number: Number(value) };
+  if (value instanceof Uint8Array) return { name, kind, data: value };
+  if (Array.isArray(value)) return { name, kind, items: value.map((item) => encode(fields[0]!, item)) };
+  return { name, kind, items: fields.map((field) => encode(field, value[field.name] ?? null)) };
 }

@@ -1,6 +1,6 @@
-import { ByteBuffer } from 'flatbuffers';
+import type { Table } from '../../wire/table';
 import { GOALS, ITEMS, TOPICS } from './art';
-import { Asset, AssetData, Character, Dialog, Item, Map as TileMap, Quest } from './content_generated';
+import { Asset, AssetData, AssetWith, Character, Dialog, Item, Map as TileMap, Quest } from './content_generated';
 import { drawFigure, drawHead, mixBody } from './figure';
 import { Pen } from './pen';
 import { type Random, randomOf, viewOf } from './scene';
@@ -22,7 +22,7 @@ const TRAITS_MAX = 3;
  * look neutral. `cutOut` makes the background transparent.
  */
 export function draw(canvas: HTMLCanvasElement, id: Uint8Array, bytes: Uint8Array, cutOut = false): void {
-  const { size, pixels, drawn } = render(id, Asset.getRootAsAsset(new ByteBuffer(bytes)));
+  const { size, pixels, drawn } = render(randomOf(id), bytes);
   const image = new ImageData(size, size);
   const view = new DataView(image.data.buffer);
   pixels.forEach((colour, i) => view.setUint32(i * 4, colour * 256 + (cutOut && !drawn[i] ? 0 : 255)));
@@ -30,46 +30,46 @@ export function draw(canvas: HTMLCanvasElement, id: Uint8Array, bytes: Uint8Arra
   canvas.getContext('2d')?.putImageData(image, 0, 0);
 }
 
-function render(id: Uint8Array, asset: Asset): Pen {
-  const theme = asset.theme();
-  const random = randomOf(id);
-  switch (asset.data(new Item()) ? asset.dataType() : AssetData.NONE) {
-    case AssetData.Character:
-      return drawCharacter(asset.data(new Character()), theme, random);
-    case AssetData.Item:
-      return drawItem(asset.data(new Item()), theme, random);
-    case AssetData.Quest:
-      return drawQuest(asset.data(new Quest()), theme, random);
-    case AssetData.Dialog:
-      return drawDialog(asset.data(new Dialog()), theme, random);
-    case AssetData.Map:
-      return drawMap(asset.data(new TileMap()));
-    default:
-      return viewOf(theme, 50, random);
+function render(random: Random, bytes: Uint8Array): Pen {
+  let theme = '';
+  const drawn = <T>(type: Table<T>, drawData: (data: T, theme: string, random: Random) => Pen) => {
+    const { data } = AssetWith(type).read(bytes);
+    return data ? drawData(data, theme, random) : viewOf(theme, 50, random);
+  };
+  try {
+    const asset = Asset.read(bytes);
+    theme = asset.theme;
+    if (asset.dataType === AssetData.Character) return drawn(Character, drawCharacter);
+    if (asset.dataType === AssetData.Item) return drawn(Item, drawItem);
+    if (asset.dataType === AssetData.Quest) return drawn(Quest, drawQuest);
+    if (asset.dataType === AssetData.Dialog) return drawn(Dialog, drawDialog);
+    if (asset.dataType === AssetData.Map) return drawn(TileMap, drawMap);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
   }
+  return viewOf(theme, 50, random);
 }
 
 function drawMap(map: TileMap): Pen {
-  const pen = new Pen(Math.min(Math.max(map.width() || 1, map.height() || 1), SIDE_MAX) * TILE_PX, {});
+  const pen = new Pen(Math.min(Math.max(map.width || 1, map.height || 1), SIDE_MAX) * TILE_PX, {});
   pen.paint((px, py, shade) => {
     const [x, y] = [Math.floor(px / TILE_PX), Math.floor(py / TILE_PX)];
-    return shade(TILES[x < map.width() && y < map.height() ? map.tiles(y * map.width() + x)! : 0] ?? 'ink');
+    return shade(TILES[x < map.width && y < map.height ? map.tiles[y * map.width + x]! : 0] ?? 'ink');
   });
   return pen;
 }
 
-function drawCharacter(character: Character, theme: string | null, random: Random): Pen {
-  const length = Math.min(character.traitsLength(), TRAITS_MAX);
-  const traits = Array.from({ length }, (_, i) => character.traits(i)!);
+function drawCharacter(character: Character, theme: string, random: Random): Pen {
+  const traits = [...character.traits.subarray(0, TRAITS_MAX)];
   // Only the backstory tells the character's gender.
-  const shaven = /\bshe\b/i.test(character.backstory() ?? '');
-  return drawFigure(viewOf(theme, 50, random), character.class_(), traits, random, shaven);
+  const shaven = /\bshe\b/i.test(character.backstory);
+  return drawFigure(viewOf(theme, 50, random), character.class, traits, random, shaven);
 }
 
-function drawItem(item: Item, theme: string | null, random: Random): Pen {
+function drawItem(item: Item, theme: string, random: Random): Pen {
   const pen = viewOf(theme, 0, random);
-  const [kind, rarity] = [item.kind(), Math.min(item.rarity(), RARITIES.length - 1)];
-  const affix = AFFIXES[item.affixesLength() ? item.affixes(0)!.kind() : -1];
+  const [kind, rarity] = [item.kind, Math.min(item.rarity, RARITIES.length - 1)];
+  const affix = AFFIXES[item.affixes[0]?.kind ?? -1];
   pen.colours['back'] = RARITIES[rarity]!;
   pen.colours['gem'] = affix ?? pen.colours['cloth']!;
   pen.paint((x, y, shade) => {
@@ -84,7 +84,7 @@ function drawItem(item: Item, theme: string | null, random: Random): Pen {
   });
 
   const drawings = ITEMS[kind] ?? { unknown: 'oval cloth 0 0 12' };
-  const name = item.name()?.toLowerCase().split(' ') ?? [];
+  const name = item.name.toLowerCase().split(' ');
   const known = Object.keys(drawings);
   const drawing = drawings[known.find((word) => name.includes(word)) ?? known[0]!]!;
   pen.at(32, 32, 1.1, TILTS[kind]).draw(drawing);
@@ -95,18 +95,18 @@ function drawItem(item: Item, theme: string | null, random: Random): Pen {
   return pen;
 }
 
-function drawQuest(quest: Quest, theme: string | null, random: Random): Pen {
+function drawQuest(quest: Quest, theme: string, random: Random): Pen {
   const pen = viewOf(theme, 30, random);
   const bend = random(2) ? 14 : -14;
   const at = (way: number) => `${32 + bend * Math.asin(Math.sin(way * 7)) * (1 - way * 0.6)} ${60 - way * 30}`;
   for (let i = 0; i < 24; i++) pen.draw(`line- gold/-6 ${at(i / 24)} ${at((i + 1) / 24)} ${4.5 - i / 8}`);
-  const steps = Math.min(Math.max(quest.stepsLength(), 2), STEPS_MAX);
+  const steps = Math.min(Math.max(quest.steps.length, 2), STEPS_MAX);
   for (let i = 0; i < steps; i++) pen.draw(`oval linen ${at(i / steps)} ${2.2 - i / steps}`);
-  pen.draw(`oval ${DIFFICULTIES[quest.difficulty()] ?? 'metal'} 32 17 15; oval linen 32 17 12`);
-  return pen.at(32, 17, 0.38).draw(GOALS[quest.goal()] ?? '');
+  pen.draw(`oval ${DIFFICULTIES[quest.difficulty] ?? 'metal'} 32 17 15; oval linen 32 17 12`);
+  return pen.at(32, 17, 0.38).draw(GOALS[quest.goal] ?? '');
 }
 
-function drawDialog(dialog: Dialog, theme: string | null, random: Random): Pen {
+function drawDialog(dialog: Dialog, theme: string, random: Random): Pen {
   const pen = viewOf(theme, 46, random);
   for (const x of [16, 48]) {
     pen.at(x, 50).draw(`area+ ${x < 32 ? 'cloth' : 'trim'} 0 8 9 8 12 20 0 20`);
@@ -116,5 +116,5 @@ function drawDialog(dialog: Dialog, theme: string | null, random: Random): Pen {
   const isLeft = random(2);
   const tail = isLeft ? '-2 12 -9 20 -10 12' : '10 12 9 20 2 12';
   pen.at(isLeft ? 27 : 37, 16).draw(`area white -16 -13 16 -13 20 -9 20 8 16 12 ${tail} -16 12 -20 8 -20 -9`);
-  return pen.at(isLeft ? 27 : 37, 16, 0.45).draw(TOPICS[dialog.topic()] ?? 'oval+ metal 14 0 4; oval metal 0 0 4');
+  return pen.at(isLeft ? 27 : 37, 16, 0.45).draw(TOPICS[dialog.topic] ?? 'oval+ metal 14 0 4; oval metal 0 0 4');
 }

@@ -1,6 +1,8 @@
 // Writes the requests of sharing.fbs, and reads its responses into plain objects.
-import { Builder, ByteBuffer, type Offset } from 'flatbuffers';
-import { all, readForm } from './fields';
+import { toHex } from '../../edge/bytes';
+import type { Row } from '../../client/rows';
+import type { Table } from '../../wire/table';
+import { readForm } from './fields';
 import * as fb from './sharing_generated';
 
 export type Reply = ReturnType<typeof readResponse>;
@@ -20,7 +22,7 @@ interface Requests {
   EditProfile: [add: Uint8Array, erase: boolean];
   Share: [asset: Uint8Array];
   Browse: [text: string, kind: string, order: fb.Order, count: number];
-  AssetRating: [id: Uint8Array, stars: number, time: 0n, publicKey: 0, signature: 0];
+  AssetRating: [id: Uint8Array, stars: number];
   AssetReport: [id: Uint8Array, reason: string];
   Appeal: [id: Uint8Array, objection: string];
   Decide: [id: Uint8Array, yes: boolean];
@@ -57,108 +59,33 @@ export type Request = { [Name in keyof Requests]: [Name, ...Requests[Name]] }[ke
 
 /** Serializes a request, such as `'Share', bytes`. */
 export function writeRequest(...[name, ...fields]: Request): Uint8Array {
-  const to = new Builder(1024);
-  const values = (fields as unknown[]).map((field) =>
-    typeof field === 'string'
-      ? to.createString(field)
-      : field instanceof Uint8Array
-        ? to.createByteVector(field)
-        : field,
-  );
-  const table = TABLES[name] as unknown as Record<string, (to: Builder, ...values: unknown[]) => Offset>;
-  to.finish(fb.StudioRequest.createStudioRequest(to, fb.Request[name], table[`create${name}`]!(to, ...values)));
-  return to.asUint8Array().slice();
+  const table = TABLES[name] as Table<unknown> as Table<Row>;
+  const request = Object.fromEntries(table.table.map((field, i) => [field.name, fields[i]]));
+  return fb.StudioRequestWith(table).write({ requestType: fb.Request[name], request });
 }
 
 /** Reads a `StudioResponse`. The schema documents its fields. */
 export function readResponse(bytes: Uint8Array) {
-  const read = fb.StudioResponse.getRootAsStudioResponse(new ByteBuffer(bytes));
+  const response = fb.StudioResponse.read(bytes);
   return {
-    assets: all(read.assetsLength(), (i) => readAsset(read.assets(i)!)),
-    kinds: all(read.kindsLength(), (i) => readKind(read.kinds(i)!)),
-    fields: copy(read.fieldsArray()),
-    problems: all(read.problemsLength(), (i) => read.problems(i)!).map((problem) => ({
-      message: problem.message() ?? '',
-      path: problem.path() ?? '',
+    ...response,
+    assets: response.assets.map(readAsset),
+    kinds: response.kinds.map((kind) => ({ ...kind, form: readForm(kind.form) })),
+    contests: response.contests.map((contest) => ({
+      ...contest,
+      entries: contest.entries.map((entry) => ({ ...entry, asset: readAsset(entry.asset!) })),
     })),
-    budgets: all(read.budgetsLength(), (i) => read.budgets(i)!).map((budget) => ({
-      label: budget.label() ?? '',
-      used: budget.used(),
-      max: budget.max(),
-    })),
-    contests: all(read.contestsLength(), (i) => readContest(read.contests(i)!)),
-    isEstablished: read.isEstablished(),
-    voterCount: read.voterCount(),
-    total: read.total(),
-    text: read.text() ?? '',
-    profile: copy(read.profileArray()),
-    likedTags: all(read.likedTagsLength(), (i): string => read.likedTags(i)),
-    generatorInput: copy(read.generatorInputArray()),
   };
 }
 
-function readAsset(info: fb.AssetInfo) {
-  const author = [info.author()?.high() ?? 0n, info.author()?.low() ?? 0n];
+function readAsset({ id, asset, author, original, ...info }: fb.AssetInfo) {
   return {
-    id: hex(info.idArray()),
-    idBytes: copy(info.idArray()),
-    bytes: copy(info.assetArray()),
-    tags: all(info.tagsLength(), (i): string => info.tags(i)),
-    texts: all(info.textsLength(), (i): string => info.texts(i)),
-    status: info.status(),
-    yes: info.yes(),
-    no: info.no(),
-    weight: info.weight(),
-    reasons: all(info.reasonsLength(), (i): string => info.reasons(i)),
-    stars: info.stars(),
-    ratingCount: info.ratingCount(),
-    ownStars: info.ownStars(),
-    expected: info.expected(),
-    objection: info.objection() ?? '',
-    mayVote: info.mayVote(),
-    kind: info.kind() ?? '',
+    ...info,
+    id: toHex(id),
+    idBytes: id,
+    bytes: asset,
     /** A player id; empty for drafts and anonymous contest entries. */
-    author: author.some(Boolean) ? author.map((half) => half.toString(16).padStart(16, '0')).join('') : '',
-    preview: info.preview() ?? '',
-    original: hex(info.originalArray()),
-    originalName: info.originalName() ?? '',
-    isPending: info.isPending(),
+    author: author ?? '',
+    original: toHex(original),
   };
-}
-
-function readKind(info: fb.KindInfo) {
-  return {
-    name: info.name()!,
-    form: readForm(info.formArray()!),
-    canGenerate: info.canGenerate(),
-    canLearn: info.canLearn(),
-    themes: all(info.themesLength(), (i): string => info.themes(i)),
-    playUrl: info.playUrl() ?? '',
-  };
-}
-
-function readContest(info: fb.ContestInfo) {
-  return {
-    key: info.key(),
-    theme: info.theme() ?? '',
-    kind: info.kind() ?? '',
-    phase: info.phase(),
-    secondsLeft: info.secondsLeft(),
-    entryCount: info.entryCount(),
-    voteCount: info.voteCount(),
-    entries: all(info.entriesLength(), (i) => info.entries(i)!).map((entry) => ({
-      key: entry.key(),
-      asset: readAsset(entry.asset()!),
-      wins: entry.wins(),
-      losses: entry.losses(),
-    })),
-  };
-}
-
-function copy(bytes: Uint8Array | null): Uint8Array<ArrayBuffer> {
-  return bytes?.slice() ?? new Uint8Array();
-}
-
-function hex(bytes: Uint8Array | null): string {
-  return Array.from(bytes ?? [], (byte) => byte.toString(16).padStart(2, '0')).join('');
 }

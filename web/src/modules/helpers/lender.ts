@@ -228,21 +228,21 @@ export class Lender {
     this.parked += slots;
     this.heldSent = hashes;
     this.speedsSent += speeds.length;
-    this.link.send(Kind.WorkPark, wire.writeWorkPark({ slots, held, tried }));
+    this.link.send(Kind.WorkPark, wire.WorkPark.write({ slots, held, tried }));
   }
 
   private unpark(): void {
     if (this.link.state !== 'online') return;
     this.parked = 0;
-    this.link.send(Kind.WorkPark, wire.writeWorkPark({ paused: true }));
+    this.link.send(Kind.WorkPark, wire.WorkPark.write({ paused: true }));
   }
 
   /** Ignores unknown kinds, which a newer server may send. */
   private onMessage({ kind, payload }: Envelope): void {
-    if (kind === Kind.WorkAssign) void this.onAssign(wire.readWorkAssign(payload));
-    else if (kind === Kind.WorkCancel) this.onCancel(wire.readWorkCancel(payload).lease);
-    else if (kind === Kind.WorkReceipt) void this.onReceipt(wire.readWorkReceipt(payload));
-    else if (kind === Kind.WorkStanding) this.ledger.setStanding(wire.readWorkStanding(payload), this.now());
+    if (kind === Kind.WorkAssign) void this.onAssign(wire.WorkAssign.read(payload));
+    else if (kind === Kind.WorkCancel) this.onCancel(wire.WorkCancel.read(payload).lease);
+    else if (kind === Kind.WorkReceipt) void this.onReceipt(wire.WorkReceipt.read(payload));
+    else if (kind === Kind.WorkStanding) this.ledger.setStanding(wire.WorkStanding.read(payload), this.now());
   }
 
   private async onAssign(assign: WorkAssign): Promise<void> {
@@ -282,7 +282,7 @@ export class Lender {
     this.ledger.ended(lease.record, 'sent', runMs);
     this.link.send(
       Kind.WorkResult,
-      wire.writeWorkResult({ lease: lease.record.lease, output, hash, fuel, runUs, park }),
+      wire.WorkResult.write({ lease: lease.record.lease, output, hash, fuel, runUs, park }),
     );
     this.fill();
   }
@@ -292,7 +292,7 @@ export class Lender {
     const park = this.release(lease);
     record.text = text.slice(0, TEXT_MAX);
     this.ledger.ended(record, code === Fault.Declined ? 'cancelled' : 'failed', runMs);
-    this.link.send(Kind.WorkFailure, wire.writeWorkFailure({ ...record, code, park }));
+    this.link.send(Kind.WorkFailure, wire.WorkFailure.write({ ...record, code, park }));
   }
 
   /** Ends a lease. Returns the slots, 0 or 1, that its result or failure offers again. */

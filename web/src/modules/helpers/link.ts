@@ -1,18 +1,7 @@
 import { messageOf } from '../../edge/errors';
 import { Refused, sessionTicket } from '../../edge/session';
 import { RefusalCode } from '../../wire/egregore_generated';
-import {
-  Kind,
-  readHelperWelcome,
-  readMessage,
-  readPong,
-  readRefusal,
-  writeEnvelope,
-  writeHelperHello,
-  writePing,
-  type Envelope,
-  type HelperWelcome,
-} from './wire';
+import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, readMessage, writeEnvelope, type Envelope } from './wire';
 
 export type LinkState = 'off' | 'connecting' | 'online' | 'waiting' | 'refused';
 
@@ -122,7 +111,7 @@ export class Link {
     if (now - this.receivedAtMs > SILENCE_MS) this.lost('the server stopped responding');
     else if (now >= this.pingAtMs) {
       this.pingAtMs = now + PING_EVERY_MS;
-      this.send(Kind.Ping, writePing({ id: ++this.pings, sent: BigInt(Math.round(now * 1000)) }));
+      this.send(Kind.Ping, Ping.write({ id: ++this.pings, sent: BigInt(Math.round(now * 1000)) }));
     }
   }
 
@@ -146,7 +135,7 @@ export class Link {
     this.socket = socket;
     socket.binaryType = 'arraybuffer';
     this.sequence = 0;
-    const hello = writeHelperHello({ ticket, protocol: PROTOCOL, name: this.name, slots: this.slots });
+    const hello = HelperHello.write({ ticket, protocol: PROTOCOL, name: this.name, slots: this.slots });
     socket.onopen = () => socket.send(writeEnvelope(Kind.HelperHello, ++this.sequence, hello));
     socket.onmessage = ({ data }) => attempt === this.attempt && this.onData(data);
     socket.onclose = ({ reason }) =>
@@ -167,7 +156,7 @@ export class Link {
   private onEnvelope(envelope: Envelope): void {
     switch (envelope.kind) {
       case Kind.Refusal: {
-        const { code, text } = readRefusal(envelope.payload);
+        const { code, text } = Refusal.read(envelope.payload);
         const name = RefusalCode[code]?.replace(/\B[A-Z]/g, ' $&').toLowerCase();
         const reason = [name ?? `refused (${code})`, text].filter(Boolean).join(': ');
         if (this.state === 'online') this.onRefusal(reason);
@@ -176,7 +165,7 @@ export class Link {
         return;
       }
       case Kind.HelperWelcome:
-        this.welcome = readHelperWelcome(envelope.payload);
+        this.welcome = HelperWelcome.read(envelope.payload);
         this.state = 'online';
         this.text = '';
         this.failures = 0;
@@ -184,7 +173,7 @@ export class Link {
         this.onWelcome();
         return;
       case Kind.Pong: {
-        const rtt = this.now() - Number(readPong(envelope.payload).sent) / 1000;
+        const rtt = this.now() - Number(Pong.read(envelope.payload).sent) / 1000;
         this.rttMs = this.rttMs === null ? rtt : this.rttMs * 0.7 + rtt * 0.3;
         return;
       }

@@ -27,6 +27,6 @@ export async function receiptHolds(receipt: WorkReceipt, welcome: HelperWelcome)
   if (receipt.signature.byteLength === 0) return null;
   return (
     receipt.kernel.byteLength === 32 &&
-    cryptoVerify(welcome.publicKey, receipt.signature, receiptBytes(receipt, welcome.peer))
+    cryptoVerify(welcome.publicKey, receipt.signature, receiptBytes(receipt, welcome.peer ?? ''))
   );
 }

@@ -1,4 +1,3 @@
-import { ReceivedBuffer, writeBuffer } from '../../wire/buffer';
 import type * as api from './public/modules/photos';
 import type { PhotoChannel, PhotoListener, PhotoProgress, PhotoView } from './public/modules/photos';
 import { PhotoEnd, PhotoRequest, PhotoState, PhotoTile } from './photos_generated';
@@ -35,10 +34,7 @@ export class Photos implements api.Photos {
     const number = ++this.number;
     this.listener = listener;
     const [x, y, z] = [view.x, view.y, view.z].map((at) => Math.round(at * UNITS)) as [number, number, number];
-    const { yaw, pitch, halfHeight, width, height, samples } = view;
-    const request = writeBuffer((to) =>
-      PhotoRequest.createPhotoRequest(to, number, false, x, y, z, yaw, pitch, halfHeight, width, height, samples),
-    );
+    const request = PhotoRequest.write({ ...view, photo: number, x, y, z });
     const text = 'the server is out of reach or busy';
     if (this.channel.send(request)) this.watch({ end: 'None', tiles: 0, helpers: 0, text: '' });
     else this.report(number, { end: 'Refused', tiles: 0, helpers: 0, text });
@@ -46,25 +42,20 @@ export class Photos implements api.Photos {
       if (this.number !== number || !this.listener) return;
       this.listener = null;
       clearTimeout(this.timer);
-      this.channel.send(
-        writeBuffer((to) => PhotoRequest.createPhotoRequest(to, number, true, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
-      );
+      this.channel.send(PhotoRequest.write({ photo: number, cancel: true }));
     };
   }
 
   private readPart(bytes: Uint8Array): void {
-    const tile = PhotoTile.getRootAsPhotoTile(new ReceivedBuffer(bytes));
-    const [left, top, width, height] = [tile.left(), tile.top(), tile.width(), tile.height()];
-    const pixels = tile.pixelsArray();
-    if (tile.photo() !== this.number || !this.listener || pixels?.length !== width * height * 4) return;
+    const { photo, left, top, width, height, pixels } = PhotoTile.read(bytes);
+    if (photo !== this.number || !this.listener || pixels.length !== width * height * 4) return;
     this.watch(this.progress);
     this.listener.onPart({ left, top, width, height, pixels });
   }
 
   private readProgress(bytes: Uint8Array): void {
-    const state = PhotoState.getRootAsPhotoState(new ReceivedBuffer(bytes));
-    const end = PhotoEnd[state.end()] as keyof typeof PhotoEnd;
-    this.report(state.photo(), { end, tiles: state.tiles(), helpers: state.helpers(), text: state.text() ?? '' });
+    const { photo, end, tiles, helpers, text } = PhotoState.read(bytes);
+    this.report(photo, { end: PhotoEnd[end] as keyof typeof PhotoEnd, tiles, helpers, text });
   }
 
   private report(number: number, progress: PhotoProgress): void {

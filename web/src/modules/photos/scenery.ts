@@ -1,4 +1,3 @@
-import { ReceivedBuffer, writeBuffer } from '../../wire/buffer';
 import type * as api from './public/modules/photos';
 import type { Panorama, PanoramaView, PhotoChannel, SceneryChunk } from './public/modules/photos';
 import { SceneryKind, SceneryPart, SceneryRequest } from './photos_generated';
@@ -24,19 +23,19 @@ export class Scenery implements api.Scenery {
 
   constructor(channel: PhotoChannel) {
     this.channel = channel;
-    channel.onMessage((message) => this.receive(SceneryPart.getRootAsSceneryPart(new ReceivedBuffer(message.slice()))));
+    channel.onMessage((message) => this.receive(SceneryPart.read(message)));
   }
 
   async chunk(x: number, z: number): Promise<SceneryChunk> {
     const { last, data } = await this.request(SceneryKind.Chunk, x, z, NO_VIEW);
-    const size = last.height() * LAYER_BLOCKS;
+    const size = last.height * LAYER_BLOCKS;
     return { blocks: data.slice(0, size), faces: data.subarray(size) };
   }
 
   async panorama(view: PanoramaView): Promise<Panorama> {
     const { last, data } = await this.request(SceneryKind.Panorama, 0, 0, view);
-    const [x, y, z] = [last.x() / UNITS, last.y() / UNITS, last.z() / UNITS];
-    return { x, y, z, up: last.up(), down: last.down(), width: view.width, height: last.height(), pixels: data };
+    const [x, y, z] = [last.x / UNITS, last.y / UNITS, last.z / UNITS];
+    return { x, y, z, up: last.up, down: last.down, width: view.width, height: last.height, pixels: data };
   }
 
   private async request(kind: SceneryKind, x: number, z: number, { eyeHeight, near, far, width }: PanoramaView) {
@@ -46,9 +45,7 @@ export class Scenery implements api.Scenery {
     const last = await new Promise<SceneryPart>((resolve, reject) => {
       this.waiting.set(number, { parts, resolve, reject });
       timer = setTimeout(() => reject(new Error('the server did not answer')), TIMEOUT_MS[kind]);
-      const message = writeBuffer((to) =>
-        SceneryRequest.createSceneryRequest(to, number, kind, x, z, eyeHeight, near, far, width),
-      );
+      const message = SceneryRequest.write({ request: number, kind, chunkX: x, chunkZ: z, eyeHeight, near, far, width });
       if (!this.channel.send(message)) reject(new Error('the server is out of reach or busy'));
     }).finally(() => {
       clearTimeout(timer);
@@ -59,10 +56,10 @@ export class Scenery implements api.Scenery {
   }
 
   private receive(part: SceneryPart): void {
-    const waiting = this.waiting.get(part.request());
-    const problem = part.problem();
+    const waiting = this.waiting.get(part.request);
+    const problem = part.problem;
     if (problem) return waiting?.reject(new Error(problem));
-    waiting?.parts.push(part.dataArray()?.slice() ?? new Uint8Array());
-    if (part.isLast()) waiting?.resolve(part);
+    waiting?.parts.push(part.data);
+    if (part.isLast) waiting?.resolve(part);
   }
 }

@@ -1,4 +1,3 @@
-import { ByteBuffer } from 'flatbuffers';
 import { preview, statusOf } from '../card';
 import { Asset } from '../content_generated';
 import { button, element, labelOf, showNotice, setStatus } from '../dom';
@@ -80,9 +79,8 @@ export function editNew({ name, themes }: Kind, theme: string, level: number): v
 export function editAsset(asset: AssetInfo, card: HTMLElement, isRemix: boolean): void {
   const fields = fieldsOf(asset);
   if (!fields) return setStatus(card, 'This version of the game cannot open it.');
-  const read = Asset.getRootAsAsset(new ByteBuffer(asset.bytes));
-  const original = isRemix ? asset.idBytes : (read.originalArray()?.slice() ?? new Uint8Array());
-  start({ kind: asset.kind, theme: read.theme() ?? '', level: read.level(), seed: read.seed(), original, fields });
+  const { theme, level, seed, original } = Asset.read(asset.bytes);
+  start({ kind: asset.kind, theme, level, seed, original: isRemix ? asset.idBytes : original, fields });
   if (!isRemix) source = card;
 }
 

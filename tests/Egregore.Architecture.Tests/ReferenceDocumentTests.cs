@@ -7,7 +7,7 @@ namespace Egregore.Architecture.Tests;
 /// The references of options and commands are generated from the code. Rewrite them with
 /// <c>EGREGORE_UPDATE_API=1 dotnet test tests/Egregore.Architecture.Tests</c>.
 /// </summary>
-public sealed class GeneratedDocumentTests
+public sealed class ReferenceDocumentTests
 {
     private const string Update = "EGREGORE_UPDATE_API=1 dotnet test tests/Egregore.Architecture.Tests";
 
