@@ -86,7 +86,7 @@ internal sealed partial class MotionHost
     /// <summary>A bot has no relevant set from which to find its viewers.</summary>
     private void InvalidateViewersOf(Session bot)
     {
-        foreach (var found in _motion.Within(bot.Handle, _options.Motion.Radius))
+        foreach (var found in _motion.Within(bot.Handle, _options.Interest.Radius))
             _byHandle[(ushort)found]!.IsRelevanceStale = true;
         StayBusy();
     }
