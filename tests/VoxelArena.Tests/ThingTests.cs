@@ -57,11 +57,11 @@ public sealed class ThingTests : IDisposable
     }
 
     [Fact]
-    public void Truth_believes_nobody_what_they_bring()
+    public void The_server_validates_every_asset_itself()
     {
         var before = _world.Transactor.Db.StateHash();
-        Assert.StartsWith("The bytes are not a creation", Put([1, 2, 3]), StringComparison.Ordinal);
-        Assert.StartsWith("The bytes are not a creation", Put([]), StringComparison.Ordinal);
+        Assert.StartsWith("The bytes are not an asset", Put([1, 2, 3]), StringComparison.Ordinal);
+        Assert.StartsWith("The bytes are not an asset", Put([]), StringComparison.Ordinal);
         var strong = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1));
         var item = (Item)strong.Data.Value! with { Kind = ItemKind.Sword, Stats = new ItemStats(60_000, 0, 0, 0) };
         Assert.Contains("Stats is 60000", Put((strong with { Data = AssetData.Item(item) }).ToArray()));

@@ -58,6 +58,7 @@ internal sealed class GossipFlood(
     private readonly List<Message> _unverified = [];
     private readonly List<Message> _backlog = [];
     private ushort _counter;
+    private byte _firstLink;
 
     // Copies forwarded through the server, which accepts 200 messages a second. Inputs and signals must still fit.
     private TokenBucket _relayed = new(60, 120, 0);
@@ -192,8 +193,8 @@ internal sealed class GossipFlood(
     private void Forward(Message message)
     {
         var envelope = Encode(message);
-        // The first link varies, so that the limit on relays does not always leave out the same peers.
-        var first = (int)(message.Gossip.Id % byte.MaxValue);
+        // The first link rotates, so that the limit on relays does not always leave out the same peers.
+        var first = _firstLink++;
         for (var i = 0; i < links.Count; i++)
         {
             var link = links.All[(first + i) % links.Count];
