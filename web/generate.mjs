@@ -13,7 +13,19 @@ const SCHEMAS = {
 const FRAME = '../src/Client/Egregore.Tab/FrameFormat.cs';
 const NEIGHBOUR = '../src/Netcode/Replicated/Client/Neighbour.cs';
 
-const SIZES = { bool: 1, byte: 1, ubyte: 1, short: 2, ushort: 2, int: 4, uint: 4, float: 4, long: 8, ulong: 8, double: 8 };
+const SIZES = {
+  bool: 1,
+  byte: 1,
+  ubyte: 1,
+  short: 2,
+  ushort: 2,
+  int: 4,
+  uint: 4,
+  float: 4,
+  long: 8,
+  ulong: 8,
+  double: 8,
+};
 
 /** For each type of a frame's fields: its size, and the expression that reads it. */
 const FRAME_TYPES = {
@@ -71,7 +83,8 @@ function structOf(fields, types) {
   let [size, align] = [0, 1];
   const parts = fields.map(({ name, type }) => {
     const [value, description] = typeOf(type, types);
-    const bytes = description === "'peer'" ? 16 : (SIZES[description.slice(1, -1)] ?? fail(`${name} is a nested struct`));
+    const bytes =
+      description === "'peer'" ? 16 : (SIZES[description.slice(1, -1)] ?? fail(`${name} is a nested struct`));
     const boundary = Math.min(bytes, 8);
     const offset = Math.ceil(size / boundary) * boundary;
     [size, align] = [offset + bytes, Math.max(align, boundary)];

@@ -22,11 +22,7 @@ public sealed class ReferenceDocumentTests
     private static ServerModule[] Modules() =>
         [
             .. Directory
-                .EnumerateFiles(
-                    Path.Combine(Repository.Root, "modules"),
-                    "*.csproj",
-                    SearchOption.AllDirectories
-                )
+                .EnumerateFiles(Path.Combine(Repository.Root, "modules"), "*.csproj", SearchOption.AllDirectories)
                 .Where(project =>
                     File.ReadAllText(project).Contains("/Egregore.Server.csproj", StringComparison.Ordinal)
                 )

@@ -83,7 +83,11 @@ public sealed class ReferenceTests
         var names = new Regex($@"\b({string.Join('|', words)})\b");
         Assert.Empty(
             from folder in EngineFolders
-            from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs*", SearchOption.AllDirectories)
+            from file in Directory.EnumerateFiles(
+                Path.Combine(Repository.Root, folder),
+                "*.cs*",
+                SearchOption.AllDirectories
+            )
             where !file.Contains("/obj/", StringComparison.Ordinal) && !file.Contains("/bin/", StringComparison.Ordinal)
             where !file.Contains("/Egregore.Templates/", StringComparison.Ordinal)
             from line in File.ReadLines(file)

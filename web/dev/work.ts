@@ -2,7 +2,21 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Page, WebSocketRoute } from 'playwright-core';
 import { receiptBytes } from '../src/modules/helpers/receipts';
-import { HelperWelcome, Kind, Ping, Pong, Refusal, WorkAssign, WorkFailure, WorkPark, WorkReceipt, WorkResult, WorkStanding, readMessage, writeEnvelope } from '../src/modules/helpers/wire';
+import {
+  HelperWelcome,
+  Kind,
+  Ping,
+  Pong,
+  Refusal,
+  WorkAssign,
+  WorkFailure,
+  WorkPark,
+  WorkReceipt,
+  WorkResult,
+  WorkStanding,
+  readMessage,
+  writeEnvelope,
+} from '../src/modules/helpers/wire';
 
 const PROBE = readFileSync(new URL('../test/golden/probe.wasm', import.meta.url));
 const HASH = createHash('sha256').update(PROBE).digest();

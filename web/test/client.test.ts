@@ -200,10 +200,12 @@ describe('players', () => {
 
   it('have a name for each way that the C# side tells', () => {
     const players = new Players(motion, 'aa', 'Ada');
-    const ways = Object.values(NeighbourPath).filter((path) => typeof path === 'number').map((path) => {
-      players.show(frame(player(1, 0, 0, 0).with(32, path)));
-      return players.all[0]!.way;
-    });
+    const ways = Object.values(NeighbourPath)
+      .filter((path) => typeof path === 'number')
+      .map((path) => {
+        players.show(frame(player(1, 0, 0, 0).with(32, path)));
+        return players.all[0]!.way;
+      });
     expect(ways).toEqual(['direct', 'server']);
   });
 

@@ -3,7 +3,18 @@ import { toHex } from '../src/edge/bytes';
 import { Lender } from '../src/modules/helpers/lender';
 import { Link } from '../src/modules/helpers/link';
 import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/modules/helpers/pool';
-import { Fault, Kind, WorkAssign, WorkCancel, WorkFailure, WorkPark, WorkReceipt, WorkResult, WorkStanding, type HelperWelcome } from '../src/modules/helpers/wire';
+import {
+  Fault,
+  Kind,
+  WorkAssign,
+  WorkCancel,
+  WorkFailure,
+  WorkPark,
+  WorkReceipt,
+  WorkResult,
+  WorkStanding,
+  type HelperWelcome,
+} from '../src/modules/helpers/wire';
 import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, WELCOME } from './lend-support';
 
 /** Workers that a test answers for. */
@@ -167,9 +178,15 @@ class Scene {
     return this.sent.splice(0).map(({ kind, payload }) => {
       if (kind === Kind.WorkPark && WorkPark.read(payload).tried.length > 0)
         this.tried.push(toHex(WorkPark.read(payload).tried));
-      if (kind === Kind.WorkPark) return WorkPark.read(payload).paused ? 'pause' : ['park', WorkPark.read(payload).slots];
+      if (kind === Kind.WorkPark)
+        return WorkPark.read(payload).paused ? 'pause' : ['park', WorkPark.read(payload).slots];
       if (kind === Kind.WorkResult) return ['result', WorkResult.read(payload).lease, WorkResult.read(payload).park];
-      return ['failure', WorkFailure.read(payload).lease, WorkFailure.read(payload).code, WorkFailure.read(payload).park];
+      return [
+        'failure',
+        WorkFailure.read(payload).lease,
+        WorkFailure.read(payload).code,
+        WorkFailure.read(payload).park,
+      ];
     });
   }
 }

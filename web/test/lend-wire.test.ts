@@ -5,7 +5,23 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { toHex } from '../src/edge/bytes';
 import { RowFormat } from '../src/client/rows';
-import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, WorkAssign, WorkCancel, WorkFailure, WorkPark, WorkReceipt, WorkResult, WorkStanding, readMessage, writeEnvelope } from '../src/modules/helpers/wire';
+import {
+  HelperHello,
+  HelperWelcome,
+  Kind,
+  Ping,
+  Pong,
+  Refusal,
+  WorkAssign,
+  WorkCancel,
+  WorkFailure,
+  WorkPark,
+  WorkReceipt,
+  WorkResult,
+  WorkStanding,
+  readMessage,
+  writeEnvelope,
+} from '../src/modules/helpers/wire';
 
 const SCHEMA = new URL('../../src/Protocol/egregore.fbs', import.meta.url).pathname;
 const PAGE_WIRE = new URL('golden/page-wire.json', import.meta.url);
@@ -210,7 +226,9 @@ describe.each(Object.entries(CODECS))('%s', (name, { value, read, write }) => {
 
   it('reads defaults for what is absent', () => {
     const empty = new RowFormat([]).write([]);
-    expect(read(empty)).toMatchObject(Object.fromEntries(Object.entries(value).map(([name, of]) => [name, name === 'peer' ? null : absent(of)])));
+    expect(read(empty)).toMatchObject(
+      Object.fromEntries(Object.entries(value).map(([name, of]) => [name, name === 'peer' ? null : absent(of)])),
+    );
   });
 
   it('refuses every truncation and survives every changed byte', () => {

@@ -1,7 +1,15 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { Given, Table } from '../src/wire/table';
-import { AssetData, AssetWith, Character, Dialog, Item, Map as TileMap, Quest } from '../src/modules/content/content_generated';
+import {
+  AssetData,
+  AssetWith,
+  Character,
+  Dialog,
+  Item,
+  Map as TileMap,
+  Quest,
+} from '../src/modules/content/content_generated';
 import { draw } from '../src/modules/content/picture';
 
 beforeEach(() => {
@@ -80,10 +88,7 @@ it('draws unknown values, and maps of any size', () => {
     [3, 1],
   ] as const)
     pixelsOf(nextId(), mapOf(width, height, [1]));
-  pixelsOf(
-    new Uint8Array(),
-    assetOf(99 as AssetData, '', Dialog, {}),
-  );
+  pixelsOf(new Uint8Array(), assetOf(99 as AssetData, '', Dialog, {}));
 });
 
 it('draws damaged bytes', () => {

@@ -424,7 +424,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         {
             Transactor.Replicator.Flush();
             // Calls run in the tick, so their outcomes would otherwise wait for the next one.
-            _sendsAfterCommit = Motion?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
+            _sendsAfterCommit =
+                Motion?.Ticks.HasTicks == true && Transactor.DurableTransaction < Transactor.Transaction;
         }
 
         Sender.SendBacklogs(nowMs);

@@ -85,7 +85,10 @@ public static class EgregoreServices
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton<ReputationService>();
         services.TryAddSingleton<IReputationLog>(s => s.GetRequiredService<ReputationService>());
-        services.TryAddSingleton(s => new TrustSigner(SigningKey.Load(options), s.GetRequiredService<ReputationService>()));
+        services.TryAddSingleton(s => new TrustSigner(
+            SigningKey.Load(options),
+            s.GetRequiredService<ReputationService>()
+        ));
         services.TryAddSingleton<SchemaDigest>();
         services.TryAddSingleton<UdpServer>();
         services.TryAddSingleton<SocketEndpoint>();

@@ -70,10 +70,7 @@ public sealed class LagCompensationTests
         mallory.Client.Filter = (_, message, send) =>
         {
             EnvelopeCodec.TryRead(message, out var view);
-            if (
-                view.Header.Kind == Kind.Call
-                && CallRequest.TryRead(view.Payload, out var call) == VerifyError.None
-            )
+            if (view.Header.Kind == Kind.Call && CallRequest.TryRead(view.Payload, out var call) == VerifyError.None)
             {
                 var forged = call! with { Seen = [new(call.Seen[1].Handle, agoMs)], Tick = call.Tick - backdatedTicks };
                 message = Envelopes.Write(Kind.Call, 0, forged.ToArray());

@@ -160,7 +160,9 @@ public sealed class EveryKernelTests
         {
             await V8.NodeAsync("build.mjs", "", "--compile", folder);
             var files = KernelCase.All.Select(kernel => Checkout.Of(kernel.Name, kernel.Name + ".wasm"));
-            foreach (var file in files.Concat(Directory.GetFiles(Checkout.Of("../samples/VoxelArena/Kernels"), "*.wasm")))
+            foreach (
+                var file in files.Concat(Directory.GetFiles(Checkout.Of("../samples/VoxelArena/Kernels"), "*.wasm"))
+            )
             {
                 var name = Path.GetFileName(file);
                 var metered = Meter.Instrument(await File.ReadAllBytesAsync(Path.Combine(folder, name)), Metering);

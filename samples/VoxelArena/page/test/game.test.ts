@@ -55,7 +55,9 @@ describe('small things', () => {
 
   it('gives a name the room that the server gives it', () => {
     expect(read('../index.html')).toContain(`maxlength="${NAME_LENGTH_MAX}"`);
-    expect(read('../../../../src/Simulation/Egregore.World/PlayerName.cs')).toContain(`int LengthMax = ${NAME_LENGTH_MAX};`);
+    expect(read('../../../../src/Simulation/Egregore.World/PlayerName.cs')).toContain(
+      `int LengthMax = ${NAME_LENGTH_MAX};`,
+    );
     expect(cutName('a'.repeat(NAME_LENGTH_MAX - 1) + '\u{1e900}')).toBe('a'.repeat(NAME_LENGTH_MAX - 1));
   });
 

@@ -310,7 +310,7 @@ internal sealed class InterestManager
     /// <summary>
     /// Chooses among more due bodies than fit. The highest credit wins: the longest wait relative to its priority.
     /// </summary>
-    /// <param name="attention">The viewer.</param>
+    /// <param name="interest">The viewer.</param>
     /// <param name="due">How many are due.</param>
     /// <param name="room">Bytes.</param>
     /// <param name="scratch">At least as long; written over.</param>

@@ -12,7 +12,12 @@ namespace Egregore.Authority.Sessions;
 /// the game's reducers feed.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class Moderation(Transactor transactor, SessionTable sessions, ReputationService reputation, MotionHost movement)
+internal sealed class Moderation(
+    Transactor transactor,
+    SessionTable sessions,
+    ReputationService reputation,
+    MotionHost movement
+)
 {
     private const int IntervalMs = 2_000;
     private const int SuspectedMs = 10_000;

@@ -55,7 +55,12 @@ internal static class AppealApi
             : Problem(StatusCodes.Status409Conflict, "You have no penalty, or have appealed against it already.");
     }
 
-    private static IResult Decide(string player, AppealDecision decision, ReputationService reputation, TimeProvider time) =>
+    private static IResult Decide(
+        string player,
+        AppealDecision decision,
+        ReputationService reputation,
+        TimeProvider time
+    ) =>
         PeerId.TryParse(player, out var peer) && reputation.TryDecide(peer, decision.IsGranted, MsOf(time))
             ? TypedResults.NoContent()
             : Problem(StatusCodes.Status404NotFound, "No appeal of this player waits.");

@@ -8,7 +8,11 @@ internal sealed class ReputationPersistence : IHostedService, IDisposable
     private readonly ReputationStore _keeper;
     private readonly ReputationService _reputation;
 
-    public ReputationPersistence(ServerOptions options, ReputationService reputation, ILogger<ReputationPersistence> log)
+    public ReputationPersistence(
+        ServerOptions options,
+        ReputationService reputation,
+        ILogger<ReputationPersistence> log
+    )
     {
         _reputation = reputation;
         _keeper = new ReputationStore(

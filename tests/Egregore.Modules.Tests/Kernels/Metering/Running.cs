@@ -21,12 +21,12 @@ internal static class Running
     /// turned.</summary>
     public static Instance Instantiate(byte[] bytes)
     {
-        using var module = Module.FromBytes(Engine, "test", bytes);
+        using var module = Wasmtime.Module.FromBytes(Engine, "test", bytes);
         return Instantiate(module);
     }
 
     /// <inheritdoc cref="Instantiate(byte[])"/>
-    public static Instance Instantiate(Module module, Action<int>? host = null)
+    public static Instance Instantiate(Wasmtime.Module module, Action<int>? host = null)
     {
         var store = Store();
         using var linker = new Linker(Engine);

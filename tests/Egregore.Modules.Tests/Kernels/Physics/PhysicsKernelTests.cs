@@ -282,7 +282,7 @@ public sealed class PhysicsKernelTests
         using var engine = WasmtimeEngine.Create();
         using var store = new Store(engine);
         store.SetEpochDeadline(1);
-        using var module = Module.FromBytes(engine, "physics", KernelModules.Get(PhysicsTask.KernelName).Span);
+        using var module = Wasmtime.Module.FromBytes(engine, "physics", KernelModules.Get(PhysicsTask.KernelName).Span);
         var instance = new Instance(store, module);
         _ = new FuelGauge(instance) { Fuel = 1_000_000 };
         var alloc = instance.GetFunction<int, int>("alloc")!;

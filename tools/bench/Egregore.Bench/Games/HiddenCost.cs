@@ -135,8 +135,7 @@ internal static partial class HiddenCost
                 Refusals++;
 
             static bool IsAccepted(ReadOnlySpan<byte> payload) =>
-                CallResultView.TryRead(payload, out var result) == VerifyError.None
-                && result.Code == RefusalCode.None;
+                CallResultView.TryRead(payload, out var result) == VerifyError.None && result.Code == RefusalCode.None;
         }
 
         public void ReducerFailed(string reducer, Exception exception) =>

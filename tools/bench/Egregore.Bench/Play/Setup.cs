@@ -94,7 +94,10 @@ internal sealed record Setup(PlayPart Part)
         var game = CreateGame();
         var pages =
             Part == PlayPart.Chromium
-                ? Path.GetFullPath("../../../samples/Football/wwwroot", BenchContext.FindPeers(AppContext.BaseDirectory))
+                ? Path.GetFullPath(
+                    "../../../samples/Football/wwwroot",
+                    BenchContext.FindPeers(AppContext.BaseDirectory)
+                )
                 : "";
         var options = OptionsOf(game, LossyLink.Url, data, pages);
         if (SnapshotHz is { } rateHz)

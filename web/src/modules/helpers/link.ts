@@ -1,7 +1,17 @@
 import { messageOf } from '../../edge/errors';
 import { Refused, sessionTicket } from '../../edge/session';
 import { RefusalCode } from '../../wire/egregore_generated';
-import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, readMessage, writeEnvelope, type Envelope } from './wire';
+import {
+  HelperHello,
+  HelperWelcome,
+  Kind,
+  Ping,
+  Pong,
+  Refusal,
+  readMessage,
+  writeEnvelope,
+  type Envelope,
+} from './wire';
 
 export type LinkState = 'off' | 'connecting' | 'online' | 'waiting' | 'refused';
 

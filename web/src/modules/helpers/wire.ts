@@ -41,7 +41,7 @@ export function readMessage(bytes: Uint8Array): Envelope[] {
   const batch = envelope.payload;
   const view = new DataView(batch.buffer);
   const envelopes: Envelope[] = [];
-  for (let at = 0; at < batch.byteLength; ) {
+  for (let at = 0; at < batch.byteLength;) {
     const length = view.getUint32(at, true);
     if (at + 4 + length > batch.byteLength) throw new RangeError('an envelope exceeds its batch');
     const inner = readEnvelope(batch.subarray(at + 4, at + 4 + length));

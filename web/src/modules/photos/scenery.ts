@@ -45,7 +45,16 @@ export class Scenery implements api.Scenery {
     const last = await new Promise<SceneryPart>((resolve, reject) => {
       this.waiting.set(number, { parts, resolve, reject });
       timer = setTimeout(() => reject(new Error('the server did not answer')), TIMEOUT_MS[kind]);
-      const message = SceneryRequest.write({ request: number, kind, chunkX: x, chunkZ: z, eyeHeight, near, far, width });
+      const message = SceneryRequest.write({
+        request: number,
+        kind,
+        chunkX: x,
+        chunkZ: z,
+        eyeHeight,
+        near,
+        far,
+        width,
+      });
       if (!this.channel.send(message)) reject(new Error('the server is out of reach or busy'));
     }).finally(() => {
       clearTimeout(timer);

@@ -110,7 +110,7 @@ internal sealed class SuiteRunner : IDisposable
     private Instance Instantiate(JsonElement command)
     {
         var metered = Meter.Instrument(_contents[command.GetProperty("filename").GetString()!], Options);
-        using var module = Module.FromBytes(Running.Engine, "suite", metered);
+        using var module = Wasmtime.Module.FromBytes(Running.Engine, "suite", metered);
         return _linker.Instantiate(_store, module);
     }
 
