@@ -56,8 +56,8 @@ internal sealed partial class ReputationService
     }
 
     /// <summary>
-    /// Merges the result of <see cref="Export()"/> or <see cref="ExportChanges"/>. The order does not matter, and neither do
-    /// repeats. Returns why the bytes cannot be read, or null.
+    /// Merges the result of <see cref="Export()"/> or <see cref="ExportChanges"/>. The order does not matter, and
+    /// neither do repeats. Returns why the bytes cannot be read, or null.
     /// </summary>
     public string? Import(byte[] bytes)
     {

@@ -2,7 +2,9 @@ using Egregore.Authority.Sessions;
 
 namespace Egregore.Server.Hosting;
 
-/// <summary>Persists players' <see cref="ReputationService"/> across restarts, so that removed players stay out.</summary>
+/// <summary>
+/// Persists players' <see cref="ReputationService"/> across restarts, so that removed players stay out.
+/// </summary>
 internal sealed class ReputationPersistence : IHostedService, IDisposable
 {
     private readonly ReputationStore _keeper;
