@@ -8,7 +8,7 @@ internal static class Architect
     /// <summary>
     /// Draws the building. A map's edge is closed, so a gate leads out of the entry and another one out of the exit.
     /// </summary>
-    /// <param name="bytes">A map that truth has checked.</param>
+    /// <param name="bytes">A map that the server has checked.</param>
     public static Floorplan Of(ReadOnlyMemory<byte> bytes)
     {
         _ = Asset.TryRead(bytes.Span, out var creation);

@@ -4,7 +4,7 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
-// Digging and building: what truth decides, and what a player's own tab shows ahead of it.
+// Digging and building: what the server decides, and what a player's own tab shows ahead of it.
 public partial class VoxelArenaGame
 {
     /// <summary>How far a player's eyes may be from the middle of a block, in blocks.</summary>

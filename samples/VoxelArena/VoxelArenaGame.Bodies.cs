@@ -111,7 +111,7 @@ public partial class VoxelArenaGame
         ctx.Schedule(Calls.SweepBodies(), due);
     }
 
-    // Truth's ids rise; a prediction's lie above them all, and are the same each time it runs again.
+    // The server's ids rise; a prediction's lie above them all, and are the same each time it runs again.
     private static ulong NextBodyId(ReducerContext ctx) =>
         ctx.IsPrediction ? 1UL << 63 | ctx.Random.NextUInt64() >> 1 & ~0xFFUL : ctx.Transaction << 8;
 

@@ -36,8 +36,8 @@ public partial class VoxelArenaGame
     private const long LookTakesMs = 500;
     private const long LookBurstMs = 2_000;
 
-    // Looking at a thing costs truth a millisecond or more, also if it is then refused. What is refused leaves no row,
-    // so this stands beside the tables: a replay runs only what was not refused.
+    // Looking at a thing costs the server a millisecond or more, also if it is then refused. What is refused leaves no
+    // row, so this stands beside the tables: a replay runs only what was not refused.
     private readonly Dictionary<PeerId, long> _looksUntil = [];
 
     /// <summary>Something that players made and put into the world.</summary>

@@ -69,7 +69,7 @@ public partial class VoxelArenaGame : Game
     /// <param name="Name">As others see it.</param>
     /// <param name="Colour">0xRRGGBB.</param>
     /// <param name="Online">Whether the player is here now.</param>
-    /// <param name="X">The feet, where truth had them last and the player comes back to, in 1/4096 block.</param>
+    /// <param name="X">The feet, where the server had them last and the player comes back to, in 1/4096 block.</param>
     /// <param name="Y">The same.</param>
     /// <param name="Z">The same.</param>
     [Table]

@@ -66,7 +66,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
         }
     }
 
-    /// <summary>One call, until it is acknowledged and truth's row has replaced the prediction.</summary>
+    /// <summary>One call, until it is acknowledged and the server's row has replaced the prediction.</summary>
     /// <returns>The row as the world has it then.</returns>
     private static async Task<Tally.Mark?> CountAsync(GameClient client, long token)
     {

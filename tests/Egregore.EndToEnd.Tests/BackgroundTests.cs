@@ -57,7 +57,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         var tick = await hidden.EvaluateAsync<double>("window.egregore.stats().tick");
         var sent = await hidden.EvaluateAsync<int>("window.egregore.stats()['socket.messagesOut']");
         await MovesAsync(hidden, name, other);
-        // Two seconds of 20 ticks, and the connections with truth and neighbour stay.
+        // Two seconds of 20 ticks, and the connections with the server and neighbour stay.
         await hidden.UntilAsync($"window.egregore.stats().tick > {tick + 40}");
         await hidden.UntilAsync($"window.egregore.stats()['socket.messagesOut'] > {sent}");
         await other.UntilAsync(Sees(name));

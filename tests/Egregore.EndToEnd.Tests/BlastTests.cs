@@ -41,7 +41,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         using var machine = CommandProcess.Lend(server.Address, "--cores", "1", "--busy", "100", "--name", "machine");
         await WaitAsync(work => Stat(work, "parked") >= 2, "two helpers to park");
 
-        // Truth gets to know its helpers: the first answers of each are checked by doubling them.
+        // The server gets to know its helpers: the first answers of each are checked by doubling them.
         await RestAsync(await BlastAsync(ada, 5.0));
 
         // The share of answers and frames that come in time depends on the machine, so it is only printed.
@@ -129,7 +129,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
             Assert.True(receipt.Credits == 0 || receipt.Verdict == WorkVerdict.Accepted)
         );
 
-        // Truth's bodies are the page's, and they lie still.
+        // The server's bodies are the page's, and they lie still.
         await ada.UntilAsync(
             "window.egregore.bodies().length > 100 && window.egregore.bodies().every(body => !body.awake && "
                 + "Number.isFinite(body.x) && body.y > 0)"

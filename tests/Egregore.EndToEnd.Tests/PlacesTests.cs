@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Truth knows where players are when it judges what they do, with or without direct links.</summary>
+/// <summary>The server knows where players are when it judges what they do, with or without direct links.</summary>
 [Trait("Suite", "Full")]
 public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -19,7 +19,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
                 throw new Error(`never true: ${is} ${JSON.stringify([e.position(), e.target(), e.stats()])}`);
             }
           };
-          // Truth is told where a player stands four ticks after the last move.
+          // The server is told where a player stands four ticks after the last move.
           const rest = () => {
             let place, tick;
             return until(() => {
@@ -54,7 +54,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             const tick = e.stats().tick;
             await until(() => e.stats().tick > tick + 2 && e.stats().pendingActions === 0);
           };
-          // Puts a block onto the ground there, and gives whether truth left it.
+          // Puts a block onto the ground there, and gives whether the server left it.
           window.put = async (x, y, z) => {
             aim(x, y, z);
             await sees(x, y - 1, z);
@@ -62,7 +62,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             await answered();
             return e.block(x, y, z) !== 0;
           };
-          // Takes a block away, and gives whether truth agreed.
+          // Takes a block away, and gives whether the server agreed.
           window.dig = async (x, y, z) => {
             aim(x, y + 0.5, z);
             await sees(x, y, z);
@@ -193,7 +193,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         var under = await runner.EvaluateAsync<int[]>("(t => [t.x, t.y, t.z])(window.egregore.target())");
         await ClickAsync(MouseButton.Left, under, "===");
 
-        // The page shows it at once, and truth leaves it so.
+        // The page shows it at once, and the server leaves it so.
         async Task ClickAsync(MouseButton button, int[] at, string isAir)
         {
             var changed = $"window.egregore.block({string.Join(", ", at)}) {isAir} 0";
@@ -202,7 +202,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             await runner.UntilAsync(changed);
             await runner.UntilAsync("window.egregore.stats().pendingActions === 0");
             await StepsAsync(runner);
-            Assert.True(await runner.EvaluateAsync<bool>(changed), $"truth took back: {changed}");
+            Assert.True(await runner.EvaluateAsync<bool>(changed), $"the server took back: {changed}");
         }
     }
 
@@ -215,7 +215,9 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         return player;
     }
 
-    /// <summary>Until a few steps later: the player has stopped, and the page shows what came from truth.</summary>
+    /// <summary>
+    /// Until a few steps later: the player has stopped, and the page shows what came from the server.
+    /// </summary>
     private static async Task StepsAsync(Player player)
     {
         var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");

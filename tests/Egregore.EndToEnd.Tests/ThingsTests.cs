@@ -27,7 +27,7 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Task.WhenAll(ada.Page.Keyboard.PressAsync("t"), bob.Page.Keyboard.PressAsync("t"));
         foreach (var player in (Player[])[ada, bob])
             await Assertions.Expect(player.Page.Locator("#near")).ToBeHiddenAsync();
-        // Both pages predict that they have it, until truth has answered.
+        // Both pages predict that they have it, until the server has answered.
         for (var i = 0; i < 300 && await ada.EvaluateAsync<bool>(HasBag) == await bob.EvaluateAsync<bool>(HasBag); i++)
             await Task.Delay(100);
         var (first, second) = await ada.EvaluateAsync<bool>(HasBag) ? (ada, bob) : (bob, ada);

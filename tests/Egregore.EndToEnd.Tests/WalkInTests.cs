@@ -43,7 +43,7 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         await server.RestartAsync();
         await ada.UntilAsync("!window.egregore.serverGone()");
         await bob.UntilAsync("!window.egregore.serverGone()");
-        // What truth tells anew may be on its way.
+        // What the server tells anew may be on its way.
         await bob.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");
         await using var eve = await browser.OpenAsync(server.Address, "Eve", drawn: true);
         await eve.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");

@@ -257,7 +257,7 @@ public sealed class HostileInputTests
         }
 
         Assert.Equal((RefusalCode.Overloaded, victim.Key.Id), (refusal.Code, refusal.Target));
-        // Truth's own messages had room all the time, and the victim is still in its session.
+        // The server's own messages had room all the time, and the victim is still in its session.
         await victim.PingAsync(2);
         await neighbour.SendAsync(Kind.Gossip, [1, 2, 3], victim.Key.Id);
         await victim.ReceiveAsync(Kind.Gossip, received => received.Payload.Length == 3);

@@ -75,7 +75,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     }
 
     /// <summary>
-    /// Appends until the store refuses; gives how many groups were kept. Truth is as after the last of them.
+    /// Appends until the store refuses; gives how many groups were kept. The server is as after the last of them.
     /// </summary>
     private static int FillUp(Transactor transactor, SqliteJournalStore store)
     {

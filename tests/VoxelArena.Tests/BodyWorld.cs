@@ -10,7 +10,7 @@ using Egregore.World.Journal;
 namespace VoxelArena.Tests;
 
 /// <summary>
-/// A truth with its journal in memory, and Ann who stands on the plaza. It has no modules, so bodies stand still.
+/// A server with its journal in memory, and Ann who stands on the plaza. It has no modules, so bodies stand still.
 /// </summary>
 internal sealed class BodyWorld : ITransactorOutput, IDisposable
 {
@@ -51,7 +51,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
 
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
-    /// <summary>Truth has Ann there now.</summary>
+    /// <summary>The server has Ann there now.</summary>
     public void Stand(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
 
     public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
@@ -73,7 +73,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
 
     public string Dig(BlockAt at) => Run(Calls.DigBlock(at.X, at.Y, at.Z));
 
-    /// <summary>Answers a query from truth's own rows.</summary>
+    /// <summary>Answers a query from the server's own rows.</summary>
     public T Ask<T>(string query, byte[] arguments)
         where T : class, IFlatTable<T>
     {
@@ -82,7 +82,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         return value!;
     }
 
-    /// <summary>Truth's own ticks.</summary>
+    /// <summary>The server's own ticks.</summary>
     public void Pass(long ms)
     {
         for (var end = Now + ms; Now < end; )
@@ -120,7 +120,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         Transactor.Replicator.Flush();
     }
 
-    /// <summary>What truth did goes to the cache, with its answer to a request.</summary>
+    /// <summary>What the server did goes to the cache, with its answer to a request.</summary>
     public void Answer(uint request)
     {
         Persist();

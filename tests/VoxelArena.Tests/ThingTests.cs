@@ -6,7 +6,7 @@ using Egregore.World;
 
 namespace VoxelArena.Tests;
 
-/// <summary>What players bring from their studio: truth checks it, and decides who has it.</summary>
+/// <summary>What players bring from their studio: the server checks it, and decides who has it.</summary>
 public sealed class ThingTests : IDisposable
 {
     private static readonly PeerId Bob = new(2, 2);

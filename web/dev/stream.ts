@@ -52,7 +52,7 @@ export function reportAt(second: number): WorldReport {
           {
             timeMs: Date.now() - 8_000,
             type: 'Corrected',
-            text: 'truth corrects it: movement ticks run faster than time',
+            text: 'the server corrects it: movement ticks run faster than time',
           },
           { timeMs: Date.now() - 7_000, type: 'Penalty', text: 'others do not show it: more movement than time' },
         ],
@@ -194,7 +194,7 @@ function workAt(second: number, wave: (period: number, low: number, high: number
         name: 'old laptop',
         kernel: 'physics',
         verdict: 'Wrong',
-        reason: 'truth computed another output',
+        reason: 'the server computed another output',
       },
     ],
   };

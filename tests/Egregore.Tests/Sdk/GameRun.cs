@@ -4,7 +4,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Tests;
 
-/// <summary>A game on a truth of its own: players come, call reducers and get an answer.</summary>
+/// <summary>A game on a server of its own: players come, call reducers and get an answer.</summary>
 internal sealed class GameRun : ITransactorOutput
 {
     private readonly Dictionary<PeerId, ulong> _sessions = [];

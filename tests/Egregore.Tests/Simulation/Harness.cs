@@ -72,7 +72,7 @@ public sealed class MemoryStore : IJournalStore
     public void Dispose() { }
 }
 
-/// <summary>What truth sent, and optional caches that it is handed to.</summary>
+/// <summary>What the server sent, and optional caches that it is handed to.</summary>
 public sealed class Output : ITransactorOutput
 {
     public List<(ulong Session, Kind Kind, byte[] Payload)> Sent { get; } = [];
@@ -106,7 +106,7 @@ public sealed class Output : ITransactorOutput
     public void ReducerFailed(string reducer, Exception exception) => Failures.Add(exception);
 }
 
-/// <summary>A truth with its journal in memory.</summary>
+/// <summary>A server with its journal in memory.</summary>
 public sealed class World
 {
     public World(TransactorOptions? options = null, MemoryStore? store = null)

@@ -211,7 +211,7 @@ public sealed class PatchTests
             {
                 patches = patches[..random.Next(patches.Length)];
             }
-            // The checksum of a truth that lies may fit.
+            // The checksum of a server that lies may fit.
             var delta = new Delta
             {
                 Transaction = _cache.Transaction,

@@ -5,7 +5,7 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-/// <summary>Where players are, as reducers read it: in truth, in a replay and in a prediction.</summary>
+/// <summary>Where players are, as reducers read it: in the server, in a replay and in a prediction.</summary>
 public sealed class PlaceTests : IDisposable
 {
     private static readonly PeerId Ann = new(1, 1);
@@ -61,7 +61,7 @@ public sealed class PlaceTests : IDisposable
         var request = cache.Act("put-item", new PutItem { Id = 1 }, 0, tick: 7)!;
         Assert.Equal(7u, request.Tick);
         cache.States.Set(Ann, At(900));
-        // What comes from truth runs the prediction again.
+        // What comes from the server runs the prediction again.
         Assert.Equal(RefusalCode.None, cache.Receive(Kind.Delta, new Delta { Transaction = 1 }.ToArray()));
         Assert.Equal(["100 near 1"], Items(cache.Db));
     }

@@ -158,7 +158,7 @@ public sealed partial class SubscriptionTests
         }
 
         /// <summary>
-        /// A connection that dies: first what truth sends or what the client sends is lost, then it is closed.
+        /// A connection that dies: first what the server sends or what the client sends is lost, then it is closed.
         /// </summary>
         public void Fail(DeterministicRandom random)
         {

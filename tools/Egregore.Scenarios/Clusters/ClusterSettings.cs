@@ -26,7 +26,7 @@ public sealed record ClusterSettings
     /// <summary>Most players in one world; further ones go elsewhere. Default 2,000.</summary>
     public int WorldPlayersMax { get; init; } = 2_000;
 
-    /// <summary>What a player has truth decide, a second. Default 0.1.</summary>
+    /// <summary>What a player has the server decide, a second. Default 0.1.</summary>
     public double Actions { get; init; } = 0.1;
 
     /// <summary>Minutes that a player stays in a world. Default 20.</summary>

@@ -9,7 +9,7 @@ import { ThingPanel, withText, type Choice } from './thingPanel';
 import type { Offer, Village } from './village';
 import './things.css';
 
-/** As far as truth lets players take things: `VoxelArenaGame.NearBlocks`. */
+/** As far as the server lets players take things: `VoxelArenaGame.NearBlocks`. */
 const NEAR_BLOCKS = 4;
 const SETTLE_MS = 200;
 /** Things of the library that the panel offers; the studio shows all. */

@@ -6,8 +6,8 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>
 /// Counts the votes against players. The first vote opens a round, whose voters are the players who could see the
-/// accused at that moment, weighted by their reputation. A round only tells the server whom to warn of; it never
-/// sanctions a player.
+/// accused at that moment, weighted by their reputation. A round only tells the server which player to mark as
+/// suspected; it never sanctions a player.
 /// </summary>
 internal sealed class Accusations(ReputationTable reputations, PenaltyTable penalties)
 {

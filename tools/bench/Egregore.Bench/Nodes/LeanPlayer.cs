@@ -73,7 +73,9 @@ internal sealed class LeanPlayer : IDisposable
             await ReceiveAsync(cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Asks for truth's time, as players do every five seconds, and takes all that came before it.</summary>
+    /// <summary>
+    /// Asks for the server's time, as players do every five seconds, and takes all that came before it.
+    /// </summary>
     /// <exception cref="BenchException">The server refused.</exception>
     public async Task PingAsync(CancellationToken cancellation)
     {

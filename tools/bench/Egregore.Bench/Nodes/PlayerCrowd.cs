@@ -11,7 +11,7 @@ internal sealed class PlayerCrowd : IDisposable
     private const int JoinsAtOnce = 16;
     private const int PingMs = 5_000;
 
-    /// <summary>Truth takes 30 actions a second of each player.</summary>
+    /// <summary>The server takes 30 actions a second of each player.</summary>
     private const int ActionsPerSecondMax = 28;
 
     /// <summary>For all to come in, and for answers that are on their way when a time is over.</summary>
