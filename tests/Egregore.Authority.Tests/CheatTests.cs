@@ -31,7 +31,7 @@ public sealed class CheatTests
         Assert.Equal(NeighbourPath.Server, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
         RunUntil(() => _mallory.Refusal is not null && IsGone());
 
-        Assert.Contains("more movement than time", _mallory.Refusal);
+        Assert.Contains("inputs faster than the tick rate", _mallory.Refusal);
         Assert.Contains("in 60 minutes", _mallory.Refusal);
         Assert.All([_ada, _bob], player => Assert.NotEqual(0, player.ClientCore.Stats.Votes));
         Assert.Equal(NeighbourPath.Direct, _ada.ClientCore.FindNeighbour(_bob.Id)!.Path);

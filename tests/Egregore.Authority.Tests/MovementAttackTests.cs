@@ -267,7 +267,7 @@ public sealed class MovementAttackTests
         }
 
         var steps = Assert.Single(world.Reputation().Incidents).Steps;
-        Assert.Contains("sees it (more movement than time)", steps[0].Text);
+        Assert.Contains("observed inputs faster than the tick rate", steps[0].Text);
         Assert.Equal(IncidentType.Penalty, steps[1].Type);
 
         // The count starts again.

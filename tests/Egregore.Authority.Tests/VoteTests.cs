@@ -136,7 +136,7 @@ public sealed class VoteTests
     [InlineData("hit", 400, null, false)]
     [InlineData("hit", 40, "the server suspects aim beyond human ability", false)]
     [InlineData("dig", 1, null, false)]
-    [InlineData("dig", 0, "the server sees it (acting on what it cannot see)", true)]
+    [InlineData("dig", 0, "the server observed use of hidden information", true)]
     public void Reducers_feed_the_detectors_and_aim_stays_a_suspicion(
         string reducer,
         uint noted,

@@ -68,7 +68,7 @@ public sealed partial class CheatTests
             all
         );
 
-        Assert.Contains("rules forbid (more movement than time)", mallory.Refusal);
+        Assert.Contains("breaking the rules (inputs faster than the tick rate)", mallory.Refusal);
         Assert.Contains("in 60 minutes", mallory.Refusal);
         Assert.InRange(ada.ClientCore.Stats.Votes + bob.ClientCore.Stats.Votes, 1, long.MaxValue);
         Assert.True(ada.IsLive && bob.IsLive);

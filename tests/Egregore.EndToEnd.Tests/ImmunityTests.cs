@@ -48,14 +48,14 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             await host.PictureAsync($"immunity-3-{step}", Incidents);
         }
 
-        Assert.Contains(steps, step => step.Text.Contains("more movement than time", StringComparison.Ordinal));
-        Assert.Contains(steps, step => step.Type == "Seen" && step.Text.Contains("of their weight"));
+        Assert.Contains(steps, step => step.Text.Contains("inputs faster than the tick rate", StringComparison.Ordinal));
+        Assert.Contains(steps, step => step.Type == "Seen" && step.Text.Contains("of the voting weight"));
         var penalties = steps.Where(step => step.Type is "Penalty" or "Removed").Select(step => step.Text).ToArray();
         Assert.Collection(
             penalties,
-            text => Assert.StartsWith("no direct inputs:", text, StringComparison.Ordinal),
-            text => Assert.StartsWith("no direct inputs, and a second warning", text, StringComparison.Ordinal),
-            text => Assert.StartsWith("no vote", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("peer-to-peer inputs disabled:", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("second warning, peer-to-peer inputs disabled", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("voting disabled", text, StringComparison.Ordinal),
             text => Assert.StartsWith("removed", text, StringComparison.Ordinal)
         );
         Assert.EndsWith("now 0 %", penalties[0], StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await dora.EvaluateAsync<int>("(window.speed = 2)");
         await RunAsync(dora);
         var steps = await UntilAsync(http, "Removed");
-        Assert.StartsWith("removed: more movement than time", steps.Find(step => step.Type == "Removed").Text);
+        Assert.StartsWith("removed: inputs faster than the tick rate", steps.Find(step => step.Type == "Removed").Text);
 
         // The others play on, and Dora reads why she had to go.
         await dora.UntilAsync("/You were removed/.test(document.body.innerText)");
@@ -100,7 +100,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Single(await IncidentsAsync(http));
         await ReportAsync(ada, "Bob");
         steps = await UntilAsync(http, "Reported");
-        Assert.Contains(steps, step => step.Text.Contains("reports it: breaks the rules", StringComparison.Ordinal));
+        Assert.Contains(steps, step => step.Text.Contains("reported by a player: breaks the rules", StringComparison.Ordinal));
         await bob.UntilAsync("!window.egregore.serverGone()");
 
         await AppealAsync(dora, host);

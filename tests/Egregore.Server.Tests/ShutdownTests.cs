@@ -20,7 +20,7 @@ public sealed class ShutdownTests
             var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
                 server.Server.WaitForShutdownAsync(new CancellationToken(true)).WaitAsync(TimeSpan.FromSeconds(20))
             );
-            Assert.Contains("the world's loop stands still", error.Message, StringComparison.Ordinal);
+            Assert.Contains("the world's loop is stalled", error.Message, StringComparison.Ordinal);
             await server.Server.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(20));
         }
         finally

@@ -43,8 +43,8 @@ public sealed class VoteTests
 
         var report = await again.WaitAsync(report => report.Incidents.Count > 0);
         var step = Assert.Single(Assert.Single(report.Incidents).Steps, step => step.Type == IncidentType.Seen);
-        Assert.StartsWith("Eve sees it", step.Text, Ordinal);
-        Assert.Contains("1 of 1 who are near say so", step.Text, Ordinal);
+        Assert.StartsWith("Eve observed", step.Text, Ordinal);
+        Assert.Contains("1 of 1 nearby players agree", step.Text, Ordinal);
     }
 
     [Fact]

@@ -48,13 +48,13 @@ export function reportAt(second: number): WorldReport {
         name: 'Mallory',
         hasEvidence: true,
         steps: [
-          { timeMs: Date.now() - 9_000, type: 'Seen', text: 'Ada sees it (more movement than time)' },
+          { timeMs: Date.now() - 9_000, type: 'Seen', text: 'Ada observed inputs faster than the tick rate' },
           {
             timeMs: Date.now() - 8_000,
             type: 'Corrected',
             text: 'the server corrects it: movement ticks run faster than time',
           },
-          { timeMs: Date.now() - 7_000, type: 'Penalty', text: 'others do not show it: more movement than time' },
+          { timeMs: Date.now() - 7_000, type: 'Penalty', text: 'others do not show it: inputs faster than the tick rate' },
         ],
       },
     ],

@@ -13,7 +13,7 @@ internal enum TurnState
     Closed,
 }
 
-/// <summary>What a TURN client tells its owner, from within its own methods. Spans are valid during the call.</summary>
+/// <summary>Callbacks that a TURN client invokes synchronously on its owner. Spans are valid during the call.</summary>
 internal interface ITurnOutput
 {
     void SendToServer(ReadOnlySpan<byte> message);
@@ -22,7 +22,9 @@ internal interface ITurnOutput
 
     void OnData(in TransportAddress peer, ReadOnlySpan<byte> data);
 
-    /// <summary>The server has named another one (RFC 8489 section 10). The client is closed.</summary>
+    /// <summary>
+    /// The server has redirected the client to another server (RFC 8489 section 10). The client is closed.
+    /// </summary>
     void OnRedirect(in TransportAddress server);
 
     /// <summary>The allocation has failed or ended. The client is closed.</summary>
@@ -59,6 +61,7 @@ internal sealed class TurnClient(
 
     // A permission lasts five minutes.
     private const long ChannelRefreshUs = 240_000_000;
+    private const long ChannelRetryUs = 30_000_000;
 
     private readonly List<Request> _requests = [];
     private readonly List<Channel> _channels = [];
@@ -107,7 +110,7 @@ internal sealed class TurnClient(
             channel.Waiting = data.ToArray();
     }
 
-    /// <summary>Handles one message of the server. One that is malformed or unexpected is ignored.</summary>
+    /// <summary>Handles one message from the server. Malformed and unexpected messages are ignored.</summary>
     public void Receive(ReadOnlySpan<byte> message, long nowUs)
     {
         if (message.Length >= 4 && ReadUInt16BigEndian(message) - FirstChannel is >= 0 and var index)
@@ -132,7 +135,7 @@ internal sealed class TurnClient(
             if (due.Attempts < (isStream ? 1 : StunRetransmission.AttemptsMax))
                 Transmit(due, nowUs);
             else
-                Fail(due, "the TURN server did not answer");
+                Fail(due, "the TURN server did not answer", nowUs);
         }
     }
 
@@ -177,7 +180,7 @@ internal sealed class TurnClient(
         }
         else
         {
-            Fail(answered, code == 401 ? "the user name and password are refused" : $"TURN error {code}");
+            Fail(answered, code == 401 ? "the user name and password are refused" : $"TURN error {code}", nowUs);
         }
     }
 
@@ -200,7 +203,7 @@ internal sealed class TurnClient(
             return;
         if (!stun.TryGetAddress(StunAttribute.XorRelayedAddress, out var relayed) || !relayed.IsUnicast)
         {
-            Fail(request, "the TURN server named no relayed address");
+            Fail(request, "the TURN server returned no relayed address", nowUs);
             return;
         }
 
@@ -217,7 +220,7 @@ internal sealed class TurnClient(
             || Math.Max(nonce.Length, realm.Length) > TextBytesMax
         )
         {
-            Fail(request, "the TURN server's challenge cannot be answered");
+            Fail(request, "the TURN server's challenge cannot be answered", nowUs);
             return;
         }
 
@@ -226,13 +229,14 @@ internal sealed class TurnClient(
         Transmit(request, nowUs);
     }
 
-    /// <summary>Gives up a request. That ends its channel, or else the allocation.</summary>
-    private void Fail(Request request, string reason)
+    /// <summary>Abandons a request. A channel is bound again later; any other failure ends the allocation.</summary>
+    private void Fail(Request request, string reason, long nowUs)
     {
         _requests.Remove(request);
         if (request.Channel is { } channel)
         {
             channel.IsBound = false;
+            Schedule(StunMethod.ChannelBind, channel, nowUs + ChannelRetryUs);
             return;
         }
 
@@ -302,7 +306,7 @@ internal sealed class TurnClient(
         output.SendToServer(message);
     }
 
-    /// <summary>A request that waits for its answer, or a refresh that waits for its time.</summary>
+    /// <summary>A request awaiting a response, or a scheduled refresh.</summary>
     private sealed record Request(StunMethod Method, Channel? Channel)
     {
         /// <summary>Null until it is sent.</summary>

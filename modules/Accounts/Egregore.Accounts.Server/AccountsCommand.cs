@@ -17,12 +17,12 @@ internal sealed class AccountsCommand : Command
     public AccountsCommand()
         : base("accounts", "Show an account, grant roles, or ban a player, on a running server")
     {
-        var role = new Argument<string>("role") { Description = "Such as moderator" };
+        var role = new Argument<string>("role") { Description = "The role, such as moderator" };
         var days = new Option<double>("--days") { Description = "How long the ban lasts", Required = true };
-        var reason = new Option<string>("--reason") { Description = "What the player reads", Required = true };
+        var reason = new Option<string>("--reason") { Description = "The reason shown to the player", Required = true };
         AddVerb("show", "Print an account as JSON", HttpMethod.Get, _ => "");
         AddVerb("grant", "Give an account a role", HttpMethod.Put, RolePath).Add(role);
-        AddVerb("revoke", "Take a role from an account", HttpMethod.Delete, RolePath).Add(role);
+        AddVerb("revoke", "Remove a role from an account", HttpMethod.Delete, RolePath).Add(role);
         var ban = AddVerb(
             "ban",
             "Ban a player from all worlds",
@@ -82,7 +82,7 @@ internal sealed class AccountsCommand : Command
             when (e is HttpRequestException or JsonException or TaskCanceledException && !cancel.IsCancellationRequested
             )
         {
-            throw new EgregoreEnvironmentException($"the server at {http.BaseAddress} cannot be asked: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"the request to {http.BaseAddress} failed: {e.Message}", e);
         }
     }
 }

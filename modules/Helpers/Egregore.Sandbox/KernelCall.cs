@@ -32,7 +32,7 @@ internal static class KernelCall
             var result = instance.GetFunction<int, int, long>("run")!((int)start, length);
             if (result < 0)
             {
-                return Fail(WorkFault.Trapped, $"it refused its input with code {-result}") with
+                return Fail(WorkFault.Trapped, $"it rejected its input with code {-result}") with
                 {
                     RefusalCode = -result,
                 };

@@ -45,7 +45,7 @@ internal sealed class VirtualConnection : Connection
         (_host, _client) = (host, client);
         (_up, _down) = (new VirtualChannel(clock, random), new VirtualChannel(clock, random));
         Datagrams = new VirtualDatagrams(this);
-        host.Opened(this);
+        host.OnOpened(this);
     }
 
     public override long MessagesSent => _messagesSent;
@@ -145,7 +145,7 @@ internal sealed class VirtualConnection : Connection
         if (_isClosing)
             return;
         _isClosing = true;
-        _host.Closed(this);
+        _host.OnClosed(this);
         _down.SendReliable(_client.Network, () => _client.Closed(this));
     }
 
@@ -181,7 +181,7 @@ internal sealed class VirtualConnection : Connection
         MessagesReceived++;
         BytesReceived += frameBytes;
         _host.Receive(this, message, frameBytes);
-        _host.Taken(this);
+        _host.OnReadCompleted(this);
         Flush();
     }
 

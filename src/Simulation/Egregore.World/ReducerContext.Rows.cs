@@ -15,8 +15,8 @@ public sealed partial class ReducerContext
     /// </summary>
     /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
     /// <returns>
-    /// The row with the earlier values of those fields; do not write it back. The row itself in a prediction, and if
-    /// the sender is not a player.
+    /// The row with the earlier values of those fields; do not write it back. The row is unchanged in a prediction, or
+    /// if the sender is not a player.
     /// </returns>
     /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
     /// <exception cref="ArgumentException">The record is not a table with a <c>[Smooth]</c> field.</exception>
@@ -24,7 +24,7 @@ public sealed partial class ReducerContext
         where TRow : class, IFlatTable<TRow> => SeenBy(Sender, row);
 
     /// <summary>
-    /// The same for any player: a row as its screen showed it when it was at <see cref="PositionOf"/>. Use it in a game
+    /// Returns a row as any given player saw it while that player was at <see cref="PositionOf"/>. Use it in a game
     /// loop to test whether a moving hazard touches that player.
     /// </summary>
     /// <param name="player">The viewer.</param>

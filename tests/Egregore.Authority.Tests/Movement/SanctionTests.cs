@@ -60,7 +60,7 @@ public sealed class SanctionTests
             _world.Advance(seconds: 0.05);
         }
 
-        Assert.EndsWith("more movement than time", mallory.Refusal);
+        Assert.EndsWith("inputs faster than the tick rate", mallory.Refusal);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class SanctionTests
             mallory.BeginCall(Yard.Calls.Peek());
         _world.AdvanceUntil(() => mallory.Refusal is not null);
         Assert.Equal(["sanction 1"], _world.Texts());
-        Assert.Equal("You are banned for 5 min: acting on what it cannot see", mallory.Refusal);
+        Assert.Equal("You are banned for 5 min: use of hidden information", mallory.Refusal);
     }
 
     [Fact]

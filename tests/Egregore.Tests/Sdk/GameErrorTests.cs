@@ -80,7 +80,7 @@ public sealed class GameErrorTests
     )]
     [InlineData("EGGAME009", "kept_places", "[Table] public partial record |KeptPlace([Key] int Id);")]
     [InlineData("EGGAME010", "letters from a to z", "[Table] public partial record |Münze([Key] int Id);")]
-    [InlineData("EGGAME010", "'' is no name", "[Table(Name = \"\")] public partial record |Coin([Key] int Id);")]
+    [InlineData("EGGAME010", "'' is not a valid name", "[Table(Name = \"\")] public partial record |Coin([Key] int Id);")]
     [InlineData(
         "EGGAME010",
         "at most 48",
@@ -109,7 +109,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME006", "X cannot have this default", "string |X = null!")]
     [InlineData("EGGAME006", "X cannot have this default", "int? |X = 5")]
     [InlineData("EGGAME009", "both Twice", "A.Twice X, B.Twice |Y")]
-    [InlineData("EGGAME010", "a word of C#", "int |@class")]
+    [InlineData("EGGAME010", "a C# keyword", "int |@class")]
     [InlineData("EGGAME010", "letters from a to z", "int |a_b")]
     [InlineData("EGGAME010", "Schema already", "int |Schema")]
     [InlineData("EGGAME012", "not one of the values", "FromOne |X")]

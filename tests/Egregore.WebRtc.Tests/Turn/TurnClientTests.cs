@@ -80,6 +80,20 @@ public sealed class TurnClientTests
             Client.Receive(_server.Success(Key), nowUs);
         }
     }
+
+    [Fact]
+    public void A_channel_that_failed_is_bound_again()
+    {
+        Client.Receive(_server.Error(401), 0);
+        Client.Receive(_server.Success(Key), 0);
+        Client.Send(Peer, [9], 0);
+        Client.Receive(_server.Error(400), 0);
+
+        Assert.Equal(30_000_000, Client.NextDeadlineUs);
+        Client.OnTimer(30_000_000);
+        Client.Receive(_server.Success(Key), 30_000_000);
+        Assert.Equal([0x40, 0, 0, 1, 9], _server.Sent[^1]);
+    }
 }
 
 /// <summary>Records what a client sends and reports, and writes answers to its latest request.</summary>

@@ -14,7 +14,7 @@ const UPGRADING = 'the server is being upgraded, and this world still runs anoth
 
 let early: { isAlone: Promise<boolean>; ticket: Promise<string>; atMs: number } | null = null;
 
-/** Asks a node for its game; by default, the server that this page loads from. */
+/** Fetches a node's game description. The default node is the server that served this page. */
 export function describe(node = '', init: SendOptions = {}): Promise<GameDescription> {
   return request<GameDescription>('/_egregore/game.json', { cache: 'no-cache', ...init }, node);
 }
@@ -44,7 +44,7 @@ export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => b
         // A sign-in may have replaced the device's key.
         return modules.includes('accounts') ? sessionTicket() : first.ticket;
       }
-      // In this order, because the server may restart in between. A server without a description reports changes
+      // The order matters, because the server may restart in between. A server without a description reports changes
       // itself.
       await sessionFind(path);
       const ticket = await sessionTicket();

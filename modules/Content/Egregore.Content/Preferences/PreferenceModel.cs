@@ -30,7 +30,7 @@ public sealed class PreferenceModel
     // The model is fitted again when this share of the ratings has changed.
     private const double ChangedShare = 0.1;
 
-    // The number of imagined ratings that pull each estimate towards its prior.
+    // The number of pseudo-ratings that pull each estimate towards its prior.
     private const double MeanShrinkage = 5;
     private const double PlayerShrinkage = 8;
     private const double AssetShrinkage = 4;
@@ -95,7 +95,7 @@ public sealed class PreferenceModel
         OnChanged(rater.Ratings.Count);
     }
 
-    /// <summary>Whether a player has the five ratings from which predictions and liked tags are personal.</summary>
+    /// <summary>Whether a player has the five ratings needed to personalize predictions and liked tags.</summary>
     public bool IsPersonal(PeerId player) => _players.GetValueOrDefault(player)?.Ratings.Count >= PersonalMin;
 
     /// <summary>The stars that a player would probably give, 1 to 5. The player and the asset may be unknown.</summary>
@@ -119,7 +119,7 @@ public sealed class PreferenceModel
     public byte[] Export(PeerId player) => ProfileOf(player).ToArray();
 
     /// <summary>Adds the ratings of an untrusted profile of up to 1 MiB to a player's.</summary>
-    /// <returns>Null, or a sentence that says what is wrong. Nothing of a malformed profile is added.</returns>
+    /// <returns>Null, or a sentence that says what is wrong. A malformed profile adds nothing.</returns>
     public string? Import(PeerId player, double trust, ReadOnlySpan<byte> profile)
     {
         if (ReadProfile(profile) is not { Ratings: { Length: <= RatingsMax } ratings })
@@ -223,7 +223,7 @@ public sealed class PreferenceModel
 
     private double PersonalTerms(RatingNode player, RatingNode? asset, ImmutableArray<string> tags)
     {
-        // Between two fits of the whole model, only the asked player is fitted again.
+        // Between two fits of the whole model, only the queried player is refitted.
         if (_fitted?.Player != player)
         {
             FitPlayerBias(player);
@@ -260,6 +260,10 @@ public sealed class PreferenceModel
 
     private bool TryMakeRoom(PeerId player, ContentId id, double trust)
     {
+        var isFull = !_assets.ContainsKey(id) && _assets.Count >= AssetsMax;
+        var weakest = isFull ? _assets.Values.MinBy(one => one.Support) : null;
+        if (weakest?.Support > trust)
+            return false;
         if (!_players.ContainsKey(player) && _players.Count >= PlayersMax)
         {
             var (leastId, least) = _players.MinBy(one => one.Value.Weight);
@@ -267,13 +271,9 @@ public sealed class PreferenceModel
                 return false;
             Erase(leastId);
         }
-        if (!_assets.ContainsKey(id) && _assets.Count >= AssetsMax)
-        {
-            var least = _assets.Values.MinBy(one => one.Support)!;
-            if (least.Support > trust)
-                return false;
-            Array.ForEach([.. least.Ratings], Remove);
-        }
+        // Erasing that player may have made room already.
+        if (weakest is not null && _assets.Count >= AssetsMax)
+            Array.ForEach([.. weakest.Ratings], Remove);
         return true;
     }
 

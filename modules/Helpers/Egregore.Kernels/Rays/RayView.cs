@@ -5,7 +5,7 @@ namespace Egregore.Kernels.Rays;
 /// <summary>The input of <c>ray-tile</c>: a camera, the light, and the part of the image to trace.</summary>
 public readonly record struct RayView
 {
-    /// <summary>The limit of the tile's pixels times <see cref="Samples"/>.</summary>
+    /// <summary>The maximum of the tile's pixel count times <see cref="Samples"/>.</summary>
     public const int SamplesMax = 16_384;
 
     internal const int BouncesMax = 4;
@@ -47,7 +47,7 @@ public readonly record struct RayView
     /// <summary>The part of the image to trace.</summary>
     public (int Left, int Top, int Width, int Height) Tile { get; init; }
 
-    /// <summary>The rays for each pixel.</summary>
+    /// <summary>The number of rays per pixel, 1 to 255.</summary>
     public int Samples { get; init; }
 
     /// <summary>The bounces after the first hit, 0 to 4.</summary>
@@ -97,7 +97,7 @@ public readonly record struct RayView
             .Write(Seed)
             .ToArray(bytes => Decode(bytes));
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     /// <exception cref="ArgumentException">The camera is outside the scene.</exception>
     public ulong FuelIn(RayScene scene)
     {

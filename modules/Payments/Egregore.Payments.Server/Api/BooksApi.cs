@@ -6,8 +6,8 @@ using Egregore.Server.Access;
 
 namespace Egregore.Payments.Server.Api;
 
-/// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
-/// <param name="Credits">Of a grant or a payout, or received in all for a manual deposit.</param>
+/// <summary>The request body of the operator's POST routes. Each route reads the fields that it needs.</summary>
+/// <param name="Credits">The amount of a grant or payout, or the total received for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
 /// <param name="Force">Overrides the refusals <c>spent</c>, <c>reference</c> and <c>unpaid</c>.</param>
 /// <param name="SentMs">When a lost payout was sent, in milliseconds since 1970.</param>

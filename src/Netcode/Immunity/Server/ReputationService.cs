@@ -32,7 +32,7 @@ internal sealed partial class ReputationService : IReputationLog
         _accusations = new Accusations(_reputations, _penalties);
     }
 
-    /// <summary>The newest incidents, the last one first.</summary>
+    /// <summary>Recent incidents, newest first.</summary>
     public IReadOnlyList<IncidentInfo> Incidents
     {
         get
@@ -67,7 +67,7 @@ internal sealed partial class ReputationService : IReputationLog
             OnUrgentChange(player.Peer);
             var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
             incident.Evidence = evidence;
-            incident.Add(IncidentType.Proved, $"a proof, signed by the player: {TextOf(offence)}", nowMs);
+            incident.Add(IncidentType.Proved, $"proved by the player's signature: {TextOf(offence)}", nowMs);
             Convict(incident, offence, TextOf(offence), nowMs);
         }
     }
@@ -83,7 +83,7 @@ internal sealed partial class ReputationService : IReputationLog
     /// <summary>Counts a vote or a report against a player. It changes no sanction and no reputation.</summary>
     /// <param name="voter">The accuser.</param>
     /// <param name="accused">The accused player.</param>
-    /// <param name="vote">The alleged offence, and a person's reason.</param>
+    /// <param name="vote">The alleged offence, and the reason that the reporter entered.</param>
     /// <param name="couldSee">All players who could see it.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <returns>The round in which the vote counts; null if it does not count.</returns>
@@ -96,13 +96,13 @@ internal sealed partial class ReputationService : IReputationLog
                 return null;
             var incident = IncidentOf(accused.Peer, accused.Name, IncidentBasis.Votes, nowMs);
             var tally =
-                $"{round.Voted(yes: true).Count()} of {round.Count} who are near say so, with "
-                + $"{Percent(round.YesWeight / (double)round.Weight)} of their weight";
+                $"{round.Voted(yes: true).Count()} of {round.Count} nearby players agree, with "
+                + $"{Percent(round.YesWeight / (double)round.Weight)} of the voting weight";
             // Incidents are public, and a reported player must not learn the reporter's name.
             if (offence == Offence.Reported)
-                incident.Add(IncidentType.Reported, $"a player reports it: {vote.Reason}; {tally}", nowMs);
+                incident.Add(IncidentType.Reported, $"reported by a player: {vote.Reason}; {tally}", nowMs);
             else
-                incident.Add(IncidentType.Seen, $"{voter.Name} sees it ({TextOf(offence)}); {tally}", nowMs);
+                incident.Add(IncidentType.Seen, $"{voter.Name} observed {TextOf(offence)}; {tally}", nowMs);
             return round;
         }
     }
@@ -113,7 +113,7 @@ internal sealed partial class ReputationService : IReputationLog
         lock (_lock)
         {
             if (Latest(player, nowMs) is { } incident && !incident.Has(IncidentType.Corrected))
-                incident.Add(IncidentType.Corrected, "its neighbours fall back to the server's copy of it", nowMs);
+                incident.Add(IncidentType.Corrected, "neighbours now use the server's state for this player", nowMs);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed partial class ReputationService : IReputationLog
         {
             var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
             if (!incident.Has(IncidentType.Seen))
-                incident.Add(IncidentType.Seen, $"the server sees it ({TextOf(offence)})", nowMs);
+                incident.Add(IncidentType.Seen, $"the server observed {TextOf(offence)}", nowMs);
             return Convict(incident, offence, TextOf(offence), nowMs);
         }
     }
@@ -174,7 +174,7 @@ internal sealed partial class ReputationService : IReputationLog
             if (_penalties.Find(player, nowMs) is not { Step: PenaltyStep.Removal } penalty)
                 return null;
             var minutes = MinutesOf(penalty, nowMs);
-            return $"You were removed, because your player did what the rules forbid ({penalty.Reason}). You can come "
+            return $"You were removed for breaking the rules ({penalty.Reason}). You can come "
                 + $"back in {minutes} {(minutes == 1 ? "minute" : "minutes")}. If this is a mistake, tell the "
                 + "operator: open /appeal in this tab.";
         }
@@ -209,14 +209,14 @@ internal sealed partial class ReputationService : IReputationLog
         var after = _reputations.WeightOf(incident.Peer, nowMs);
         incident.Add(
             TypeOf(penalty),
-            $"{TextOf(penalty.Step)}: {reason}. The weight of the player's vote: {Percent(before / 1e6)}, now "
+            $"{TextOf(penalty.Step)}: {reason}. The player's voting weight fell from {Percent(before / 1e6)} to "
                 + Percent(after / 1e6),
             nowMs
         );
         return penalty;
     }
 
-    /// <summary>A player's open incident, or a new one in place of the oldest with the weakest basis.</summary>
+    /// <summary>Finds or opens a player's incident. A full list evicts the oldest with the weakest basis.</summary>
     private Incident IncidentOf(PeerId peer, string name, IncidentBasis basis, long nowMs)
     {
         if (Latest(peer, nowMs) is not { } incident)
@@ -245,23 +245,23 @@ internal sealed partial class ReputationService : IReputationLog
     private static string TextOf(Offence offence) =>
         offence switch
         {
-            Offence.Movement => "movement that the rules forbid",
-            Offence.Pace => "more movement than time",
-            Offence.Flood => "too many actions",
-            Offence.Equivocation => "other inputs for its peers than for the server",
-            Offence.Withholding => "a signature of other inputs than it sent",
-            Offence.Delay => "inputs that it holds back",
-            Offence.Clairvoyance => "acting on what it cannot see",
-            Offence.Reported => "what others report",
+            Offence.Movement => "illegal movement",
+            Offence.Pace => "inputs faster than the tick rate",
+            Offence.Flood => "too many reducer calls",
+            Offence.Equivocation => "different inputs sent to peers and to the server",
+            Offence.Withholding => "a signature that does not match the inputs sent",
+            Offence.Delay => "delayed or withheld inputs",
+            Offence.Clairvoyance => "use of hidden information",
+            Offence.Reported => "behaviour reported by other players",
             _ => "aim beyond human ability",
         };
 
     private static string TextOf(PenaltyStep step) =>
         step switch
         {
-            PenaltyStep.SoftCorrection => "no direct inputs",
-            PenaltyStep.SecondWarning => "no direct inputs, and a second warning",
-            PenaltyStep.NoVote => "no vote",
+            PenaltyStep.SoftCorrection => "peer-to-peer inputs disabled",
+            PenaltyStep.SecondWarning => "second warning, peer-to-peer inputs disabled",
+            PenaltyStep.NoVote => "voting disabled",
             _ => "removed",
         };
 

@@ -18,7 +18,7 @@ public static class InputRuns
     /// <summary>The size of the longest payload, in bytes.</summary>
     public static int SizeMax(int inputBytes) => HeaderBytes + (ProtocolLimits.InputTicksMax * (1 + inputBytes));
 
-    /// <summary>The FNV-1a hash of a state. It is never 0, which means that a message has no checksum.</summary>
+    /// <summary>The FNV-1a hash of a state. It is never 0, because 0 marks a message without a checksum.</summary>
     public static uint Checksum(ReadOnlySpan<byte> state)
     {
         var hash = 2166136261;

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Movement;
 
-// Bots are avatars whose inputs come from the server. Viewers draw them from its snapshots.
+// Bots are avatars whose inputs come from the server. Viewers draw them from server snapshots.
 internal sealed partial class MotionHost
 {
     private readonly int _botsMax;
@@ -53,7 +53,7 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.IBot.FindNearby"/>
     public void FindNearby(Session bot, int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen)
     {
-        // The nearest players, and then the nearest bots. Sorting a whole crowd costs far more.
+        // Selects the nearest players and the nearest bots. Sorting everything in range costs far more.
         Span<long> nearest = stackalloc long[2 * countMax];
         nearest.Fill(long.MaxValue);
         foreach (var found in _motion.Within(bot.Handle, units))
@@ -75,7 +75,7 @@ internal sealed partial class MotionHost
         }
     }
 
-    /// <summary>Whether the input that has led to a state has no key pressed.</summary>
+    /// <summary>Whether no key is pressed in the input that produced a state.</summary>
     private bool IsReleased(ReadOnlySpan<byte> state)
     {
         Span<byte> released = stackalloc byte[_rules.InputSizeBytes];

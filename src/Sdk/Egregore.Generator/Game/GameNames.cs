@@ -25,6 +25,11 @@ internal static class GameNames
         "kept_drops",
         "kept_mutes",
         "kept_spectators",
+        "kept_bans",
+        "kept_accounts",
+        "keep_account",
+        "cross_area",
+        "notice_sanction",
     ];
 
     private static readonly string[] SibilantEndings = ["s", "x", "z", "ch", "sh"];
@@ -71,9 +76,9 @@ internal static class GameNames
     public static string? Refusal(string name) =>
         !SyntaxFacts.IsValidIdentifier(name)
         || !name.All(c => c is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z') or (>= '0' and <= '9'))
-            ? $"'{name}' is no name that players' browsers could use: write letters from a to z, and digits behind them"
-        : name is "Schema" or "schema" ? $"every row has a {name} already: choose another name"
-        : SyntaxFacts.GetKeywordKind(name) != SyntaxKind.None ? $"{name} is a word of C#: choose another name"
+            ? $"'{name}' is not a valid name: use only ASCII letters and digits, and start with a letter"
+        : name is "Schema" or "schema" ? $"{name} is a reserved member of every row: choose another name"
+        : SyntaxFacts.GetKeywordKind(name) != SyntaxKind.None ? $"{name} is a C# keyword: choose another name"
         : Snake(name).Length > LengthMax
             ? $"the name {name} is too long: {Snake(name)} has {Snake(name).Length} characters, "
                 + $"and may have at most {LengthMax}"

@@ -23,7 +23,7 @@ internal static class VisibilityReader
                     + "to one player, write ctx.Emit(value, to: player)"
             );
 
-    /// <summary>The owner of <c>row</c> as code; empty if rows have none.</summary>
+    /// <summary>The C# expression for the owner of <c>row</c>; empty if rows have no owner.</summary>
     public static string OwnerOf(
         DeclarationContext context,
         INamedTypeSymbol record,
@@ -51,7 +51,7 @@ internal static class VisibilityReader
             context.Fail(
                 GameErrorKind.Owner,
                 owner,
-                $"{owner.Name} cannot name a player: use PeerId in place of {type}"
+                $"{owner.Name} cannot identify a player: use PeerId instead of {type}"
             );
         }
         else if (Argument(table, "Private") is true)

@@ -156,7 +156,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
 
     /// <summary>Why a call may not run, although its session is open; null if it may.</summary>
     private (RefusalCode Code, string Text)? CallRefusal(Session session, ReadOnlySpan<byte> payload, bool isExcess) =>
-        isExcess ? (RefusalCode.RateLimited, "too many actions")
+        isExcess ? (RefusalCode.RateLimited, "too many reducer calls")
         : world.Room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
         : session.IsSpectator
         && CallRequestView.TryRead(payload, out var call) == VerifyError.None

@@ -38,18 +38,18 @@ internal sealed partial class MessageRouter(
 
     public AuthorityOptions Limits => options;
 
-    public AddressSlots Places => _services.Slots;
+    public AddressSlots Slots => _services.Slots;
 
     public AddressRate Messages => _services.Budgets.Messages;
 
-    public bool IsPrompt => false;
+    public bool NeedsImmediateReads => false;
 
-    public void Opened(Connection connection) => _sessions.Add(connection);
+    public void OnOpened(Connection connection) => _sessions.Add(connection);
 
     // The world's loop flushes its own replies.
-    public void Taken(Connection connection) { }
+    public void OnReadCompleted(Connection connection) { }
 
-    public void Closed(Connection connection)
+    public void OnClosed(Connection connection)
     {
         // Under the lock, so that no offer opens a channel afterwards.
         lock (connection.Reading)

@@ -13,7 +13,7 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
     private long _loggedTurnMs;
     private long _loggedWriteMs;
 
-    /// <summary>What is wrong with the world, without naming it; null: nothing.</summary>
+    /// <summary>Describes the problem without the world's name; null if the world is healthy.</summary>
     public string? Check()
     {
         var (nowMs, turnMs, writeMs) = (time.NowMs(), loop.TurnSinceMs, loop.WritingSinceMs);
@@ -27,7 +27,7 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
             };
             if (Interlocked.Exchange(ref _loggedTurnMs, turnMs) != turnMs)
                 log.LogStuck(name, where, nowMs - turnMs);
-            return "the world's loop stands still";
+            return "the world's loop is stalled";
         }
 
         var isStuck = writeMs != 0 && nowMs - writeMs > StuckMs;

@@ -9,7 +9,7 @@ internal sealed class BackupCommand : Command
     private readonly Argument<string> _to = new("to") { Description = "The copy's folder; it must not exist yet" };
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The server's data folder [default: the option DataFolder]",
+        Description = "The server's data folder [default: the DataFolder option]",
     };
 
     public BackupCommand()

@@ -17,7 +17,7 @@ internal sealed class MigrateCommand : Command
     };
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The server's data folder [default: the option DataFolder]",
+        Description = "The server's data folder [default: the DataFolder option]",
     };
     private readonly Option<string?> _cluster = new("--cluster")
     {

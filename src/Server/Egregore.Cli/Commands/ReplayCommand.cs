@@ -19,7 +19,7 @@ internal sealed class ReplayCommand : Command
 
     private readonly Argument<string?> _journal = new("journal")
     {
-        Description = "A data folder with all its rooms, or one journal's file [default: the option DataFolder]",
+        Description = "A data folder with all its rooms, or one journal's file [default: the DataFolder option]",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _game = new("--game")

@@ -9,7 +9,7 @@ internal sealed class RestoreCommand : Command
     private readonly Argument<string> _from = new("from") { Description = "The copy's folder, or any data folder" };
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The new data folder; it must not exist yet [default: the option DataFolder]",
+        Description = "The new data folder; it must not exist yet [default: the DataFolder option]",
     };
     private readonly Option<DateTimeOffset?> _until = new("--until")
     {

@@ -20,7 +20,7 @@ public sealed class RunningServer
     };
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The server's data folder, for its operator.key [default: the option DataFolder]",
+        Description = "The server's data folder, for its operator.key [default: the DataFolder option]",
     };
 
     /// <summary>Adds <c>--url</c>, <c>--data</c> and <c>--api-key-file</c> to a command.</summary>

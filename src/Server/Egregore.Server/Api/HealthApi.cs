@@ -29,7 +29,7 @@ internal static class HealthApi
             : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
             : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHealth.StuckMs
-                ? "the world's loop stands still"
+                ? "the world's loop is stalled"
             : "ok";
         return status == "ok"
             ? TypedResults.Ok(new HealthResponse(status) { Warning = rooms.Warning })

@@ -69,17 +69,17 @@ public static class ModuleSockets
                 MessagesPerSecond = bounds.MessagesPerSecond,
                 BytesPerSecond = bounds.BytesPerSecond,
             };
-            Places = new AddressSlots(Descriptors.Left(options, bounds.Connections), bounds.ConnectionsPerAddress);
+            Slots = new AddressSlots(Descriptors.Left(options, bounds.Connections), bounds.ConnectionsPerAddress);
             Messages = new AddressRate(SocketsAtFullRate * bounds.MessagesPerSecond, burstSeconds: 2, _time);
         }
 
         public AuthorityOptions Limits { get; }
-        public AddressSlots Places { get; }
+        public AddressSlots Slots { get; }
         public AddressRate Messages { get; }
         public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
-        public bool IsPrompt => true;
+        public bool NeedsImmediateReads => true;
 
-        public void Opened(Connection connection)
+        public void OnOpened(Connection connection)
         {
             var socket = new ModuleSocket(connection, _services);
             var helloTime = TimeSpan.FromMilliseconds(Limits.HelloTimeoutMs);
@@ -107,9 +107,9 @@ public static class ModuleSockets
                 ClientOf(connection).Socket.Refuse(RefusalCode.RateLimited, "too many bytes");
         }
 
-        public void Taken(Connection connection) => ClientOf(connection).Handler.OnMessagesRead();
+        public void OnReadCompleted(Connection connection) => ClientOf(connection).Handler.OnMessagesRead();
 
-        public void Closed(Connection connection)
+        public void OnClosed(Connection connection)
         {
             var client = ClientOf(connection);
             client.Watchdog.Dispose();

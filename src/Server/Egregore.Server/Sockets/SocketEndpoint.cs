@@ -38,7 +38,7 @@ internal sealed class SocketEndpoint(
         && IsKey(request.Headers.SecWebSocketKey);
 
     /// <summary>Takes one request for a host's sockets.</summary>
-    public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Places, host);
+    public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Slots, host);
 
     /// <summary>Answers a request that is no handshake with the reason why a handshake would be refused.</summary>
     public Task ExplainAsync(HttpContext context, AddressSlots slots) => HandleAsync(context, slots, host: null);
@@ -121,14 +121,14 @@ internal sealed class SocketEndpoint(
         var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log);
         if (host is MessageRouter)
             udp.Attach(connection, host, context);
-        host.Opened(connection);
+        host.OnOpened(connection);
         try
         {
             await connection.RunAsync();
         }
         finally
         {
-            host.Closed(connection);
+            host.OnClosed(connection);
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         try
         {
             if (_poll is not null)
-                _poll.TakeOver(this, _host.IsPrompt);
+                _poll.TakeOver(this, _host.NeedsImmediateReads);
             else
                 _ = ReadPipeAsync(_transport.Input);
             await _ended.Task;
@@ -104,7 +104,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
             }
 
             Feed(data);
-            _host.Taken(this);
+            _host.OnReadCompleted(this);
             _outbox.Flush();
         }
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Egregore.World.Journal;
 
-/// <summary>Writes a snapshot part: little-endian integers, length-prefixed texts and bytes.</summary>
+/// <summary>Writes a snapshot part: little-endian integers, length-prefixed strings and raw bytes.</summary>
 internal sealed class PartWriter
 {
     private byte[] _bytes = new byte[4 * 1024];
@@ -32,7 +32,7 @@ internal sealed class PartWriter
 
     public void Raw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
 
-    /// <summary>Room for at most so many bytes; <see cref="Advance"/> says how many were used.</summary>
+    /// <summary>Returns a span of this size to write to. Then call <see cref="Advance"/> with the bytes used.</summary>
     public Span<byte> Room(int size)
     {
         if (Length + size > _bytes.Length)
@@ -63,7 +63,7 @@ internal ref struct PartReader(ReadOnlySpan<byte> bytes)
 
     public readonly bool IsEnd => _rest.IsEmpty;
 
-    /// <summary>Bytes that were not read yet.</summary>
+    /// <summary>The number of unread bytes.</summary>
     public readonly int Left => _rest.Length;
 
     public byte Byte() => Raw(1) is [var value] ? value : (byte)0;

@@ -3,32 +3,34 @@ using System.Globalization;
 
 namespace Egregore.World.Zones;
 
-/// <summary>A square of one world, and the zone that is named after it. The default is the main world's.</summary>
-/// <param name="X">Counted in squares of its own size.</param>
-/// <param name="Z">The same.</param>
+/// <summary>Identifies a zone by its square in the world's grid. The default is the main world's zone.</summary>
+/// <param name="X">The X coordinate, in squares of this depth.</param>
+/// <param name="Z">The Z coordinate, in squares of this depth.</param>
 /// <param name="Depth">0 for a square of the game's grid, 1 for a quadrant of one, and so on.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 {
-    /// <summary>How often a square can be quadranted.</summary>
+    /// <summary>The maximum number of times that a square can be subdivided.</summary>
     public const int DepthMax = 8;
 
-    /// <summary>Parts of a square.</summary>
+    /// <summary>The number of quadrants in a square.</summary>
     public const int Quadrants = 4;
 
     private const string Prefix = "z-";
     private const char Minus = 'n';
 
-    /// <summary>The square of which this one is a quadrant; only where <see cref="Depth"/> is 1 or more.</summary>
+    /// <summary>The square that contains this quadrant. Valid only if <see cref="Depth"/> is 1 or more.</summary>
     public ZoneId Parent => new(X >> 1, Z >> 1, Depth - 1);
 
     /// <summary>One of its quadrants, 0 to 3.</summary>
     public ZoneId Quadrant(int index) => new((2 * X) + (index & 1), (2 * Z) + (index >> 1), Depth + 1);
 
-    /// <summary>Its world's name: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for one of its quadrants.</summary>
+    /// <summary>
+    /// The zone's world name: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for one of its quadrants.
+    /// </summary>
     public override string ToString() => $"{Prefix}{Part(X)}-{Part(Z)}{(Depth == 0 ? "" : "-" + Part(Depth))}";
 
-    /// <summary>Whether a world's name is that of a zone.</summary>
+    /// <summary>Parses a world name. Returns false if it is not a zone's name.</summary>
     public static bool TryParse(string name, out ZoneId zone)
     {
         zone = default;
@@ -58,10 +60,10 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
         int.TryParse(text.Replace(Minus, '-'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 }
 
-/// <summary>Says which zone has a quadrant.</summary>
+/// <summary>Records which zone owns a quadrant.</summary>
 /// <param name="Quadrant">The region.</param>
 /// <param name="Number">
-/// How often it has changed hands. Odd: it is a zone of its own. Even: its parent has it. The higher number is newer.
+/// The number of handoffs so far. If odd, the quadrant is a separate zone; if even, its parent owns it.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Ownership(ZoneId Quadrant, uint Number)
@@ -70,8 +72,8 @@ public readonly record struct Ownership(ZoneId Quadrant, uint Number)
     public ZoneId Holder => Number % 2 == 1 ? Quadrant : Quadrant.Parent;
 }
 
-/// <summary>A quadrant on its way between its own zone and its parent.</summary>
+/// <summary>The handoff of a quadrant between its own zone and its parent.</summary>
 /// <param name="Ownership">The region, and the number of this handoff.</param>
-/// <param name="Rows">Its rows and scheduled calls, and copies of the rows in sight of it.</param>
+/// <param name="Rows">Its rows and scheduled calls, and copies of the rows visible from it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RegionHandoff(Ownership Ownership, ReadOnlyMemory<byte> Rows);

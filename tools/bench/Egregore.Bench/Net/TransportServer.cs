@@ -30,11 +30,11 @@ internal sealed class TransportServer : IConnectionHost, IStartupFilter
 
     public long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    public AddressSlots Places { get; } = new(PacketCost.Clients, PacketCost.Clients);
+    public AddressSlots Slots { get; } = new(PacketCost.Clients, PacketCost.Clients);
 
     public AddressRate Messages { get; } = new(perSecond: 1_000, burstSeconds: 1, TimeProvider.System);
 
-    public bool IsPrompt => false;
+    public bool NeedsImmediateReads => false;
 
     /// <summary>The server's process.</summary>
     public static async Task RunAsync(string data)
@@ -63,7 +63,7 @@ internal sealed class TransportServer : IConnectionHost, IStartupFilter
             app.Run(context => _services.GetRequiredService<SocketEndpoint>().HandleAsync(context, this));
         };
 
-    public void Opened(Connection connection) =>
+    public void OnOpened(Connection connection) =>
         _services.GetRequiredService<UdpServer>().Attach(connection, this, new DefaultHttpContext());
 
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
@@ -83,9 +83,9 @@ internal sealed class TransportServer : IConnectionHost, IStartupFilter
         Interlocked.Increment(ref _inputs);
     }
 
-    public void Taken(Connection connection) { }
+    public void OnReadCompleted(Connection connection) { }
 
-    public void Closed(Connection connection) => connection.Datagrams?.Close();
+    public void OnClosed(Connection connection) => connection.Datagrams?.Close();
 
     private void SendSnapshots()
     {

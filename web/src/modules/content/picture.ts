@@ -61,7 +61,7 @@ function drawMap(map: TileMap): Pen {
 
 function drawCharacter(character: Character, theme: string, random: Random): Pen {
   const traits = [...character.traits.subarray(0, TRAITS_MAX)];
-  // Only the backstory tells the character's gender.
+  // Only the backstory indicates the character's gender.
   const shaven = /\bshe\b/i.test(character.backstory);
   return drawFigure(viewOf(theme, 50, random), character.class, traits, random, shaven);
 }

@@ -50,7 +50,7 @@ export function runKernel(
     new Uint8Array(memory.buffer).set(shared, at);
     new Uint8Array(memory.buffer).set(input, at + shared.byteLength);
     const returned = kernel.run(at, length);
-    if (returned < 0n) return result(Fault.Trapped, `it refused its input with code ${-returned}`);
+    if (returned < 0n) return result(Fault.Trapped, `it rejected its input with code ${-returned}`);
     const [start, size] = [Number(returned >> 32n), Number(returned & 0xffffffffn)];
     const pages = memory.buffer.byteLength / 65_536;
     if (size > outputMax) return result(Fault.TooLarge, `its output has ${size} bytes; the limit is ${outputMax}`);

@@ -89,7 +89,7 @@ function tileLayers(group: Json, depth: number): Json[] {
     .flatMap((layer) => (layer['type'] === 'tilelayer' ? [layer] : tileLayers(layer, depth + 1)));
 }
 
-/** A tile whose class is a label of the palette is that tile. Others count by their position in the first tileset. */
+/** Maps a tile to the palette entry whose label is its class, or else by its index in the first tileset. */
 function symbolsByGid(map: Json, form: Form): Map<number, string> {
   const palette = paletteOf(form);
   const tilesets = objects(map['tilesets']);
