@@ -88,7 +88,7 @@ public sealed partial class DocumentedNamesTests
     public void A_name_must_be_in_the_sources_or_in_the_code_of_its_page() =>
         Assert.Equal(
             ["Gone", "src/Gone.cs"],
-            Missing("`Game.Gone`, `src/Gone.cs`, `src/Sdk`, `Own`\n```\nclass Own;\n```", ["Game"]).Distinct()
+            Missing("`Game.Gone`, `src/Gone.cs`, `web/src/wire`, `Own`\n```\nclass Own;\n```", ["Game"]).Distinct()
         );
 
     private static IEnumerable<string> Missing(string page, HashSet<string> names)

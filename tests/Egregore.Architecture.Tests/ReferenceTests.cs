@@ -85,7 +85,7 @@ public sealed class ReferenceTests
             from folder in EngineFolders
             from file in Directory.EnumerateFiles(
                 Path.Combine(Repository.Root, folder),
-                "*.cs*",
+                "*.cs",
                 SearchOption.AllDirectories
             )
             where !file.Contains("/obj/", StringComparison.Ordinal) && !file.Contains("/bin/", StringComparison.Ordinal)

@@ -1,15 +1,18 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.Immunity;
 
 /// <summary>Whether a device's signature counts as a player's.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public delegate bool SignsFor(PeerId device, PeerId player);
 
 /// <summary>
 /// A player signs the inputs that it sends to its peers. They prove an offence if the player sent the server other
 /// inputs for the same ticks. It does not matter who brings the proof.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InputProof
 {
     /// <summary>The longest <see cref="SignedInputs"/>, in bytes.</summary>

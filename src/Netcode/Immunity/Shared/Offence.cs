@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.Immunity;
 
 /// <summary>What a player can be accused of.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Offence : byte
 {
     /// <summary>Moves that the rules forbid. Only sanctions stored by earlier versions have it.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.Immunity;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Egregore.Immunity;
 /// in 4¹², or 17 million, observations, and a cheater after twenty.
 /// </summary>
 /// <remarks>A sequential probability ratio test (Wald, 1945) that restarts whenever it favours the player.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct Suspicion
 {
     private const int Sure = 12;

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.Immunity.Votes;
 
 /// <summary>How a round stands.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RoundOutcome : byte
 {
     /// <summary>Votes are still awaited.</summary>
@@ -22,6 +24,7 @@ public enum RoundOutcome : byte
 /// One vote among several players: whether another player broke the rules, or whether an asset is accepted. Weights are
 /// fixed when it begins, and silent voters count as well: less than a third of the weight decides nothing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VoteRound
 {
     private readonly Dictionary<PeerId, Ballot> _ballots = [];
