@@ -180,12 +180,17 @@ public sealed class ImmunityRun
         }
     }
 
-    /// <summary>All colluders accuse the same honest player.</summary>
+    /// <summary>All colluders accuse the same honest player. Votes count only against a player in sight.</summary>
     private void Slander()
     {
-        if (_swarm.Pick(_present) is not { IsHonest: true } victim)
+        var colluders = _present.FindAll(player => player.IsColluder);
+        var inSight = _present.FindAll(player =>
+            player.IsHonest && colluders.Exists(other => other.Test.ClientCore.FindNeighbour(player.Test.Id) is not null)
+        );
+        if (inSight.Count == 0)
             return;
-        foreach (var colluder in _present.Where(player => player.IsColluder))
+        var victim = _swarm.Pick(inSight);
+        foreach (var colluder in colluders)
             colluder.Slander(victim.Test.Id);
     }
 }

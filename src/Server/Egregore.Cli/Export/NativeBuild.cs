@@ -11,7 +11,7 @@ internal static class NativeBuild
     private const string References = "references/";
 
     /// <summary>These lie beside the command line's own assembly.</summary>
-    private static readonly string[] Engine = "Client Effects Game Immunity Mesh Peer WebRtc Wire World".Split();
+    private static readonly string[] Engine = "Client Effects Game Peer WebRtc Wire World".Split();
 
     /// <summary>Returns the path of the library, and on Windows also that of its import library.</summary>
     /// <exception cref="EgregoreEnvironmentException">The SDK is missing, or the build has failed.</exception>

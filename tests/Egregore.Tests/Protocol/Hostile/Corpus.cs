@@ -11,10 +11,11 @@ internal static class Corpus
     public static Specimen[] All { get; } =
     [.. TypesOf(typeof(Envelope)).Concat(TypesOf(typeof(Everything.Root))).Select(Of)];
 
-    /// <summary>The object forms in the assembly of <paramref name="one"/>, by name.</summary>
+    /// <summary>The object forms in the namespace of <paramref name="one"/>, by name.</summary>
     public static IEnumerable<Type> TypesOf(Type one) =>
         one
             .Assembly.GetTypes()
+            .Where(t => t.Namespace?.StartsWith(one.Namespace!, StringComparison.Ordinal) == true)
             .Where(t =>
                 t.GetInterfaces().Any(i => i.IsGenericType && i.GetGenericTypeDefinition() == typeof(IFlatTable<>))
             )
