@@ -5,11 +5,11 @@ namespace Egregore.Wire.Tests.Hostile;
 /// <summary>One table as hostile tests see it: how to make an honest buffer, and how to read a buffer as it.</summary>
 internal sealed record Specimen(string Name, Func<RandomValues, byte[]> Make, Func<byte[], VerifyError> Read);
 
-/// <summary>All tables of both schemas, found by reflection so that a new one is attacked from its first day.</summary>
+/// <summary>All tables of three schemas, found by reflection so that a new one is attacked from its first day.</summary>
 internal static class Corpus
 {
     public static Specimen[] All { get; } =
-    [.. TypesOf(typeof(Envelope)).Concat(TypesOf(typeof(Everything.Root))).Select(Of)];
+    [.. new[] { typeof(Envelope), typeof(Everything.Root), typeof(Photos.Server.PhotoRequest) }.SelectMany(TypesOf).Select(Of)];
 
     /// <summary>The object forms in the namespace of <paramref name="one"/>, by name.</summary>
     public static IEnumerable<Type> TypesOf(Type one) =>

@@ -25,13 +25,10 @@ public sealed class OracleTests
     {
         using var flatc = new Flatc(schema);
         var agree = typeof(OracleTests).GetMethod(nameof(Agree), BindingFlags.NonPublic | BindingFlags.Static)!;
-        foreach (var type in Corpus.TypesOf(one).Where(type => IsPhoto(type) == IsPhoto(one)))
+        foreach (var type in Corpus.TypesOf(one))
         {
             agree.MakeGenericMethod(type).CreateDelegate<Action<Flatc>>()(flatc);
         }
-
-        // This assembly has the tables of two schemas.
-        static bool IsPhoto(Type type) => type.Namespace == typeof(Photos.Server.PhotoRequest).Namespace;
     }
 
     private static void Agree<T>(Flatc flatc)
