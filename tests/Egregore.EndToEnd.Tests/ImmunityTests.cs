@@ -48,7 +48,9 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             await host.PictureAsync($"immunity-3-{step}", Incidents);
         }
 
-        Assert.Contains(steps, step => step.Text.Contains("inputs faster than the tick rate", StringComparison.Ordinal));
+        Assert.Contains(steps, step =>
+            step.Text.Contains("inputs faster than the tick rate", StringComparison.Ordinal)
+        );
         Assert.Contains(steps, step => step.Type == "Seen" && step.Text.Contains("of the voting weight"));
         var penalties = steps.Where(step => step.Type is "Penalty" or "Removed").Select(step => step.Text).ToArray();
         Assert.Collection(
@@ -100,7 +102,9 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Single(await IncidentsAsync(http));
         await ReportAsync(ada, "Bob");
         steps = await UntilAsync(http, "Reported");
-        Assert.Contains(steps, step => step.Text.Contains("reported by a player: breaks the rules", StringComparison.Ordinal));
+        Assert.Contains(steps, step =>
+            step.Text.Contains("reported by a player: breaks the rules", StringComparison.Ordinal)
+        );
         await bob.UntilAsync("!window.egregore.serverGone()");
 
         await AppealAsync(dora, host);

@@ -54,7 +54,11 @@ export function reportAt(second: number): WorldReport {
             type: 'Corrected',
             text: 'the server corrects it: movement ticks run faster than time',
           },
-          { timeMs: Date.now() - 7_000, type: 'Penalty', text: 'others do not show it: inputs faster than the tick rate' },
+          {
+            timeMs: Date.now() - 7_000,
+            type: 'Penalty',
+            text: 'others do not show it: inputs faster than the tick rate',
+          },
         ],
       },
     ],

@@ -50,7 +50,9 @@ internal sealed class LedgerCommand : Command
         var folder = result.GetValue<string?>("--data") ?? new CommandSettings().DataFolder;
         var file = Path.Combine(folder, $"{Schema.Name}.db");
         if (!File.Exists(file))
-            throw new FileNotFoundException($"{file} does not exist. Specify a folder with --data, or a node with --url");
+            throw new FileNotFoundException(
+                $"{file} does not exist. Specify a folder with --data, or a node with --url"
+            );
         using var database = SqlDatabase.InFile(file, TimeProvider.System);
         return await database.ReadAsync(read);
     }
@@ -59,7 +61,8 @@ internal sealed class LedgerCommand : Command
     {
         var verb = new Command(name, description);
         var server = new RunningServer(verb);
-        verb.Options.Single(one => one.Name == "--url").Description = "Query this server instead; required for a cluster";
+        verb.Options.Single(one => one.Name == "--url").Description =
+            "Query this server instead; required for a cluster";
         verb.Options.Single(one => one.Name == "--data").Description =
             "A data folder or a backup [default: the DataFolder option]";
         verb.SetAction(

@@ -80,7 +80,11 @@ public sealed class GameErrorTests
     )]
     [InlineData("EGGAME009", "kept_places", "[Table] public partial record |KeptPlace([Key] int Id);")]
     [InlineData("EGGAME010", "letters from a to z", "[Table] public partial record |Münze([Key] int Id);")]
-    [InlineData("EGGAME010", "'' is not a valid name", "[Table(Name = \"\")] public partial record |Coin([Key] int Id);")]
+    [InlineData(
+        "EGGAME010",
+        "'' is not a valid name",
+        "[Table(Name = \"\")] public partial record |Coin([Key] int Id);"
+    )]
     [InlineData(
         "EGGAME010",
         "at most 48",

@@ -185,7 +185,8 @@ public sealed class ImmunityRun
     {
         var colluders = _present.FindAll(player => player.IsColluder);
         var inSight = _present.FindAll(player =>
-            player.IsHonest && colluders.Exists(other => other.Test.ClientCore.FindNeighbour(player.Test.Id) is not null)
+            player.IsHonest
+            && colluders.Exists(other => other.Test.ClientCore.FindNeighbour(player.Test.Id) is not null)
         );
         if (inSight.Count == 0)
             return;

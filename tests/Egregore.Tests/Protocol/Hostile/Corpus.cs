@@ -9,7 +9,11 @@ internal sealed record Specimen(string Name, Func<RandomValues, byte[]> Make, Fu
 internal static class Corpus
 {
     public static Specimen[] All { get; } =
-    [.. new[] { typeof(Envelope), typeof(Everything.Root), typeof(Photos.Server.PhotoRequest) }.SelectMany(TypesOf).Select(Of)];
+    [
+        .. new[] { typeof(Envelope), typeof(Everything.Root), typeof(Photos.Server.PhotoRequest) }
+            .SelectMany(TypesOf)
+            .Select(Of),
+    ];
 
     /// <summary>The object forms in the namespace of <paramref name="one"/>, by name.</summary>
     public static IEnumerable<Type> TypesOf(Type one) =>
