@@ -50,9 +50,11 @@ internal sealed class LedgerCommand : Command
         var folder = result.GetValue<string?>("--data") ?? new CommandSettings().DataFolder;
         var file = Path.Combine(folder, $"{Schema.Name}.db");
         if (!File.Exists(file))
+        {
             throw new FileNotFoundException(
                 $"{file} does not exist. Specify a folder with --data, or a node with --url"
             );
+        }
         using var database = SqlDatabase.InFile(file, TimeProvider.System);
         return await database.ReadAsync(read);
     }
