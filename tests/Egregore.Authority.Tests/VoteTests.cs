@@ -31,7 +31,7 @@ public sealed class VoteTests
 
         var steps = Assert.Single(world.Reputation().Incidents).Steps;
         Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
-        Assert.Contains("1 of 2 who are near", steps[0].Text, StringComparison.Ordinal);
+        Assert.Contains("1 of 2 nearby players", steps[0].Text, StringComparison.Ordinal);
         Assert.Null(world.Reputation().PenaltyOf(ada.Id, world.NowMs));
     }
 

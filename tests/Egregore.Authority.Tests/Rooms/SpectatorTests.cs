@@ -131,6 +131,6 @@ public sealed class SpectatorTests : ParlourTest
         World.Advance(seconds: 1);
 
         var incident = Assert.Single(World.Reputation().Incidents);
-        Assert.Contains("1 of 1 who are near", incident.Steps[0].Text, StringComparison.Ordinal);
+        Assert.Contains("1 of 1 nearby players", incident.Steps[0].Text, StringComparison.Ordinal);
     }
 }

@@ -79,7 +79,7 @@ public sealed class GameErrorTests
             + "[Table(Name = \"Coins\")] public partial record |Money([Key] int Id);"
     )]
     [InlineData("EGGAME009", "kept_places", "[Table] public partial record |KeptPlace([Key] int Id);")]
-    [InlineData("EGGAME010", "letters from a to z", "[Table] public partial record |Münze([Key] int Id);")]
+    [InlineData("EGGAME010", "only ASCII letters", "[Table] public partial record |Münze([Key] int Id);")]
     [InlineData(
         "EGGAME010",
         "'' is not a valid name",
@@ -114,8 +114,8 @@ public sealed class GameErrorTests
     [InlineData("EGGAME006", "X cannot have this default", "int? |X = 5")]
     [InlineData("EGGAME009", "both Twice", "A.Twice X, B.Twice |Y")]
     [InlineData("EGGAME010", "a C# keyword", "int |@class")]
-    [InlineData("EGGAME010", "letters from a to z", "int |a_b")]
-    [InlineData("EGGAME010", "Schema already", "int |Schema")]
+    [InlineData("EGGAME010", "only ASCII letters", "int |a_b")]
+    [InlineData("EGGAME010", "Schema is a reserved member", "int |Schema")]
     [InlineData("EGGAME012", "not one of the values", "FromOne |X")]
     [InlineData("EGGAME012", "two fields named x", "int X, int |x")]
     public void A_type_or_name_is_refused_in_rows_and_arguments(string id, string says, string fields)
@@ -192,7 +192,7 @@ public sealed class GameErrorTests
     public void A_method_is_no_query(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
-    [InlineData("use PeerId in place of int", "[Table] public partial record A([Key, Owner] int |Id);")]
+    [InlineData("use PeerId instead of int", "[Table] public partial record A([Key, Owner] int |Id);")]
     [InlineData("one owner", "[Table] public partial record A([Key, Owner] PeerId X, [Owner] PeerId |Y);")]
     [InlineData("remove Private", "[Table(Private = true)] public partial record A([Key, Owner] PeerId |X);")]
     [InlineData("to: player", "[Event] public partial record A([Owner] PeerId |X);")]

@@ -5,7 +5,7 @@ namespace Egregore.Wire.Tests.Hostile;
 /// <summary>One table as hostile tests see it: how to make an honest buffer, and how to read a buffer as it.</summary>
 internal sealed record Specimen(string Name, Func<RandomValues, byte[]> Make, Func<byte[], VerifyError> Read);
 
-/// <summary>All tables of three schemas, found by reflection so that a new one is attacked from its first day.</summary>
+/// <summary>All tables of three schemas, found by reflection so that no new one is missed.</summary>
 internal static class Corpus
 {
     public static Specimen[] All { get; } =
