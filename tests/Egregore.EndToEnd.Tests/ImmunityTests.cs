@@ -60,7 +60,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             text => Assert.StartsWith("voting disabled", text, StringComparison.Ordinal),
             text => Assert.StartsWith("removed", text, StringComparison.Ordinal)
         );
-        Assert.EndsWith("now 0 %", penalties[0], StringComparison.Ordinal);
+        Assert.EndsWith("to 0 %", penalties[0], StringComparison.Ordinal);
         await ada.UntilAsync("!window.egregore.others().some(o => o.name === 'Bot 1')");
     }
 
