@@ -62,7 +62,7 @@ internal sealed class Entry(Round accepted, byte kinds, bool isOwn)
 
     public int SizeBytes => Decisions.Sum(round => round.SizeBytes) + (RatingBytes * _ratings.Count);
 
-    /// <summary>The key that libraries compare: equal for equal decisions, whoever has voted.</summary>
+    /// <summary>The key that libraries compare: equal for equal decisions, regardless of the voters.</summary>
     public ulong KeyOf(int stage) => Id.A + (ulong)stage;
 
     /// <summary>Decides what a full library evicts. The player's own rating overrides all others.</summary>
