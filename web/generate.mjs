@@ -6,6 +6,7 @@ import { posix } from 'node:path';
 
 const SCHEMAS = {
   'src/wire/egregore_generated.ts': '../src/Protocol/egregore.fbs',
+  'src/client/shared_generated.ts': '../modules/SharedState/Egregore.SharedState/shared.fbs',
   'src/modules/content/content_generated.ts': '../modules/Content/Egregore.Content/content.fbs',
   'src/modules/content/sharing_generated.ts': '../modules/Content/Egregore.Content/sharing.fbs',
   'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',

@@ -1,3 +1,5 @@
+using Egregore.SharedState;
+
 namespace Egregore.Accounts.Tests;
 
 /// <summary>Members win points, and moderators clear them and see everybody's notes.</summary>
@@ -16,7 +18,7 @@ public sealed partial class Club : Game
 
     public int Zones { get; init; }
 
-    public override IReadOnlyList<Module> Modules => [Rules];
+    public override IReadOnlyList<Module> Modules => [Rules, new SharedStateModule()];
 
     public override int ZoneCells => Zones;
 

@@ -19,6 +19,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Voxels")]
     [InlineData("Egregore.World")]
     [InlineData("Egregore.Judges")]
+    [InlineData("Egregore.SharedState")]
     [InlineData("Egregore.Content")]
     [InlineData("Egregore.Peer")]
     [InlineData("Egregore.Authority")]

@@ -34,6 +34,7 @@ public sealed class ReferenceTests
         "Egregore.Payments",
         "Egregore.Photos",
         "Egregore.Physics",
+        "Egregore.SharedState",
         "Egregore.Voxels",
     ];
 

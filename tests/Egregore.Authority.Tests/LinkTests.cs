@@ -138,27 +138,17 @@ public sealed class LinkTests
     }
 
     [Theory]
-    [InlineData(false, false, null)]
-    [InlineData(false, false, "table")]
-    [InlineData(true, false, null)]
-    [InlineData(false, true, "table")]
-    public void A_game_without_motion_links_only_if_it_or_a_module_asks(bool gameAsks, bool moduleAsks, string? room)
+    [InlineData(false, null)]
+    [InlineData(false, "table")]
+    [InlineData(true, null)]
+    [InlineData(true, "table")]
+    public void A_game_without_motion_links_only_if_a_module_asks(bool hasMesh, string? room)
     {
-        var world = Start(() =>
-            new Lounge
-            {
-                Side = 0,
-                Asks = gameAsks,
-                With = [new Asking(moduleAsks)],
-            }
-        );
+        var world = Start(() => new Lounge { Side = 0, With = [new MeshUser(hasMesh)] });
         var (ada, bob) = (world.Join("Ada", room), world.Join("Bob", room));
         world.AdvanceUntil(() => ada.PositionOf(bob) is not null && bob.PositionOf(ada) is not null, secondsMax: 3);
         world.Advance(seconds: 120);
-        var hasMesh = gameAsks || moduleAsks;
-        Assert.Equal((hasMesh, hasMesh ? 1 : 0), (ada.ClientCore.IsDirect(bob.Id), ada.ClientCore.Mesh.LinkCount));
-        Assert.Equal(hasMesh, ada.ClientCore.Broadcast("x", world.NowMs));
-        Assert.Equal(hasMesh, ada.ClientCore.Share("key", "x", world.NowMs));
+        Assert.Equal((hasMesh, hasMesh), (ada.ClientCore.IsDirect(bob.Id), ada.ClientCore.HasMesh));
         Assert.True(ada.IsConnected && ada.PositionOf(bob) is not null);
         Assert.Empty(world.Reputation().Incidents);
 
@@ -248,9 +238,4 @@ public sealed class LinkTests
 
     private static SignalType[] SignalsTo(RawClient client) =>
         [.. client.Drain().Where(one => one.Kind == Kind.Signal).Select(one => one.As<Signal>().Type)];
-
-    private sealed class Asking(bool asks) : Module
-    {
-        public override bool NeedsMesh => asks;
-    }
 }

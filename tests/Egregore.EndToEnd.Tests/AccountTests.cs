@@ -53,6 +53,10 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await desktop.Page.EvaluateAsync("() => void world.onBroadcast(({ value }) => (globalThis.heard = value))");
         await phone.UntilAsync("world.players[1]?.way === 'direct' && world.broadcast('hello')");
         await desktop.UntilAsync("globalThis.heard === 'hello'");
+        Assert.True(await phone.EvaluateAsync<bool>("world.shared.set('theme', ['sea'])"));
+        await desktop.UntilAsync("world.shared.get('theme')?.[0] === 'sea'");
+        Assert.True(await desktop.EvaluateAsync<bool>("world.shared.delete('theme')"));
+        await phone.UntilAsync("world.shared.size === 0");
 
         await phone.Page.ClickAsync("#account");
         var download = await phone.Page.RunAndWaitForDownloadAsync(() => phone.Page.ClickAsync("#export"));

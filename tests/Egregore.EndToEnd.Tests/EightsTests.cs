@@ -23,6 +23,11 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         var rules = Assert.Single(Directory.GetFiles(maker.Game, "*.cs"));
         Assert.InRange((await File.ReadAllLinesAsync(rules)).Length, 1, 250);
         await maker.PublishAsync("out", "-warnaserror");
+        // Its players never link, so browsers get none of the mesh.
+        var peer = Directory.GetFiles(Path.Combine(maker.Published, "wwwroot", "_egregore"), "Egregore.Peer.*wasm");
+        var code = await File.ReadAllTextAsync(Assert.Single(peer), System.Text.Encoding.Latin1);
+        Assert.Contains("ServerSession", code, Ordinal);
+        Assert.DoesNotMatch("GossipFlood|LinkChooser|InputMatcher", code);
 
         var wins = Channel.CreateUnbounded<string>();
         await using var webhook = await ListenAsync(wins.Writer);

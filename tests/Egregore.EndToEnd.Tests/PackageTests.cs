@@ -21,7 +21,7 @@ public sealed class PackageTests
     public void The_main_package_has_at_most_18_MB_and_its_server_has_no_module_and_no_tool()
     {
         Assert.InRange(new FileInfo(PathOf("Egregore")).Length, 1, 18_000_000);
-        var modules = ProjectsIn("modules").Where(name => name != "Egregore.Judges");
+        var modules = ProjectsIn("modules").Except(["Egregore.Judges", "Egregore.SharedState"]);
         var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Stripe|Bench|Simulation";
         Assert.Contains("tools/net10.0/any/egregore.dll", FilesOf("Egregore"));
         Assert.All(FilesOf("Egregore"), file => Assert.DoesNotMatch(others, file));

@@ -70,18 +70,6 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await Expect(ada.Page.Locator("#appeals .state")).ToContainTextAsync("Players have removed your asset");
 
-        // What any game's page has for this: a map that all share, and words for all other pages.
-        const string World = "(await import('/egregore.js')).join()";
-        await eve.Page.EvaluateAsync(
-            $"async () => {{ (await {World}).onBroadcast(({{ value }}) => (window.told = value)); }}"
-        );
-        await bob.Page.EvaluateAsync(
-            $"async () => {{ const w = await {World}; w.shared.set('theme', ['sea']); w.broadcast(7); }}"
-        );
-        await eve.UntilAsync("window.told === 7");
-        await ada.Page.EvaluateAsync($"async () => {{ window.world = await {World}; }}");
-        await ada.UntilAsync("window.world.shared.get('theme')?.[0] === 'sea'");
-
         // The server is still gone. Eve lets the late one in, who then finds the others.
         await late.Page.GotoAsync(server.Address + "/studio");
         await MeetAsync(late, eve);

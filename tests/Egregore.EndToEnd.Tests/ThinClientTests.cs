@@ -62,8 +62,7 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
             await player.UntilAsync("answers.length > 20 && world.players[1]?.way === 'server'");
         Assert.False(await ada.EvaluateAsync<bool>(HasRequestedDotnet));
 
-        await ada.Page.EvaluateAsync("Promise.all([world.loadRuntime(), world.shared.set('early', 7)])");
-        await bob.UntilAsync("world.shared.get('early') === 7");
+        await ada.Page.EvaluateAsync("world.loadRuntime()");
         foreach (var player in new[] { ada, bob })
         {
             await player.UntilAsync("shots.at(-1).players[1].way === 'direct'");

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Egregore.Mesh;
+using Egregore.SharedState;
 using Egregore.Testing;
 using Egregore.Wire;
 
@@ -17,7 +19,7 @@ internal sealed class Deliveries(Swarm swarm, int bodyBytes)
         var text = $"#{_messages.Count:D8}".PadRight(bodyBytes, '.');
         _messages.Add(new Message(origin, text, swarm.NowMs));
         swarm.Require(
-            origin.ClientCore.Broadcast(text, origin.Client.NowMs),
+            Plain.SharedOf(origin).Broadcast(text),
             $"{origin.Name} could not broadcast: --rate is too high for so few peers"
         );
         origin.Client.Flush();
@@ -29,7 +31,10 @@ internal sealed class Deliveries(Swarm swarm, int bodyBytes)
         if (
             envelope.Header.Kind == Kind.Gossip
             && GossipView.TryRead(envelope.Payload, out var gossip) == VerifyError.None
-            && gossip.Body is [(byte)'#', .. var rest]
+            && gossip.Topic == (byte)GossipTopic.Module
+            && ContentShareView.TryRead(gossip.Body, out var share) == VerifyError.None
+            && SharedMessageView.TryRead(share.Body, out var message) == VerifyError.None
+            && message.BroadcastUtf8 is [(byte)'#', .. var rest]
             && rest.Length >= DigitsMax
             && int.TryParse(rest[..DigitsMax], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && number < _messages.Count

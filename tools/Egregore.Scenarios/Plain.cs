@@ -1,3 +1,6 @@
+using Egregore.SharedState;
+using Egregore.Testing;
+
 namespace Egregore.Scenarios;
 
 /// <summary>A game without tables, whose players walk on a plain.</summary>
@@ -7,7 +10,10 @@ internal sealed partial class Plain : Game
 
     public IReadOnlyList<Module> Features { get; init; } = [];
 
-    public override IReadOnlyList<Module> Modules => Features;
+    public override IReadOnlyList<Module> Modules => [new SharedStateModule(), .. Features];
+
+    public static SharedStateClient SharedOf(TestPlayer player) =>
+        (SharedStateClient)player.ClientCore.Modules.Find("shared-state")!;
 
     // Players start in the middle third.
     protected override IMotion Motion =>

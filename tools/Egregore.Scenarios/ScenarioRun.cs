@@ -135,7 +135,7 @@ internal sealed class ScenarioRun
         if (Swarm.IsAmong(_joinedMs.Count, _settings.Liars))
             _liars.Add(player);
         _joinedMs[player] = _swarm.NowMs;
-        player.ClientCore.BroadcastReceived += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
+        Plain.SharedOf(player).BroadcastReceived += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
         // After its session has expired, a player is put back to where the server last saw it.
         ulong? session = null;
         player.ClientCore.Welcomed += _ => session ??= player.ClientCore.Session;
@@ -266,11 +266,11 @@ internal sealed class ScenarioRun
     {
         _swarm.Advance(afterMs);
         var writer = PickOrigin();
-        writer.ClientCore.Share(key, $"{writer.Name} {number}", writer.Client.NowMs);
+        Plain.SharedOf(writer).Set(key, $"{writer.Name} {number}");
     }
 
     private bool AreEqual() =>
-        _swarm.Players.Except(_liars).DistinctBy(player => player.ClientCore.Mesh.Shared.Digest).Take(2).Count() < 2;
+        _swarm.Players.Except(_liars).DistinctBy(player => Plain.SharedOf(player).Digest).Take(2).Count() < 2;
 
     private SimulationReport Report()
     {

@@ -65,6 +65,8 @@ export interface JoinOptions extends LoadOptions {
    * `world.loadRuntime()`. By default, the game's rules decide.
    */
   runtime?: 'first' | 'later' | 'never';
+  /** Resolves before the server has answered, for pages whose modules work without it. Rows may then be missing. */
+  early?: boolean;
   /** A JSON Web Token from your own server, which signs this device in to an account. It needs `AccountsModule`. */
   token?: string;
   /** A room's name, or a private room's code. A named room is created if it is missing. */
@@ -378,12 +380,12 @@ export interface Members {
   onSay(listener: (said: Said) => void): () => void;
   /**
    * Sends a JSON value of at most 1 KiB to all other pages. Returns false if it is too long or over ten a second, or if
-   * the game has no mesh. A game without motion has one only if it overrides `NeedsMesh`.
+   * the server allows no mesh. Throws unless the game has `SharedStateModule`.
    */
   broadcast(value: unknown): boolean;
   /** Another page has broadcast a value. Any player can send anything: check it. */
   onBroadcast(listener: (message: { id: string; name: string; value: unknown }) => void): () => void;
-  /** A map that all players' pages share. Like `broadcast`, it needs the mesh. */
+  /** A map that all players' pages share. Like `broadcast`, it needs `SharedStateModule`. */
   readonly shared: SharedMap;
   /** The code that another player passes to `meet`. */
   meetingCode(): Uint8Array;

@@ -72,8 +72,6 @@ function loggingHost(game: GameDescription, lines: string[], now: () => number):
       lines.push(`settle ${request} ${RefusalCode[code]} ${text}${toBase64(value)}`),
     event: (event, body) => lines.push(`event ${event} ${toBase64(body)}`),
     said: (id, text) => lines.push(`said ${id} ${text}`),
-    broadcast: unexpected,
-    shared: unexpected,
     module: unexpected,
     notice: unexpected,
     giveUp: unexpected,

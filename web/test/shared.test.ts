@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { SharedMap } from '../src/client/shared';
+import type { Module } from '../src/client/module';
+import { SharedMap, SharedState } from '../src/client/shared';
 
-it('tells what is there and what changes, and takes what is no JSON for nothing', () => {
+it('reports existing values and changes, and treats invalid JSON as a deletion', () => {
   const written: [string, string | null][] = [];
   const map = new SharedMap((key, value) => written.push([key, value]) > 0);
   expect(map.set('a', { x: 1 })).toBe(true);
@@ -12,15 +13,21 @@ it('tells what is there and what changes, and takes what is no JSON for nothing'
     ['a', null],
   ]);
 
-  map.take('a', '1')();
+  map.apply('a', '1');
   const seen: [string, unknown][] = [];
   map.onChange((key, value) => seen.push([key, value]));
-  map.take('a', '{')();
-  map.take('c', 'null')();
+  map.apply('a', '{');
+  map.apply('c', 'null');
   expect(seen).toEqual([
     ['a', 1],
     ['a', undefined],
     ['c', null],
   ]);
   expect([...map]).toEqual([['c', null]]);
+});
+
+it('says which module a game lacks', () => {
+  const state = new SharedState({ modules: [], module: () => ({}) as Module }, () => {});
+  expect(() => state.broadcast(1)).toThrow(/add new SharedStateModule\(\)/);
+  expect(() => state.map.set('a', 1)).toThrow(/add new SharedStateModule\(\)/);
 });

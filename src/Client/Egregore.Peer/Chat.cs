@@ -8,7 +8,7 @@ namespace Egregore.Peer;
 internal sealed class Chat(
     ClientContext context,
     ServerSession server,
-    PeerNetwork network,
+    PeerNetwork? network,
     Action<PeerId, string> onReceived
 )
 {
@@ -25,12 +25,12 @@ internal sealed class Chat(
     /// <summary>Whether the game filters chat, so that every message has to pass the server.</summary>
     public bool IsFiltered { get; set; }
 
-    public static bool Fits(ReadOnlySpan<byte> text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax;
+    private static bool Fits(ReadOnlySpan<byte> text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax;
 
     public bool Say(string text)
     {
         var body = Encoding.UTF8.GetBytes(text);
-        var hasNoRoute = network.Permissions.IsOutage && (IsFiltered || !network.Permissions.HasMesh);
+        var hasNoRoute = server.IsOutage && (IsFiltered || network?.Permissions.HasMesh != true);
         if (!Fits(body) || hasNoRoute || !_limiter.MayPublish(context.NowMs))
             return false;
         _waiting.Enqueue(body);
@@ -43,13 +43,13 @@ internal sealed class Chat(
     /// <summary>Messages wait during a zone handoff, because players with a server ignore chat on the mesh.</summary>
     public void SendWaiting()
     {
-        var isOutage = network.Permissions.IsOutage && !IsFiltered;
+        var isOutage = server.IsOutage && !IsFiltered;
         if (isOutage)
             _meshUntilMs = context.NowMs + ReconnectMs;
         while ((isOutage || server.IsLive) && _waiting.TryDequeue(out var body))
         {
             if (isOutage)
-                network.Mesh.Publish(GossipTopic.Chat, body);
+                network?.Mesh.Publish(GossipTopic.Chat, body);
             else
                 server.Send(Kind.Chat, body);
         }

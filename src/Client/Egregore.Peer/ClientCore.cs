@@ -24,7 +24,6 @@ public sealed class ClientCore
     private readonly HostCrypto _crypto;
     private readonly NeighbourTable _neighbours;
     private readonly NeighbourView _view;
-    private readonly Broadcasts _broadcasts;
     private readonly ServerMessages _serverMessages;
     private uint? _wantedReplaySeconds;
     private long _second;
@@ -56,15 +55,18 @@ public sealed class ClientCore
         Datagrams = new DatagramLink(context, Server);
         Pacer = new RequestPacer(context, Server);
 
-        Network = new PeerNetwork(context, Server, _crypto, _neighbours, name, ~seed, key =>
-            SharedChanged?.Invoke(key)
-        );
+        // The trimmer removes the mesh and rollback from games without them. It needs to see these two properties.
+        if (world.UsesMesh)
+            Network = new PeerNetwork(context, Server, _crypto, _neighbours, name, ~seed);
         Chat = new Chat(context, Server, Network, (sender, text) => ChatReceived?.Invoke(sender, text));
-        _broadcasts = new Broadcasts(context, Network, (sender, text) => BroadcastReceived?.Invoke(sender, text));
         Modules = new ClientModules(context, Server, Pacer, Network, _neighbours, NewCryptoQueue(), seed);
 
-        Exchanges = new InputExchanges(context, Server, Network, _neighbours, prediction, NewCryptoQueue(), Modules);
-        // The trimmer removes rollback from a game that has none, and needs to see this property for it.
+        if (world.UsesMesh)
+        {
+            Exchanges = new InputExchanges(context, Server, Network!, _neighbours, prediction, NewCryptoQueue(), Modules);
+            Network!.Messages = new PeerMessages(context, Exchanges, Modules, Chat);
+        }
+
         if (world.IsRollback && !options.IsSpectator)
             Rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
         Inputs = new InputSender(context, Server, Datagrams, prediction, Rollback);
@@ -72,8 +74,6 @@ public sealed class ClientCore
         var compression = UncompressedStates.Of(context.Motion);
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
         _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, Rollback);
-
-        Network.Messages = new PeerMessages(context, Exchanges, Modules, Chat, _broadcasts);
         _serverMessages = new ServerMessages(this);
     }
 
@@ -91,12 +91,6 @@ public sealed class ClientCore
     /// The text is untrusted, so never show it as markup.
     /// </summary>
     public event Action<PeerId, string>? ChatReceived;
-
-    /// <summary>Raised with another player's broadcast. The text is untrusted.</summary>
-    public event Action<PeerId, string>? BroadcastReceived;
-
-    /// <summary>Raised when any player has changed a key of the shared map. <see cref="Shared"/> reads it.</summary>
-    public event Action<string>? SharedChanged;
 
     /// <summary>
     /// Raised with the answer to <see cref="RequestReplay"/>: a file, or no bytes if the room has none.
@@ -124,8 +118,12 @@ public sealed class ClientCore
     /// <summary>The events that the game's reducers emit.</summary>
     public GameEvents Events { get; }
 
+    /// <summary>Whether this client has a <see cref="Mesh"/>; see <see cref="WorldDefinition.UsesMesh"/>.</summary>
+    public bool HasMesh => Network is not null;
+
     /// <summary>The mesh, for its links and its metrics.</summary>
-    public MeshNode Mesh => Network.Mesh;
+    /// <exception cref="InvalidOperationException"><see cref="HasMesh"/> is false.</exception>
+    public MeshNode Mesh => Network?.Mesh ?? throw new InvalidOperationException($"{World.Name} does not use the mesh.");
 
     /// <summary>The client parts of the game's modules, and messages to and from their server parts.</summary>
     public ClientModules Modules { get; }
@@ -187,11 +185,11 @@ public sealed class ClientCore
 
     internal RequestPacer Pacer { get; }
 
-    internal PeerNetwork Network { get; }
+    internal PeerNetwork? Network { get; }
 
     internal Chat Chat { get; }
 
-    internal InputExchanges Exchanges { get; }
+    internal InputExchanges? Exchanges { get; }
 
     internal InputSender Inputs { get; }
 
@@ -202,7 +200,7 @@ public sealed class ClientCore
     {
         Context.NowMs = nowMs;
         Chat.SendWaiting();
-        Network.Tick();
+        Network?.Tick();
         Server.Listen();
         // Not in Call: the caller must know the request's number before it is settled.
         Cache.RejectTooLarge();
@@ -211,12 +209,12 @@ public sealed class ClientCore
             SendReports();
         Datagrams.Update();
         Modules.Tick();
-        Exchanges.Update(isLoading: Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 });
+        Exchanges?.Update(isLoading: Rollback?.Replica is { State: ReplicaState.Loading, Tick: > 0 });
         if (nowMs / 1_000 == _second)
             return;
         _second = nowMs / 1_000;
         _neighbours.ForgetSilent();
-        Network.Signalling.Sweep();
+        Network?.Signalling.Sweep();
     }
 
     /// <summary>The socket to the server is open. Sends the hello, with the ticket.</summary>
@@ -261,7 +259,7 @@ public sealed class ClientCore
         _serverMessages.OnClosed();
         Rollback?.Replica.Disconnect();
         Interest.LoseSight();
-        Network.Relay.CloseAll();
+        Network?.Relay.CloseAll();
     }
 
     /// <summary>Handles one message from the server's socket.</summary>
@@ -285,7 +283,7 @@ public sealed class ClientCore
     public void Leave(long nowMs, bool mayReturn = false)
     {
         Context.NowMs = nowMs;
-        Mesh.Leave();
+        Network?.Mesh.Leave();
         Datagrams.Restart(null);
         Server.Leave(mayReturn);
     }
@@ -355,7 +353,7 @@ public sealed class ClientCore
     }
 
     /// <summary>Whether a direct link to that peer is open.</summary>
-    public bool IsDirect(PeerId peer) => Network.IsDirect(peer);
+    public bool IsDirect(PeerId peer) => Network?.IsDirect(peer) == true;
 
     /// <summary>Sends a description or a candidate of the host's peer connection to the other side.</summary>
     /// <param name="peer">The other side.</param>
@@ -377,7 +375,7 @@ public sealed class ClientCore
         if (peer.IsNone)
             Datagrams.OnLocalSignal(connection, type, data);
         else
-            Network.Signalling.OnLocalSignal(peer, signal);
+            Network?.Signalling.OnLocalSignal(peer, signal);
     }
 
     /// <summary>Both channels of a direct link are open.</summary>
@@ -387,7 +385,7 @@ public sealed class ClientCore
         if (peer.IsNone)
             Datagrams.OnOpened(connection);
         else
-            Network.Signalling.OnOpened(peer, connection);
+            Network?.Signalling.OnOpened(peer, connection);
     }
 
     /// <summary>A direct link has closed, or an attempt to open it has failed.</summary>
@@ -397,7 +395,7 @@ public sealed class ClientCore
         if (peer.IsNone)
             Datagrams.OnClosed(connection);
         else
-            Network.Signalling.OnClosed(peer, connection);
+            Network?.Signalling.OnClosed(peer, connection);
     }
 
     /// <summary>Handles one message from a direct link.</summary>
@@ -412,9 +410,9 @@ public sealed class ClientCore
 
     /// <summary>
     /// The code that another player passes to <see cref="Meet"/>: this player's id, and its signals for the player
-    /// whose code it entered last. The code grows for a moment after that, up to 8 KiB.
+    /// whose code it entered last. The code grows for a moment after that, up to 8 KiB. It is empty without a mesh.
     /// </summary>
-    public byte[] MeetingCode() => Network.Signalling.MeetingCode();
+    public byte[] MeetingCode() => Network?.Signalling.MeetingCode() ?? [];
 
     /// <summary>
     /// Enters another player's <see cref="MeetingCode"/>. Three codes within five minutes open a link without a
@@ -426,7 +424,7 @@ public sealed class ClientCore
     public bool Meet(ReadOnlySpan<byte> code, long nowMs)
     {
         Context.NowMs = nowMs;
-        return Network.Signalling.Meet(code);
+        return Network?.Signalling.Meet(code) == true;
     }
 
     /// <summary>Completes <see cref="IClientCoreHost.Sign"/>. An empty signature means that it failed.</summary>
@@ -456,40 +454,12 @@ public sealed class ClientCore
         return Chat.Say(text);
     }
 
-    /// <summary>Sends a text to all other players, over the mesh. It is not stored.</summary>
-    /// <returns>
-    /// False if it is empty, longer than 1,024 bytes, over the rate limit, or there is no mesh (see
-    /// <see cref="Game.NeedsMesh"/>).
-    /// </returns>
-    public bool Broadcast(string text, long nowMs)
-    {
-        Context.NowMs = nowMs;
-        return _broadcasts.Send(text);
-    }
-
-    /// <summary>A value of the shared map, or null.</summary>
-    public string? Shared(string key) => Mesh.Shared.Get(key);
-
-    /// <summary>
-    /// Sets a value of the map that all players share, or removes it with null. The last write wins. Any player may
-    /// write any key, also while the server is down. The map ends when the last player leaves.
-    /// </summary>
-    /// <returns>
-    /// False if the key is empty or longer than 256 bytes, the value is longer than 4,096 bytes, the map is full,
-    /// the rate limit is reached, or there is no mesh.
-    /// </returns>
-    public bool Share(string key, string? value, long nowMs)
-    {
-        Context.NowMs = nowMs;
-        return _broadcasts.Share(key, value);
-    }
-
     internal void OnWelcome(Welcome welcome)
     {
         var isSameSession = Server.OnWelcome(welcome);
         _crypto.ServerKey = welcome.ServerKey;
         Datagrams.Restart(welcome);
-        Exchanges.OnWelcome(welcome);
+        Exchanges?.OnWelcome(welcome);
         if (welcome.State.Length == Rules.StateSizeBytes)
             Stats.Corrections += Player.OnWelcome(welcome) ? 1 : 0;
         Chat.IsFiltered = welcome.FiltersChat;
@@ -498,7 +468,17 @@ public sealed class ClientCore
         Modules.AskForTrust();
         if (_wantedReplaySeconds is { } seconds)
             RequestReplay(seconds);
-        RaiseIceServers(Network.Permissions.OnWelcome(welcome));
+        Network?.Permissions.OnWelcome(welcome);
+        RaiseIceServers(
+            new IceServers
+            {
+                Urls = welcome.IceServers,
+                TurnUsername = welcome.TurnUsername,
+                TurnPassword = welcome.TurnPassword,
+                StunPort = welcome.StunPort,
+                RelayOnly = welcome.Links == LinkPolicy.Hidden,
+            }
+        );
         Welcomed?.Invoke(welcome);
     }
 
@@ -512,6 +492,13 @@ public sealed class ClientCore
             ? 1
             : 0;
         Server.DoubtClock();
+    }
+
+    /// <summary>The server has removed a cheater. It is ignored until the server admits it again.</summary>
+    internal void OnRemoved(PeerId peer)
+    {
+        Network?.Close(peer);
+        _neighbours.Remove(peer);
     }
 
     internal void RaiseIceServers(IceServers servers) => IceServersReceived?.Invoke(servers);
@@ -536,9 +523,9 @@ public sealed class ClientCore
     /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
     private void SendReports()
     {
-        Network.ReportLinksIfDue(peer => Exchanges.Find(peer) is { Points: > 0 });
+        Network?.ReportLinksIfDue(peer => Exchanges?.Find(peer) is { Points: > 0 });
         Modules.RenewTrust();
         if (Pacer.RepeatDropped())
-            Exchanges.RepeatLinkedPlayers();
+            Exchanges?.RepeatLinkedPlayers();
     }
 }

@@ -114,12 +114,6 @@ internal static partial class Frame
     internal static bool Say(string text) => Flushed(Core.Say(text, Tab.NowMs));
 
     [JSExport]
-    internal static bool Broadcast(string text) => Flushed(Core.Broadcast(text, Tab.NowMs));
-
-    [JSExport]
-    internal static bool Share(string key, string? value) => Flushed(Core.Share(key, value, Tab.NowMs));
-
-    [JSExport]
     internal static void StartModules() => Tab.StartModules();
 
     [JSExport]

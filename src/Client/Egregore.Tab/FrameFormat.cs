@@ -29,12 +29,6 @@ internal enum RecordType : byte
     /// <summary>A <see cref="SenderHead"/> and a chat message.</summary>
     Said,
 
-    /// <summary>A <see cref="SenderHead"/> and a broadcast.</summary>
-    Broadcast,
-
-    /// <summary>A <see cref="SharedHead"/>, a key of the shared map, and its value.</summary>
-    Shared,
-
     /// <summary>The reason why the server refused a message that is not a reducer call.</summary>
     Refused,
 
@@ -143,12 +137,4 @@ internal struct PlayerHead
 internal struct SenderHead
 {
     public PeerId Id;
-}
-
-[StructLayout(LayoutKind.Sequential, Pack = 1)]
-internal struct SharedHead
-{
-    /// <summary>In UTF-16 code units.</summary>
-    public int KeyLength;
-    public bool IsRemoved;
 }

@@ -55,9 +55,6 @@ internal sealed class GameTab
         Core.IceServersReceived += ice =>
             Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword, ice.StunPort, ice.RelayOnly);
         Core.ChatReceived += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
-        Core.BroadcastReceived += (peer, text) =>
-            _records.Add(RecordType.Broadcast, new SenderHead { Id = peer }, text);
-        Core.SharedChanged += OnShared;
         Core.RefusedByServer += refusal => _records.AddText(RecordType.Refused, refusal.Text);
         Core.Cache.Settled = OnSettled;
         Core.Cache.PredictionFailed = (reducer, exception) =>
@@ -206,16 +203,6 @@ internal sealed class GameTab
             _records.Add(RecordType.Result, head, result.Value.Span);
         else
             _records.Add(RecordType.Result, head, result.Text);
-    }
-
-    private void OnShared(string key)
-    {
-        var value = Core.Shared(key);
-        _records.Add(
-            RecordType.Shared,
-            new SharedHead { KeyLength = key.Length, IsRemoved = value is null },
-            key + value
-        );
     }
 
     private void AddStatus()

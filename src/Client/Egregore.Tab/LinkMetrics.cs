@@ -11,7 +11,8 @@ internal static class LinkMetrics
     public static string ToJson(ClientCore core)
     {
         var (directMs, viaServerMs) = (new List<double>(), new List<double>());
-        foreach (var link in core.Mesh.Links)
+        var links = core.HasMesh ? core.Mesh.Links : [];
+        foreach (var link in links)
         {
             if (link.Kind == LinkKind.Relay)
             {
@@ -24,7 +25,7 @@ internal static class LinkMetrics
                 viaServerMs.Add(link.PeerServerRttMs + core.ServerRttMs);
         }
 
-        var (direct, relayed) = (directMs.Count, core.Mesh.LinkCount - directMs.Count);
+        var (direct, relayed) = (directMs.Count, links.Count - directMs.Count);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{{\"tick\":{core.Player.Tick},\"direct\":{direct},"

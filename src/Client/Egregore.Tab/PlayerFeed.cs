@@ -54,7 +54,7 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
         return new PlayerHead
         {
             Handle = handle,
-            RttMs = core.Mesh.FindLink(neighbour.Peer)?.RttMs ?? -1,
+            RttMs = core.HasMesh && core.Mesh.FindLink(neighbour.Peer) is { } link ? link.RttMs : -1,
             Path = neighbour.Path,
             IsStale = !neighbour.IsInSight && nowMs - neighbour.HeardAtMs > StaleMs,
             IsCorrected = nowMs - neighbour.CheatedAtMs < CorrectedMs,

@@ -63,12 +63,6 @@ public abstract partial class Game
     public virtual StepBudget Budget => new();
 
     /// <summary>
-    /// Whether players link to each other although they do not move. A page's <c>broadcast</c> and <c>shared</c> need
-    /// that. Default false: a game without motion makes links only for a <see cref="Module.NeedsMesh">module</see>.
-    /// </summary>
-    public virtual bool NeedsMesh => false;
-
-    /// <summary>
     /// Whether players must not learn each other's IP addresses. Links then go through a TURN server, or through the
     /// game's server if none is configured. Default false: each player decides when it joins.
     /// </summary>
@@ -242,6 +236,7 @@ public abstract partial class Game
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
+        world.UsesMesh = _motion is not Still || AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
         world.CompleteExtensions(AreModulesDeferred ? null : ActiveModules);
         (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }

@@ -28,7 +28,7 @@ public abstract class Module
 
     /// <summary>
     /// Whether its <see cref="ClientModule"/> exchanges messages with other players. A game without motion makes no
-    /// links unless it or a module asks for them. Default false.
+    /// links unless a module asks for them. Default false.
     /// </summary>
     public virtual bool NeedsMesh => false;
 

@@ -54,6 +54,8 @@ public sealed class WorldBuilder
 
     internal bool IsRollback { get; set; }
 
+    internal bool UsesMesh { get; set; } = true;
+
     internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
 
     /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Table(handle)</c>).</summary>
@@ -267,6 +269,7 @@ public sealed class WorldBuilder
             Events = [.. _events],
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,
+            UsesMesh = UsesMesh,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
             Triggers = Triggers,

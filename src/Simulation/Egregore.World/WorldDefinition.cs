@@ -74,6 +74,12 @@ public sealed class WorldDefinition
     /// <summary>Whether clients simulate the whole public world.</summary>
     public bool IsRollback { get; internal init; }
 
+    /// <summary>
+    /// Whether players may link to each other: the game has a motion, or a module that needs the mesh. The server still
+    /// forbids links in a game with fog of war, or if its options say so.
+    /// </summary>
+    public bool UsesMesh { get; internal init; }
+
     /// <summary>The world's seed and room.</summary>
     public WorldOptions Options { get; }
 
@@ -143,6 +149,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            UsesMesh = UsesMesh,
             HidesPositions = HidesPositions,
             Triggers = Triggers,
             Budget = Budget,

@@ -507,7 +507,7 @@ public sealed class ExchangeTests
     [Fact]
     public void A_game_without_motion_has_no_exchange()
     {
-        var world = new TestWorld(() => new Lounge { Side = 0, Asks = true });
+        var world = new TestWorld(() => new Lounge { Side = 0, With = [new MeshUser(needsMesh: true)] });
         var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id));
 

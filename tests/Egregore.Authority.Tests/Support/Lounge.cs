@@ -6,13 +6,9 @@ internal sealed partial class Lounge : Game
     /// <summary>The side of the square in whose middle third the players start, in units; 0: no motion.</summary>
     public int Side { get; init; } = 40;
 
-    public bool Asks { get; init; }
-
     public bool Hides { get; init; }
 
     public Module[] With { get; init; } = [];
-
-    public override bool NeedsMesh => Asks;
 
     public override bool HidesAddresses => Hides;
 
@@ -27,4 +23,10 @@ internal sealed partial class Lounge : Game
                 Height = Side,
                 TickRateHz = 10,
             };
+}
+
+/// <summary>A module that only asks for the mesh, or not.</summary>
+internal sealed class MeshUser(bool needsMesh) : Module
+{
+    public override bool NeedsMesh => needsMesh;
 }

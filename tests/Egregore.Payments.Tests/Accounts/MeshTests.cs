@@ -1,5 +1,6 @@
 using Egregore.Immunity;
 using Egregore.Peer;
+using Egregore.SharedState;
 using Egregore.Testing;
 using Egregore.Wire;
 
@@ -30,9 +31,9 @@ public sealed class MeshTests
         Assert.Equal((NeighbourPath.Direct, 0), (seen.Path, seen.Faults));
 
         List<(PeerId, string)> heard = [];
-        _bob.ClientCore.BroadcastReceived += (from, text) => heard.Add((from, text));
+        SharedOf(_bob).BroadcastReceived += (from, text) => heard.Add((from, text));
         _world.StopServer();
-        _phone.ClientCore.Broadcast("hello", _world.NowMs);
+        SharedOf(_phone).Broadcast("hello");
         _world.Advance(1);
         Assert.Equal([(_first.Id, "hello")], heard);
     }
@@ -41,8 +42,8 @@ public sealed class MeshTests
     public void Gossip_under_a_certificate_that_the_server_did_not_sign_is_dropped()
     {
         List<string> heard = [];
-        _bob.ClientCore.BroadcastReceived += (_, text) => heard.Add(text);
-        _phone.ClientCore.Broadcast("true", _world.NowMs);
+        SharedOf(_bob).BroadcastReceived += (_, text) => heard.Add(text);
+        SharedOf(_phone).Broadcast("true");
         _world.Advance(1);
 
         var key = _phone.Client.PlayerKey;
@@ -54,7 +55,7 @@ public sealed class MeshTests
                 forged.CopyTo(message, at);
             send(message);
         };
-        _phone.ClientCore.Broadcast("forged", _world.NowMs);
+        SharedOf(_phone).Broadcast("forged");
         _world.Advance(1);
         Assert.Equal(["true"], heard);
     }
@@ -74,6 +75,9 @@ public sealed class MeshTests
         Accuse(_phone.Client.Key, _phone.Client.PlayerKey);
         Assert.NotNull(reputation.FindPenalty(_first.Id, _world.NowMs));
     }
+
+    private static SharedStateClient SharedOf(TestPlayer player) =>
+        (SharedStateClient)player.ClientCore.Modules.Find("shared-state")!;
 
     /// <summary>Bob shows the server other inputs than it has run, signed for Ada.</summary>
     private void Accuse(EcdsaP256 signer, byte[] key)

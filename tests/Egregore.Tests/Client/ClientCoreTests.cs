@@ -185,7 +185,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [1, 2, 3]);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Module, ModuleMessage(1));
         arena.Run(1_000);
         Assert.Equal(1, bob.ClientCore.Mesh.Stats.GossipDelivered);
 
@@ -207,7 +207,7 @@ public sealed class ClientCoreTests
             );
             return forged[..length];
         };
-        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [4, 5, 6]);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Module, ModuleMessage(4));
         arena.Run(1_000);
         Assert.Equal(1, bob.ClientCore.Mesh.Stats.GossipDelivered);
         Assert.True(bob.ClientCore.Mesh.Stats.Received(ReceiveResult.Forged) > 0);
@@ -282,12 +282,10 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena, aheadMs);
-        ada.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [1, 2, 3]);
-        bob.ClientCore.Mesh.Publish(GossipTopic.Broadcast, [4, 5, 6]);
-        ada.ClientCore.Share("who", "Ada", ada.NowMs);
+        ada.ClientCore.Mesh.Publish(GossipTopic.Module, ModuleMessage(1));
+        bob.ClientCore.Mesh.Publish(GossipTopic.Module, ModuleMessage(4));
         arena.Run(1_000);
         Assert.Equal((1L, 1L), (ada.ClientCore.Mesh.Stats.GossipDelivered, bob.ClientCore.Mesh.Stats.GossipDelivered));
-        Assert.Equal("Ada", bob.ClientCore.Shared("who"));
         Assert.Equal(0, bob.ClientCore.Mesh.Stats.Received(ReceiveResult.BadTime));
     }
 
@@ -459,4 +457,6 @@ public sealed class ClientCoreTests
         Assert.True(bob.ClientCore.Mesh.IsLinked(ada.Id, LinkKind.Direct), "no direct link");
         return (ada, bob);
     }
+
+    private static byte[] ModuleMessage(byte body) => new ContentShare { Id = "any", Body = new[] { body } }.ToArray();
 }

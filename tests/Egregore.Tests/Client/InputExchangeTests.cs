@@ -254,10 +254,10 @@ public sealed class InputExchangeTests
         var peers = Enumerable.Range(1, 300).Select(number => new PeerId(0, (ulong)number)).ToArray();
 
         foreach (var peer in peers)
-            _ada.Exchanges.Receive(peer, Kind.Motion, (uint)Tick + (peer == peers[0] ? 100u : 0), []);
+            _ada.Exchanges!.Receive(peer, Kind.Motion, (uint)Tick + (peer == peers[0] ? 100u : 0), []);
 
-        Assert.Equal(256, peers.Count(peer => _ada.Exchanges.Find(peer) is not null));
-        Assert.Equal(ExchangeState.Closed, _ada.Exchanges.Find(peers[0])!.State);
+        Assert.Equal(256, peers.Count(peer => _ada.Exchanges!.Find(peer) is not null));
+        Assert.Equal(ExchangeState.Closed, _ada.Exchanges!.Find(peers[0])!.State);
     }
 
     [Fact]
@@ -267,7 +267,7 @@ public sealed class InputExchangeTests
         _world.Advance(seconds: 3);
         while (_ada.Network.Guard.MayReport(0, _ada.Context.NowMs)) { }
 
-        _ada.Exchanges.Receive(bob.Id, Kind.Motion, (uint)Tick + 100, []);
+        _ada.Exchanges!.Receive(bob.Id, Kind.Motion, (uint)Tick + 100, []);
         _world.Advance(seconds: 0.1);
 
         Assert.Equal(1, _ada.Stats.ReportsDropped);
@@ -322,7 +322,7 @@ public sealed class InputExchangeTests
         _world.Players[0].Client.Filter = (_, message, _) =>
             lists += Puppet.KindOf(message) == Kind.LinkedPlayers ? 1 : 0;
 
-        _ada.Exchanges.RepeatLinkedPlayers();
+        _ada.Exchanges!.RepeatLinkedPlayers();
         _world.Advance(seconds: 0.5);
 
         Assert.Equal(1, lists);

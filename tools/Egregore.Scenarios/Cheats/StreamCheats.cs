@@ -22,7 +22,7 @@ internal sealed class Listener(Contestant player) : Modification
         var core = player.Core;
         if (_offeredMs == 0)
             player.Send(default, Kind.LinkedPlayers, 0, new LinkedPlayers().ToArray());
-        ExchangesOf(core.Exchanges).RemoveAll(exchange => exchange.State > ExchangeState.Streaming);
+        ExchangesOf(core.Exchanges!).RemoveAll(exchange => exchange.State > ExchangeState.Streaming);
         if (player.World.NowMs - _offeredMs < OfferIntervalMs)
             return;
         _offeredMs = player.World.NowMs;

@@ -132,7 +132,7 @@ public sealed partial class SharingRun
         if (isMalicious)
             return;
         player.Content.Accepted += asset => OnAccepted(player, ContentId.Of(asset.ToArray()));
-        test.ClientCore.SharedChanged += key => _writes[key].Reach(test.Id, Swarm.NowMs);
+        Plain.SharedOf(test).Changed += key => _writes[key].Reach(test.Id, Swarm.NowMs);
     }
 
     private void OnAccepted(Player player, ContentId id)
@@ -159,7 +159,7 @@ public sealed partial class SharingRun
         var writer = Swarm.Pick(_honest).Test;
         var key = number.ToString(CultureInfo.InvariantCulture);
         _writes.Add(key, new Spread(Swarm.NowMs));
-        Swarm.Require(writer.ClientCore.Share(key, writer.Name, writer.Client.NowMs), $"{writer.Name} could not write");
+        Swarm.Require(Plain.SharedOf(writer).Set(key, writer.Name), $"{writer.Name} could not write");
     }
 
     private void Attack()

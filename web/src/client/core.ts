@@ -31,8 +31,6 @@ export interface CoreHost {
   /** A predicted event has an outcome: whether the server confirms it. */
   event(event: number, body: Uint8Array, outcome?: Promise<boolean>): void;
   said(id: string, text: string): void;
-  broadcast(id: string, json: string): void;
-  shared(key: string, json: string | null): void;
   module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
   notice(text: string): void;
   /** Ends the session for a reason that a retry cannot fix. */
@@ -70,8 +68,6 @@ export interface Core {
   view(cells: number): void;
   lookAt(position: Point): void;
   say(text: string): boolean;
-  broadcast(json: string): boolean;
-  share(key: string, json: string | null): boolean;
   report(id: string, reason: string): boolean;
   sendToModule(module: string, message: Uint8Array): boolean;
   figures(): LinkMetrics;

@@ -31,13 +31,12 @@ export class Cores {
   /** Resolves when .NET runs the session. If it rejects, the thin core goes on. */
   upgrade(load: () => Promise<Runtime>): Promise<RuntimeCore> {
     return (this.#switched ??= new Promise<RuntimeCore>((resolve, reject) => {
-      this.#thin!.forMesh = [];
       this.#waiting = { resolve, reject };
       load()
         .then((runtime) => this.#waiting && (this.#waiting.core = this.#create(runtime)))
         .catch(reject);
     }).catch((error: unknown) => {
-      this.#waiting = this.#thin!.forMesh = null;
+      this.#waiting = null;
       throw startError(error);
     }));
   }

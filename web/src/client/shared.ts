@@ -1,4 +1,39 @@
+import type { Given } from '../wire/table';
+import type { Module } from './module';
+import { SharedMessage } from './shared_generated';
 import { call } from './table';
+
+const MODULE = 'shared-state';
+
+/** The page's side of `SharedStateModule`: broadcasts and the shared map. */
+export class SharedState {
+  readonly map = new SharedMap((key, value) => this.#request({ entry: { key, value: value ?? '', isRemoved: value === null } }));
+  readonly #module: Module | undefined;
+
+  constructor(
+    world: { modules: readonly string[]; module(name: string): Module },
+    onBroadcast: (id: string, value: unknown) => void,
+  ) {
+    this.#module = world.modules.includes(MODULE) ? world.module(MODULE) : undefined;
+    this.#module?.onEvent((bytes) => {
+      const { entry, broadcast, sender } = SharedMessage.read(bytes);
+      if (entry) return this.map.apply(entry.key, entry.isRemoved ? null : entry.value);
+      const value = parsed(broadcast);
+      if (value !== undefined) onBroadcast(sender, value);
+    });
+  }
+
+  broadcast(value: unknown): boolean {
+    const broadcast = JSON.stringify(value);
+    return broadcast !== undefined && this.#request({ broadcast });
+  }
+
+  #request(message: Given<SharedMessage>): boolean {
+    if (!this.#module)
+      throw new TypeError("Broadcasts and the shared map need a module: add new SharedStateModule() to the game's Modules.");
+    return this.#module.request(SharedMessage.write(message))[0] === 1;
+  }
+}
 
 /**
  * A map that all players' pages share, for transient state such as cursors and votes. The last write wins. Any player
@@ -43,19 +78,17 @@ export class SharedMap {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Applies another page's write. Invalid JSON counts as a deletion. */
-  take(key: string, text: string | null): () => void {
+  /** Applies any page's write. Invalid JSON counts as a deletion. */
+  apply(key: string, text: string | null): void {
     const value = text === null ? undefined : parsed(text);
     if (value === undefined) this.#values.delete(key);
     else this.#values.set(key, value);
-    return () => {
-      for (const listener of this.#listeners) call(() => listener(key, value));
-    };
+    for (const listener of this.#listeners) call(() => listener(key, value));
   }
 }
 
 /** Parses JSON from another page. Returns undefined if it is invalid. */
-export function parsed(text: string): unknown {
+function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

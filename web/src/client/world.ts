@@ -20,7 +20,7 @@ import { Module } from './module';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat } from './rows';
-import { parsed, SharedMap } from './shared';
+import { SharedState, type SharedMap } from './shared';
 import { Smoother } from './smooth';
 import { call, logError, Table } from './table';
 
@@ -133,11 +133,12 @@ export class World {
   readonly queries: Readonly<Record<string, Query>>;
   /** The `on…` functions of all events, including any whose name collides with another member. */
   readonly events: Readonly<Record<string, OnEvent>>;
-  /** A map that all players' pages share. */
+  /** A map that all players' pages share. Writes throw unless the game has `SharedStateModule`. */
   readonly shared: SharedMap;
   /** The names of the game's modules. */
   readonly modules: readonly string[];
   readonly #modules: readonly Module[];
+  readonly #sharedState: SharedState;
   readonly #cores: Cores;
   readonly #connection: Connection;
   /** The core's changes since the last frame. Each applies itself, and returns a function that notifies listeners. */
@@ -209,7 +210,8 @@ export class World {
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
     this.#latch = new InputLatch(game.motion);
-    this.shared = new SharedMap((key, value) => this.#core.share(key, value));
+    this.#sharedState = new SharedState(this, (id, value) => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
+    this.shared = this.#sharedState.map;
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
     this.#cores = new Cores(identity, this.#host(game), connection.socket, options.runtime);
@@ -420,11 +422,10 @@ export class World {
 
   /**
    * Sends a JSON value of at most 1 KiB to all other pages, without storing it. Returns false if it is too long or over
-   * ten a second, or if the game has no mesh.
+   * ten a second, or if the server allows no mesh. Throws unless the game has `SharedStateModule`.
    */
   broadcast(value: unknown): boolean {
-    const text = JSON.stringify(value);
-    return text !== undefined && this.#core.broadcast(text);
+    return this.#sharedState.broadcast(value);
   }
 
   /** Calls back with each value that another page broadcasts. */
@@ -516,11 +517,6 @@ export class World {
       settle: (...result) => later(() => this.#settle(...result)),
       event: (event, body, outcome) => later(() => this.#events[event]?.raise(body, outcome)),
       said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
-      broadcast: (id, json) => {
-        const value = parsed(json);
-        if (value !== undefined) later(() => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
-      },
-      shared: (key, json) => this.#reported.push(() => this.shared.take(key, json)),
       module: (module, kind, body) => later(() => this.#modules[module]?.[kind].raise(body)),
       notice: (text) => later(() => this.#notice(text)),
       giveUp: (code, text) => {

@@ -83,7 +83,6 @@ export class RuntimeCore implements Core {
     this.tab.takeOver(...writeTakeover(thin, this.#identity), nowMs);
     this.view(thin.cells);
     if (thin.camera) this.lookAt(thin.camera);
-    for (const send of thin.forMesh ?? []) send(this);
     this.#glide.from(shown.players, shown.timeMs);
     this.#glides = true;
     return true;
@@ -178,8 +177,6 @@ export class RuntimeCore implements Core {
   view = (cells: number) => this.tab.view(cells);
   lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);
   say = (text: string) => this.tab.say(text);
-  broadcast = (json: string) => this.tab.broadcast(json);
-  share = (key: string, json: string | null) => this.tab.share(key, json);
   report = (id: string, reason: string) => this.tab.report(id, reason);
   sendToModule = (module: string, message: Uint8Array) => this.tab.sendToModule(module, message);
   figures = () => ({ ...JSON.parse(this.tab.figures()), rtc: { ...this.links.counters } }) as LinkMetrics;

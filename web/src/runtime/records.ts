@@ -80,13 +80,6 @@ export class FrameReader {
         return (frame.players = this.#readPlayers(view));
       case RecordType.Said:
         return host.said(format.readSenderHead(view).id, text(format.SENDER_HEAD_BYTES));
-      case RecordType.Broadcast:
-        return host.broadcast(format.readSenderHead(view).id, text(format.SENDER_HEAD_BYTES));
-      case RecordType.Shared: {
-        const { keyLength, isRemoved } = format.readSharedHead(view);
-        const all = text(format.SHARED_HEAD_BYTES);
-        return host.shared(all.slice(0, keyLength), isRemoved ? null : all.slice(keyLength));
-      }
       case RecordType.Refused:
         return host.notice(text(0));
       case RecordType.ModuleMessage:

@@ -1,7 +1,7 @@
 import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
 import { fromUtf8, toUtf8 } from '../edge/bytes';
-import { Kind, LinkPolicy, RefusalCode } from '../wire/egregore_generated';
+import { Kind, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { Bucket } from './bucket';
 import { RowCache } from './cache';
@@ -17,14 +17,9 @@ const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
 /** `Offence.Reported`. */
 const REPORTED = 8;
-// As `SharedMap`.
-const KEY_BYTES_MAX = 256;
-const VALUE_BYTES_MAX = 4_096;
 
 /** A player walks this many cells before its area follows. The area is larger by as much, as in `RelevantRows`. */
 const SLACK_CELLS = 2;
-/** The burst that the mesh allows. */
-const FOR_MESH_MAX = 20;
 
 /**
  * A client core without game rules: it sends inputs and calls, and shows the server's rows and positions. It does no
@@ -44,8 +39,6 @@ export class ThinCore implements Core {
   area: (Point & { cells: number }) | undefined;
   cells = VIEW_DEFAULT;
   camera: Point | undefined;
-  /** Broadcasts and writes that wait for .NET; null unless it is expected. */
-  forMesh: ((core: Core) => void)[] | null = null;
   /** Whether the server has dropped a message unread, which may have been a call or a subscription. */
   hasDropped = false;
   readonly #identity: Identity;
@@ -151,15 +144,6 @@ export class ThinCore implements Core {
     if (!this.welcome || !fits(text, CHAT_BYTES_MAX) || !this.#chatRate.take(1, this.#host.now())) return false;
     if (!this.welcome.filtersChat) this.#host.said(this.#identity.self, plain(text));
     return this.#send(Kind.Chat, toUtf8(text));
-  }
-
-  broadcast(json: string): boolean {
-    return fits(json, CHAT_BYTES_MAX) && this.#keepForMesh((core) => core.broadcast(json));
-  }
-
-  share(key: string, json: string | null): boolean {
-    const isValid = fits(key, KEY_BYTES_MAX) && (json === null || fits(json, VALUE_BYTES_MAX));
-    return isValid && this.#keepForMesh((core) => core.share(key, json));
   }
 
   report(id: string, reason: string): boolean {
@@ -277,11 +261,6 @@ export class ThinCore implements Core {
 
   #cellOf({ x, y, z }: Point) {
     return { cellX: Math.floor(x / 16), cellZ: Math.floor((this.#identity.game.flat ? y : z) / 16) };
-  }
-
-  #keepForMesh(send: (core: Core) => void): boolean {
-    const { forMesh, welcome } = this;
-    return !!forMesh && welcome?.links !== LinkPolicy.None && forMesh.length < FOR_MESH_MAX && forMesh.push(send) > 0;
   }
 
   #send(kind: Kind, payload: Uint8Array, sequence?: number): true {

@@ -15,14 +15,12 @@ internal sealed class LinkPermissions(
     MeshNode mesh
 )
 {
-    private const int OutageMs = 2_000;
     private const int RequestBackoffsMax = 5;
 
     private readonly HashSet<PeerId> _introduced = [];
     private readonly Queue<PeerId> _oldestFirst = new();
     private LinkPolicy _policy;
     private bool _hasTurn;
-    private long _liveAtMs = context.NowMs;
     private long _requestDueMs;
     private int _requests;
 
@@ -32,27 +30,15 @@ internal sealed class LinkPermissions(
     /// <summary>False if WebRTC cannot succeed: addresses must stay hidden, and there is no TURN server.</summary>
     public bool CanConnect => _policy == LinkPolicy.Direct || (_policy == LinkPolicy.Hidden && _hasTurn);
 
-    /// <summary>Whether the server has been gone for longer than a zone handoff or a quick reconnect takes.</summary>
-    public bool IsOutage => !server.IsLive && context.NowMs - _liveAtMs >= OutageMs;
-
     public bool Allows(PeerId peer) =>
         HasMesh
-        && (IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsBot: false });
+        && (server.IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsBot: false });
 
-    /// <summary>Returns the settings for the host's peer connections.</summary>
-    public IceServers OnWelcome(Welcome welcome)
+    public void OnWelcome(Welcome welcome)
     {
-        (_policy, _hasTurn, _liveAtMs) = (welcome.Links, false, context.NowMs);
+        (_policy, _hasTurn) = (welcome.Links, false);
         foreach (var url in welcome.IceServers)
             _hasTurn |= url.StartsWith("turn", StringComparison.Ordinal);
-        return new IceServers
-        {
-            Urls = welcome.IceServers,
-            TurnUsername = welcome.TurnUsername,
-            TurnPassword = welcome.TurnPassword,
-            StunPort = welcome.StunPort,
-            RelayOnly = _policy == LinkPolicy.Hidden,
-        };
     }
 
     /// <summary>The permission outlasts the player's time in sight, as a link to that player does.</summary>
@@ -81,10 +67,7 @@ internal sealed class LinkPermissions(
     /// </summary>
     public void Tick()
     {
-        if (!server.IsLive)
-            return;
-        _liveAtMs = context.NowMs;
-        if (context.NowMs < _requestDueMs || !mesh.IsLarge || (_requests > 0 && !mesh.LacksLongLinks))
+        if (!server.IsLive || context.NowMs < _requestDueMs || !mesh.IsLarge || (_requests > 0 && !mesh.LacksLongLinks))
             return;
         _requestDueMs =
             context.NowMs + (ProtocolLimits.IntroductionsIntervalMs << Math.Min(++_requests, RequestBackoffsMax));

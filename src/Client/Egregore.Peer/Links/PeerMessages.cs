@@ -8,8 +8,7 @@ internal sealed class PeerMessages(
     ClientContext context,
     InputExchanges exchanges,
     ClientModules modules,
-    Chat chat,
-    Broadcasts broadcasts
+    Chat chat
 )
 {
     private readonly GossipLimiter _joins = new(perSecond: 1, burst: 4, allPerSecond: 200);
@@ -20,8 +19,6 @@ internal sealed class PeerMessages(
         {
             GossipTopic.Chat => chat.ReceiveGossip(origin, body),
             GossipTopic.Module => modules.ReceiveGossip(origin, body),
-            GossipTopic.Broadcast => broadcasts.Receive(origin, body),
-            GossipTopic.SharedWrite => broadcasts.AdmitsWrite(origin),
             GossipTopic.Join => _joins.Admits(origin, context.NowMs),
             _ => false,
         };

@@ -5,8 +5,8 @@ using Egregore.World.Rollback;
 namespace Egregore.Peer;
 
 /// <summary>
-/// The client's links to other players. It hosts the <see cref="MeshNode"/>, and carries out its decisions by
-/// <see cref="Signalling"/> and the server's relay.
+/// The client's links to other players, in a game that uses the mesh. It hosts the <see cref="MeshNode"/>, and carries
+/// out its decisions by <see cref="Signalling"/> and the server's relay.
 /// </summary>
 internal sealed class PeerNetwork : IMeshHost
 {
@@ -20,7 +20,6 @@ internal sealed class PeerNetwork : IMeshHost
     private readonly ServerSession _server;
     private readonly HostCrypto _crypto;
     private readonly NeighbourTable _neighbours;
-    private readonly Action<string> _onSharedChanged;
     private long _reportedMs;
 
     public PeerNetwork(
@@ -29,12 +28,10 @@ internal sealed class PeerNetwork : IMeshHost
         HostCrypto crypto,
         NeighbourTable neighbours,
         string name,
-        ulong seed,
-        Action<string> onSharedChanged
+        ulong seed
     )
     {
         (_context, _server, _crypto, _neighbours) = (context, server, crypto, neighbours);
-        _onSharedChanged = onSharedChanged;
         // In a rollback room, every player needs the inputs of all others.
         Mesh = context.World.IsRollback
             ? new MeshNode(this, name, seed, InputDigest.SlotsMax, RollbackRetryMsMax)
@@ -96,13 +93,12 @@ internal sealed class PeerNetwork : IMeshHost
             ForgetUnseen(peer);
     }
 
-    /// <summary>Closes the links to a cheater, and ignores it until it is admitted again.</summary>
-    public void Ban(PeerId peer)
+    /// <summary>Closes the direct link and the relay to a peer.</summary>
+    public void Close(PeerId peer)
     {
         Signalling.HangUp(peer);
         Mesh.LinkClosed(peer, LinkKind.Direct);
         Mesh.LinkClosed(peer, LinkKind.Relay);
-        _neighbours.Remove(peer);
     }
 
     /// <summary>Tells the server which links are open, how they perform, and whose inputs have had faults.</summary>
@@ -184,8 +180,6 @@ internal sealed class PeerNetwork : IMeshHost
         if (_neighbours.Find(peer) is { IsInSight: false, Name: "" } neighbour)
             neighbour.Name = name;
     }
-
-    void IMeshHost.OnSharedChanged(string key) => _onSharedChanged(key);
 
     /// <summary>Only the server can take a player out of sight, or a false goodbye would hide a cheater.</summary>
     private void ForgetUnseen(PeerId peer)

@@ -13,7 +13,7 @@ public enum LinkKind : byte
 /// <summary>What a message needs of its channel.</summary>
 public enum Reliability : byte
 {
-    /// <summary>Ordered and retransmitted: gossip, the shared map and signals.</summary>
+    /// <summary>Ordered and retransmitted: gossip, signals and modules' messages.</summary>
     Reliable = 0,
 
     /// <summary>Unordered and never retransmitted: inputs and heartbeats, which newer ones replace.</summary>
@@ -29,14 +29,8 @@ public enum GossipTopic : byte
     /// <summary>A <see cref="Wire.ContentShare"/> of a client module.</summary>
     Module = 2,
 
-    /// <summary>A page's broadcast, in UTF-8.</summary>
-    Broadcast = 3,
-
     /// <summary>The origin's <see cref="Wire.PeerJoin"/>. The node publishes it when its first link is open.</summary>
     Join = 20,
-
-    /// <summary>A <see cref="Wire.SharedEntry"/>: one write to the <see cref="SharedMap"/>.</summary>
-    SharedWrite = 23,
 }
 
 /// <summary>Why a node closes a link or abandons a dial.</summary>

@@ -31,10 +31,10 @@ internal sealed class GossipFlood(
 {
     public const int BodyBytesMax = 16 * 1024;
 
-    /// <summary>How far a peer's estimate of the server's clock may be ahead of this node's.</summary>
-    public const int ClockSkewMsMax = 60_000;
-
     public const int SeenMax = 4_096;
+
+    /// <summary>How far a peer's estimate of the server's clock may be ahead of this node's.</summary>
+    private const int ClockSkewMsMax = 60_000;
 
     private const int AgeMsMax = ClockSkewMsMax + 30_000;
 
@@ -230,7 +230,7 @@ internal sealed class GossipFlood(
     }
 
     /// <summary>The first 8 bytes of SHA-256.</summary>
-    internal static ulong IdOf(ReadOnlySpan<byte> bytes)
+    private static ulong IdOf(ReadOnlySpan<byte> bytes)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(bytes, hash);

@@ -43,7 +43,7 @@ public interface IMeshHost
 
     /// <summary>
     /// Receives another peer's gossip, once, after its signature has been verified. The host must limit the rate of
-    /// each origin and topic, including the node's own topics.
+    /// each origin and topic, including joins.
     /// </summary>
     /// <returns>Whether to accept and forward it.</returns>
     bool ReceiveGossip(PeerId origin, GossipTopic topic, ReadOnlySpan<byte> body);
@@ -56,7 +56,4 @@ public interface IMeshHost
 
     /// <summary>A peer has become a member. The name is unverified, and may be empty.</summary>
     void OnMemberJoined(PeerId peer, string name);
-
-    /// <summary>A key of the <see cref="SharedMap"/> has changed, by any peer's write.</summary>
-    void OnSharedChanged(string key);
 }

@@ -4,7 +4,7 @@ namespace Egregore.Mesh;
 
 /// <summary>
 /// One peer's part of the mesh. It opens and closes links, checks what they bring, and dispatches it to gossip, the
-/// router, the shared map or the host. It does no I/O. See docs/concepts/mesh.md.
+/// router or the host. It does no I/O. See docs/concepts/mesh.md.
 /// </summary>
 /// <remarks>Use it on one thread. Nothing that a peer sends makes it throw.</remarks>
 public sealed class MeshNode
@@ -60,12 +60,8 @@ public sealed class MeshNode
         _gossip = new GossipFlood(_self, host, _links, DeliverGossip, link => Count(link, ReceiveResult.Forged));
         // Forwarders may still remember the sequences of this peer's last run.
         _router = new Router(_self, (uint)random.Next(1 << 30), host, _links, _members);
-        Shared = new SharedMap(host, _links, _gossip, random);
         _maintenanceDueMs = host.NowMs + 1 + random.Next(200);
     }
-
-    /// <summary>The map that all members share.</summary>
-    public SharedMap Shared { get; }
 
     /// <summary>Counters.</summary>
     public MeshStats Stats { get; } = new();
@@ -117,7 +113,6 @@ public sealed class MeshNode
     /// <summary>Runs the timers. Call it once per frame.</summary>
     public void Tick()
     {
-        Shared.Tick();
         _heartbeats.Tick();
         if (_host.NowMs < _maintenanceDueMs)
             return;
@@ -267,7 +262,6 @@ public sealed class MeshNode
         {
             link.IsConfirmed = true;
             _gossip.SendBacklog(link);
-            Shared.Compare(link);
         }
 
         return result;
@@ -296,7 +290,6 @@ public sealed class MeshNode
         {
             Kind.Gossip => _gossip.Receive(link, envelope),
             Kind.Heartbeat => _heartbeats.Receive(link, envelope.Payload),
-            Kind.StateSync => Shared.Receive(link, envelope.Payload),
             Kind.PeerJoin => ReceiveIntroduction(link, envelope.Payload),
             Kind.PeerLeave => ReceiveGoodbye(link, envelope.Payload),
             _ => ReceiveResult.UnexpectedKind,
@@ -341,8 +334,6 @@ public sealed class MeshNode
         if (!_host.ReceiveGossip(gossip.Origin, topic, body))
             return false;
         _router.Learn(gossip.Origin, from.Peer);
-        if (topic == GossipTopic.SharedWrite)
-            return Shared.ReceiveWrite(body);
         if (topic == GossipTopic.Join)
             return ReceiveJoin(gossip.Origin, body, from);
         Stats.GossipDelivered++;

@@ -13,11 +13,9 @@ public sealed class PeerLink
     internal TokenBucket Bytes = PerSecond(512 * 1024);
     internal TokenBucket Routed = PerSecond(20);
     internal TokenBucket Introductions = PerSecond(32);
-    internal TokenBucket Syncs = PerSecond(40);
 
-    // What other peers can make this node send. Together, that stays below the peer's limit, so inputs still pass.
+    // What other peers can make this node forward. It stays below the peer's limit, so inputs still pass.
     internal TokenBucket ForwardedBytes = PerSecond(256 * 1024);
-    internal TokenBucket SyncBytes = PerSecond(128 * 1024);
 
     private int _invalid;
     private long _invalidAtMs;
@@ -62,9 +60,6 @@ public sealed class PeerLink
     internal long HeartbeatDueMs { get; set; }
 
     internal int IntroductionCursor { get; set; }
-
-    /// <summary>The index in the shared map at which the next page for this peer starts.</summary>
-    internal int SyncCursor { get; set; }
 
     internal long TrafficBytes { get; set; }
 

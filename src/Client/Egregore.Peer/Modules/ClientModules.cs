@@ -14,7 +14,7 @@ public sealed class ClientModules
     private readonly ClientContext _context;
     private readonly ServerSession _server;
     private readonly RequestPacer _pacer;
-    private readonly PeerNetwork _network;
+    private readonly PeerNetwork? _network;
     private readonly NeighbourTable _neighbours;
     private readonly List<ModuleHost> _hosts = [];
     private TrustSnapshot? _trust;
@@ -24,7 +24,7 @@ public sealed class ClientModules
         ClientContext context,
         ServerSession server,
         RequestPacer pacer,
-        PeerNetwork network,
+        PeerNetwork? network,
         NeighbourTable neighbours,
         CryptoQueue crypto,
         ulong seed

@@ -10,7 +10,7 @@ namespace Egregore.Peer;
 internal sealed class ModuleHost(
     ClientContext context,
     ServerSession server,
-    PeerNetwork network,
+    PeerNetwork? network,
     NeighbourTable neighbours,
     ClientModules modules,
     string name,
@@ -36,10 +36,10 @@ internal sealed class ModuleHost(
 
     public long NowMs => server.TimeMs;
 
-    public IReadOnlyList<PeerId> Players => network.Mesh.Members();
+    public IReadOnlyList<PeerId> Players => network?.Mesh.Members() ?? [];
 
     public IReadOnlyList<PeerId> Linked =>
-        Array.ConvertAll([.. network.Mesh.Links], static (PeerLink link) => link.Peer);
+        Array.ConvertAll([.. network?.Mesh.Links ?? []], static (PeerLink link) => link.Peer);
 
     public TrustSnapshot? Trust => modules.Trust;
 
@@ -88,16 +88,16 @@ internal sealed class ModuleHost(
     {
         var body = Pack(message);
         return body.Length + EnvelopeBytes <= MeshNode.GossipBytesMax
-            && network.Permissions.HasMesh
+            && network is { Permissions.HasMesh: true }
             && modules.Limiter.MayPublish(context.NowMs)
             && network.Mesh.Publish(GossipTopic.Module, body);
     }
 
     public bool Send(PeerId player, ReadOnlySpan<byte> message) =>
-        network.Mesh.Send(player, Kind.ContentShare, 0, Pack(message), Reliability.Reliable);
+        network?.Mesh.Send(player, Kind.ContentShare, 0, Pack(message), Reliability.Reliable) == true;
 
     public bool Route(PeerId player, ReadOnlySpan<byte> message) =>
-        network.Mesh.Route(player, Kind.ContentShare, Pack(message));
+        network?.Mesh.Route(player, Kind.ContentShare, Pack(message)) == true;
 
     public bool SendToServer(ReadOnlySpan<byte> message) => modules.SendToServer(name, message, context.NowMs);
 
@@ -122,7 +122,11 @@ internal sealed class ModuleHost(
             then(false);
     }
 
-    public void Remove(PeerId player) => network.Ban(player);
+    public void Remove(PeerId player)
+    {
+        network?.Close(player);
+        neighbours.Remove(player);
+    }
 
     public void Admit(PeerId player) => neighbours.Admit(player);
 

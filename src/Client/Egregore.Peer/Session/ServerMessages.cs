@@ -61,7 +61,7 @@ internal sealed class ServerMessages(ClientCore client)
         if (view.Header.Kind == Kind.Chat)
             client.Chat.Deliver(view.Sender, view.Payload);
         else if (view.HasSender && view.Sender != client.Self)
-            client.Network.Relay.Receive(view);
+            client.Network?.Relay.Receive(view);
         else if (!TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload))
             client.Stats.ServerMessagesRefused++;
     }
@@ -103,7 +103,7 @@ internal sealed class ServerMessages(ClientCore client)
                 client.Interest.OnNeighbours(near!);
                 return true;
             case Kind.Introductions when Neighbours.TryRead(payload, out var distant) == Ok:
-                client.Network.Permissions.OnIntroductions(distant!);
+                client.Network?.Permissions.OnIntroductions(distant!);
                 return true;
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
@@ -134,11 +134,11 @@ internal sealed class ServerMessages(ClientCore client)
             return;
         if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
         {
-            client.Network.OnPeerGone(gone);
+            client.Network?.OnPeerGone(gone);
         }
         else if (refusal is { Code: RefusalCode.Removed, Target: { } removed } && removed != client.Self)
         {
-            client.Network.Ban(removed);
+            client.OnRemoved(removed);
         }
         else if (client.Server.OnRefusal(refusal))
         {

@@ -10,6 +10,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>After this much silence, the host reconnects. TCP may take 6.2 s to get over a stall of 5 s.</summary>
     private const int SilenceMsMax = 6_500;
 
+    private const int OutageMs = 2_000;
     private const int PingsKept = 8;
     private const int UpgradeRetryMs = 1_000;
 
@@ -35,6 +36,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     private long _pingAtMs;
     private long _upgradeAgainMs = long.MaxValue;
     private long _listenedAtMs;
+    private long _liveAtMs = context.NowMs;
     private long _silenceMs;
     private bool _isPingOpen;
     private bool _isClockInDoubt;
@@ -47,6 +49,9 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public ConnectionState State { get; private set; }
 
     public bool IsLive => State == ConnectionState.Live;
+
+    /// <summary>Whether the server has been gone for longer than a zone handoff or a quick reconnect takes.</summary>
+    public bool IsOutage => !IsLive && context.NowMs - _liveAtMs >= OutageMs;
 
     public bool IsSilent => State is ConnectionState.Live or ConnectionState.Greeting && _silenceMs >= SilenceMsMax;
 
@@ -140,7 +145,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public bool OnWelcome(Welcome welcome)
     {
         var isSameSession = Id != 0 && Id == welcome.Session;
-        State = ConnectionState.Live;
+        (State, _liveAtMs) = (ConnectionState.Live, context.NowMs);
         Refusal = null;
         Id = welcome.Session;
         SendRateHz = Math.Max(1, (int)welcome.TickRateHz);
@@ -226,6 +231,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         if (_isPingOpen)
             _silenceMs += Math.Clamp(context.NowMs - _listenedAtMs, 0, ListenMsMax);
         _listenedAtMs = context.NowMs;
+        if (IsLive)
+            _liveAtMs = context.NowMs;
     }
 
     /// <summary>A wrong estimate of the server's clock makes inputs late, so the next ping comes sooner.</summary>

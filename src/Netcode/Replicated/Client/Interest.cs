@@ -12,10 +12,10 @@ internal sealed class Interest(
     ClientContext context,
     ServerSession server,
     NeighbourTable neighbours,
-    PeerNetwork network,
+    PeerNetwork? network,
     DatagramLink datagrams,
     InputSender inputs,
-    InputExchanges exchanges,
+    InputExchanges? exchanges,
     IStateCompression compression
 )
 {
@@ -64,7 +64,7 @@ internal sealed class Interest(
             if (context.Motion is Still)
                 SetServerState(neighbour, context.Clock.TickAt(server.TimeMs), AvatarMarks.None);
             if (!one.IsBot && !one.IsThin)
-                network.OnIntroduced(one);
+                network?.OnIntroduced(one);
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class Interest(
     private void SetServerState(Neighbour neighbour, long tick, AvatarMarks marks)
     {
         var (isFirst, changed) = (neighbour.ServerTick == 0, marks ^ neighbour.Marks);
-        var exchange = exchanges.Find(neighbour.Peer);
+        var exchange = exchanges?.Find(neighbour.Peer);
         exchange?.OnServerState(neighbour, tick, isPredictable: !isFirst && (changed & AvatarMarks.Edits) == 0);
         if (marks.HasFlag(AvatarMarks.Suspected))
             exchange?.OnSuspected();

@@ -9,7 +9,7 @@ internal sealed class NeighbourView(
     ClientContext context,
     ServerSession server,
     NeighbourTable neighbours,
-    InputExchanges exchanges,
+    InputExchanges? exchanges,
     OwnMotion own,
     RollbackClient? rollback
 )
@@ -45,7 +45,7 @@ internal sealed class NeighbourView(
             + (Math.Ceiling((double)context.Motion.TickRateHz / server.SendRateHz) * tickMs);
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
         if (neighbour.Path == NeighbourPath.Direct)
-            knownMs = Math.Min(knownMs, exchanges.Find(neighbour.Peer)!.ArrivalMs + tickMs);
+            knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
         knownMs += JitterMs;
         var leadMs = own.Lead.OffsetMs - server.OffsetMs;
         return Math.Max(

@@ -24,7 +24,7 @@ public sealed class OwnMotion
     private readonly ServerSession _server;
     private readonly Prediction _prediction;
     private readonly InputSender _inputs;
-    private readonly InputExchanges _exchanges;
+    private readonly InputExchanges? _exchanges;
     private readonly RollbackClient? _rollback;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
@@ -44,7 +44,7 @@ public sealed class OwnMotion
         ServerSession server,
         Prediction prediction,
         InputSender inputs,
-        InputExchanges exchanges,
+        InputExchanges? exchanges,
         RollbackClient? rollback
     )
     {
@@ -130,7 +130,7 @@ public sealed class OwnMotion
         _inputs.Flush();
         // No look into the future: peers get an input no sooner than the server would on a good connection.
         var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
-        _exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
+        _exchanges?.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
         _rollback?.Advance(nowMs, passedMs);
     }
 

@@ -29,7 +29,7 @@ public sealed class RollbackClient
     private readonly ServerSession _server;
     private readonly Prediction _prediction;
     private readonly NeighbourTable _neighbours;
-    private readonly InputExchanges _exchanges;
+    private readonly InputExchanges? _exchanges;
     private readonly GameEvents _events;
     private readonly Func<PeerId, bool> _isOnTime;
     private readonly byte[] _payload;
@@ -41,14 +41,14 @@ public sealed class RollbackClient
         ServerSession server,
         Prediction prediction,
         NeighbourTable neighbours,
-        InputExchanges exchanges,
+        InputExchanges? exchanges,
         GameEvents events
     )
     {
         (_context, _server, _prediction) = (context, server, prediction);
         (_neighbours, _exchanges, _events) = (neighbours, exchanges, events);
         _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
-        _isOnTime = player => player == _context.Self || _exchanges.Find(player) is { IsSpared: true };
+        _isOnTime = player => player == _context.Self || _exchanges?.Find(player) is { IsSpared: true };
         OwnTrack = new MotionTrack(_context.Motion, _context.Simulation, _context.Self);
         Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
@@ -125,7 +125,7 @@ public sealed class RollbackClient
         foreach (var neighbour in _neighbours.All)
         {
             neighbour.ServerTick = tick;
-            _exchanges.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from, _exchanges.IsReturning);
+            _exchanges?.Find(neighbour.Peer)?.OnConfirmed(neighbour, Replica, from, _exchanges.IsReturning);
         }
 
         Run(tick);
@@ -157,7 +157,7 @@ public sealed class RollbackClient
         for (var i = 0; i < _neighbours.All.Count; i++)
         {
             var peer = _neighbours.All[i].Peer;
-            if (_exchanges.Find(peer)?.Stream is not { } stream)
+            if (_exchanges?.Find(peer)?.Stream is not { } stream)
             {
                 Replica.DiscardInputs(peer);
                 continue;

@@ -21,10 +21,8 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
 
     public static LinkPolicy PolicyOf(Game game, WorldDefinition definition, AuthorityOptions options)
     {
-        var needsMesh =
-            definition.Motion is not Still || game.NeedsMesh || game.ActiveModules.Any(module => module.NeedsMesh);
         // The mesh cannot hide positions.
-        return !needsMesh || !options.DirectLinks || game.ActiveVisibility is not null ? LinkPolicy.None
+        return !definition.UsesMesh || !options.DirectLinks || game.ActiveVisibility is not null ? LinkPolicy.None
             : game.HidesAddresses ? LinkPolicy.Hidden
             : LinkPolicy.Direct;
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Reflection;
 using Egregore.Server;
 using Egregore.Server.Pages;
+using Egregore.World;
 
 namespace Egregore.Cli.Commands;
 
@@ -31,10 +32,12 @@ internal sealed class BrowserCommand : Command
         OutputFolder.Fill(folder, () =>
         {
             files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes));
-            // With this file, the trimmer removes the code for rollback. See NoRollback.xml.
+            // These files tell the trimmer which code to remove. See NoRollback.xml and NoMesh.xml.
             var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
             if (netcode?.DeclaringType == typeof(Game))
                 File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
+            if (WorldDefinition.Of(game, new WorldOptions()) is { UsesMesh: false } or { HidesPositions.Value: true })
+                File.WriteAllBytes(Path.Combine(folder, "no-mesh"), []);
         });
         return ExitCodes.Success;
     }

@@ -38,8 +38,9 @@ internal static class ExportTargets
             }
             """
         );
-        // The project gets Egregore.Judges with the package Egregore.Client.
-        foreach (var assembly in BrowserAssembly.Collect(game.Assembly, one => one.GetName().Name != "Egregore.Judges"))
+        // The project gets these with the package Egregore.Client.
+        string[] packaged = ["Egregore.Judges", "Egregore.SharedState"];
+        foreach (var assembly in BrowserAssembly.Collect(game.Assembly, one => !packaged.Contains(one.GetName().Name)))
             files[GodotAssemblies + assembly.Name] = assembly.Bytes;
         return files;
     }

@@ -32,8 +32,7 @@ internal static class RuntimeNeed
 
         if (world.Queries.Any() || game.ActiveModules.Any(StartsWithPage))
             return First;
-        var hasMesh = world.Motion is not Still || game.NeedsMesh || game.ActiveModules.Any(module => module.NeedsMesh);
-        return hasMesh || world.Reducers.Any(reducer => reducer.IsPredicted) ? Later : Never;
+        return world.UsesMesh || world.Reducers.Any(reducer => reducer.IsPredicted) ? Later : Never;
     }
 
     public static bool IsOnDemand(Assembly assembly) => assembly.IsDefined(typeof(LoadOnDemandAttribute));

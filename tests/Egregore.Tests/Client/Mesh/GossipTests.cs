@@ -30,7 +30,7 @@ public sealed class GossipTests
         _mesh.Link(ring[5], ring[15]);
         _mesh.Cut(ring[0], ring[1]);
 
-        Assert.True(ring[0].Node.Publish(GossipTopic.Broadcast, Body));
+        Assert.True(ring[0].Node.Publish(GossipTopic.Module, Body));
         _mesh.Deliver();
 
         Assert.Empty(ring[0].Gossip);
@@ -187,7 +187,7 @@ public sealed class GossipTests
         var line = _mesh.Line(3);
         line[1].AcceptsGossip = false;
 
-        line[0].Node.Publish(GossipTopic.Broadcast, Body);
+        line[0].Node.Publish(GossipTopic.Module, Body);
         _mesh.Run(3_000);
 
         Assert.Equal((1, 0), (line[1].Gossip.Count, line[2].Gossip.Count));
@@ -199,7 +199,7 @@ public sealed class GossipTests
     public void A_new_link_gets_the_nodes_recent_messages(int laterMs, int received)
     {
         var (a, b) = (_mesh.Add(), _mesh.Add());
-        a.Node.Publish(GossipTopic.Broadcast, Body);
+        a.Node.Publish(GossipTopic.Module, Body);
         _mesh.Run(laterMs);
 
         _mesh.Link(a, b);
@@ -218,7 +218,7 @@ public sealed class GossipTests
     private byte[] Publish(byte[] body)
     {
         _origin.Sent.Clear();
-        _origin.Node.Publish(GossipTopic.Broadcast, body);
+        _origin.Node.Publish(GossipTopic.Module, body);
         Assert.Empty(_origin.Sent);
         _origin.AnswerCrypto();
         return Assert.Single(_origin.Sent).Envelope;

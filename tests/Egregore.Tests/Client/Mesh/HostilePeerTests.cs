@@ -29,7 +29,6 @@ public sealed class HostilePeerTests
         Assert.Equal(ReceiveResult.UnexpectedKind, Receive(Kind.Welcome, []));
         Assert.Equal(ReceiveResult.UnexpectedKind, Receive(Kind.Batch, []));
         Assert.Equal(ReceiveResult.Malformed, Receive(Kind.Gossip, []));
-        Assert.Equal(ReceiveResult.Malformed, Receive(Kind.StateSync, new StateSync { Digests = [1] }.ToArray()));
     }
 
     [Fact]
@@ -100,12 +99,10 @@ public sealed class HostilePeerTests
         var (random, line, corpus) = (new Random(seed), _mesh.Line(2), new List<byte[]>());
         var (victim, sender) = (line[0], line[1]);
         _mesh.Arriving = (_, message) => corpus.Add(message);
-        sender.Node.Shared.Set("k", "value");
-        sender.Node.Publish(GossipTopic.Broadcast, new byte[50]);
+        sender.Node.Publish(GossipTopic.Module, new byte[50]);
         sender.Node.Send(victim.Id, Kind.Inputs, 1, new byte[24], Reliability.Unreliable);
         sender.Node.Route(victim.Id, Kind.Signal, new byte[9]);
         _mesh.Run(6_000);
-        corpus.Add(TestMesh.Envelope(Kind.StateSync, new StateSync { Entries = [new() { Key = "k" }] }.ToArray()));
         victim.IsRecording = false;
 
         // A second between two messages forgives each invalid one, so the link stays open.

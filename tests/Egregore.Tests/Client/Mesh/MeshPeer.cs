@@ -43,14 +43,12 @@ internal sealed class MeshPeer : IMeshHost
 
     public List<(PeerId Peer, DisconnectReason Reason)> Disconnects { get; } = [];
 
-    /// <summary>The broadcasts that it has received.</summary>
+    /// <summary>The modules' gossip that it has received.</summary>
     public List<(PeerId Origin, byte[] Body)> Gossip { get; } = [];
 
     public List<(PeerId Sender, byte[] Payload)> Routed { get; } = [];
 
     public List<Kind> Direct { get; } = [];
-
-    public List<string> Changed { get; } = [];
 
     public List<byte[]> SentOf(Kind kind, PeerId? to = null) =>
         [
@@ -95,7 +93,7 @@ internal sealed class MeshPeer : IMeshHost
 
     public bool ReceiveGossip(PeerId origin, GossipTopic topic, ReadOnlySpan<byte> body)
     {
-        if (topic == GossipTopic.Broadcast)
+        if (topic == GossipTopic.Module)
             Gossip.Add((origin, body.ToArray()));
         return AcceptsGossip;
     }
@@ -110,6 +108,4 @@ internal sealed class MeshPeer : IMeshHost
         Routed.Add((sender, payload.ToArray()));
 
     public void OnMemberJoined(PeerId peer, string name) { }
-
-    public void OnSharedChanged(string key) => Changed.Add(key);
 }

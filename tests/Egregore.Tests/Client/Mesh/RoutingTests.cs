@@ -65,7 +65,7 @@ public sealed class RoutingTests
     public void A_modules_message_follows_the_reverse_path_of_gossip()
     {
         var line = _mesh.Line(7);
-        line[6].Node.Publish(GossipTopic.Broadcast, [1]);
+        line[6].Node.Publish(GossipTopic.Module, [1]);
         _mesh.Deliver();
         Assert.True(line[0].Node.Route(line[6].Id, Kind.ContentShare, [1, 2]));
         _mesh.Deliver();
