@@ -1,4 +1,4 @@
-// What the libraries use of .NET 9, for their builds for .NET 8.
+// Polyfills for the .NET 9 APIs that the libraries use, for their .NET 8 builds.
 using System.Diagnostics.CodeAnalysis;
 
 namespace System
@@ -32,7 +32,9 @@ namespace System.Buffers.Text
 
 namespace System.Collections.Generic
 {
-    /// <summary>Stands for <c>Dictionary.AlternateLookup</c> of text that is no string, and makes one.</summary>
+    /// <summary>
+    /// Replaces <c>Dictionary.AlternateLookup</c> for span keys, by allocating a string for each lookup.
+    /// </summary>
     internal readonly struct TextLookup<TValue>(Dictionary<string, TValue> values)
     {
         public bool ContainsKey(ReadOnlySpan<char> key) => values.ContainsKey(key.ToString());

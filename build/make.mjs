@@ -15,5 +15,5 @@ const STEPS = {
 };
 
 const [step, ...args] = process.argv.slice(2);
-if (!Object.hasOwn(STEPS, step)) fail(`name one of these steps: ${Object.keys(STEPS).join(', ')}`);
+if (!Object.hasOwn(STEPS, step)) fail(`specify one of these steps: ${Object.keys(STEPS).join(', ')}`);
 STEPS[step](...args);

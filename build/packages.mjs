@@ -26,22 +26,22 @@ export function pack(...args) {
 
 /** Creates a game in the current folder. */
 export function newGame(name = '', ...options) {
-  if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) fail('name the game like a class in C#: egregore new MyGame');
+  if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) fail('use a PascalCase name, as for a C# class: egregore new MyGame');
   if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
   const template =
     TEMPLATES.get(options.join(' ')) ??
-    fail('after the name, write --template and one of coinrush (the default), eights, football and skirmish');
+    fail('the only option is --template, followed by coinrush (the default), eights, football or skirmish');
   const folder = resolve(name);
   if (existsSync(folder)) fail(`${name} exists already`);
   buildPackages(VERSION, { hasTool: false });
-  // The user's own list of templates may have those of another clone.
+  // Use a separate template list, because the user's own may contain templates from another clone.
   const hive = inClone('artifacts/templates');
   const dotnetNew = (...args) => dotnet(['new', ...args, '--debug:custom-hive', hive], { stdio: [0, 'ignore', 2] });
   remove(hive);
   dotnetNew('install', join(FEED, `Egregore.Templates.${VERSION}.nupkg`));
   dotnetNew(template, '-n', name, '-o', folder);
   writeFileSync(join(folder, 'nuget.config'), nugetConfig());
-  // The settings of the engine's own projects end here.
+  // Stop the engine's own build settings from applying to the game.
   if (folder.startsWith(inClone())) {
     for (const file of ['Directory.Build.props', 'Directory.Build.targets', 'Directory.Packages.props'])
       writeFileSync(join(folder, file), '<Project />\n');

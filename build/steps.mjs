@@ -41,7 +41,7 @@ export function buildTab() {
   touch(loader);
 }
 
-/** All that a command line needs. A server needs pages, and hosts the arena unless another game is named. */
+/** Builds everything that a command needs. A server needs pages, and hosts the arena unless another game is given. */
 export function buildFor(...args) {
   const isServer = args[0] === 'serve' && !args.includes('--help');
   if (isServer) [buildWeb, buildTab].forEach((step) => step());
@@ -49,7 +49,7 @@ export function buildFor(...args) {
   else buildTools();
 }
 
-/** The command line and the arena's rules. */
+/** Builds the command-line tool and the arena's rules. */
 function buildTools() {
   const hasNewCode = isStale(TOOLS_DLL, ['src', 'modules', 'libs', 'samples', 'tools'], /\.(cs|csproj|fbs)$/);
   if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
@@ -79,7 +79,7 @@ export function buildArena() {
   npm(`${ARENA}/page`, 'run --silent build');
 }
 
-/** .NET for the browser, trimmed to what the arena uses. Without it, the server sends that of `buildTab`. */
+/** .NET for the browser, trimmed to what the arena uses. Without it, the server sends the output of `buildTab`. */
 export function buildArenaTab() {
   const [tab, obj] = [inClone(ARENA, 'wwwroot/_egregore'), inClone(ARENA, 'obj/tab/')];
   const [engine, stamp] = ['src/Client/Egregore.Tab/bin/Release/net10.0/', `${tab}/game.sha256`];

@@ -58,7 +58,7 @@ export function isStale(output, sources, pattern = /./) {
   return sources.some((source) => isNewer(inClone(source)));
 }
 
-/** Runs `dotnet` in the clone. Its output goes to standard error, which keeps that of `--json` clean. */
+/** Runs `dotnet` in the clone. Its output goes to standard error, which keeps standard output clean for `--json`. */
 export function dotnet(args, options) {
   const result = spawnSync('dotnet', args, { cwd: ROOT, env: BUILD_ENV, stdio: ['ignore', 2, 2], ...options });
   exitOnFailure(result, 'the .NET 10 SDK', 'https://dotnet.microsoft.com');

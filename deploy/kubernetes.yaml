@@ -139,7 +139,7 @@ metadata:
   name: world
   annotations:
     nginx.ingress.kubernetes.io/proxy-read-timeout: '120'
-    # Kernels have up to 8 MiB.
+    # A kernel can be up to 8 MiB.
     nginx.ingress.kubernetes.io/proxy-body-size: 8m
 spec:
   ingressClassName: nginx

@@ -1,9 +1,9 @@
 // Compiles the standard kernels (AssemblyScript) and meters them: kernels/NAME/NAME.ts becomes kernels/NAME/NAME.wasm,
-// which every host runs, and kernels.json names them all. Those of kernels/examples are built for the arena.
+// which every host runs, and kernels.json lists them all. kernels/examples is built for the arena.
 //
-//   npm ci && node build.mjs             writes them; metering is our own, so it needs the .NET SDK
-//   node build.mjs --compile FOLDER      only compiles, to FOLDER/NAME.wasm: what the tests meter and
-//                                        compare with the files that are there
+//   npm ci && node build.mjs             writes the files; the meter needs the .NET SDK
+//   node build.mjs --compile FOLDER      only compiles, to FOLDER/NAME.wasm; the tests meter these and
+//                                        compare them with the committed files
 import { createHash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ const KERNELS = {
 const folderOf = (name) => KERNELS[name]?.folder ?? name;
 
 /**
- * A start function would run before a host can give fuel: kernels have none (no global with a computed first value, no
+ * A start function would run before a host can supply fuel, so it is not allowed (no computed globals, no
  * static array).
  */
 function refuseStart(name, bytes) {

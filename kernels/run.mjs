@@ -1,6 +1,6 @@
-// Runs standard kernels in Node's V8, as a tab does: a new instance a task, the module compiled once. Reads lines
-// {"name", "input" (a file: shared block and input), "output" (a file, or absent), "fuel" (or absent: plenty)} and
-// writes for each {"code" (0, or what a refusal says), "trap", "fuel" (used), "bytes", "sha256", "ms"}.
+// Runs standard kernels in Node's V8, as a browser does: compiled once, one instance per task. Reads lines
+// {"name", "input" (a file: shared block and input), "output" (a file, or absent), "fuel" (optional)} and
+// writes for each {"code" (0, or the error code), "trap", "fuel" (used), "bytes", "sha256", "ms"}.
 //
 //   node run.mjs
 import { createHash } from 'node:crypto';

@@ -10,8 +10,8 @@ namespace Egregore.Modules;
 /// It never retries, because its callers count requests. The content and NPC modules each compile this file.
 /// </remarks>
 /// <param name="address">Without <c>chat/completions</c>, such as <c>http://localhost:11434/v1</c>.</param>
-/// <param name="model">The model's name there.</param>
-/// <param name="key">A key for the address; empty: none.</param>
+/// <param name="model">The model's name at that address.</param>
+/// <param name="key">The API key, or empty for none.</param>
 internal sealed class OpenAiChatClient(Uri address, string model, string key) : DelegatingChatClient(new OpenAIClient(
             new ApiKeyCredential(key.Length > 0 ? key : "none"),
             new OpenAIClientOptions

@@ -3,12 +3,12 @@ import { brotliCompressSync } from 'node:zlib';
 import { build, type Plugin, type Rolldown } from 'vite';
 import { defineConfig } from 'vitest/config';
 
-/** Writes each text file's `.br` form beside it, a quarter smaller than what a server makes on the way. */
+/** Writes a `.br` file beside each text file. It is a quarter smaller than a server's on-the-fly compression. */
 const compressed: Plugin = {
   name: 'compressed',
   apply: 'build',
   generateBundle: {
-    // Behind vite's own plugins, which still change the files.
+    // Run after Vite's own plugins, which still modify the files.
     order: 'post',
     handler(_, bundle) {
       for (const file of Object.values(bundle)) {

@@ -16,7 +16,7 @@ namespace Egregore.Interop
         private readonly List<nint> _blocks = new List<nint>();
         private long _totalBytes;
 
-        // Of the last block.
+        // The size of the last block.
         private int _sizeBytes;
         private int _usedBytes;
 

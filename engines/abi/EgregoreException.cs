@@ -5,7 +5,7 @@ namespace Egregore
     /// <summary>The outcome of a function of the native client. Negative values are errors.</summary>
     public enum Status
     {
-        /// <summary>It has succeeded.</summary>
+        /// <summary>The function has succeeded.</summary>
         Ok = 0,
 
         /// <summary>The client has not joined yet.</summary>
@@ -17,7 +17,7 @@ namespace Egregore
         /// <summary>An argument is invalid.</summary>
         Argument = -2,
 
-        /// <summary>A size is not that of the game's type.</summary>
+        /// <summary>A size does not match the game's type.</summary>
         Size = -3,
 
         /// <summary>The bindings and the library are from different exports.</summary>
@@ -32,7 +32,7 @@ namespace Egregore
         /// <summary>The game or the server has rejected a call.</summary>
         Rejected = -7,
 
-        /// <summary>A bound or a rate limit is reached.</summary>
+        /// <summary>A size limit or a rate limit was exceeded.</summary>
         Limit = -8,
 
         /// <summary>The call may have run, but its answer is lost.</summary>

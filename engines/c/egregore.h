@@ -1,7 +1,7 @@
 /* The part of an Egregore client's C API that is the same for every game. C99 or C++11.
  * Include your game's header instead: it adds the typed functions.
  *
- * Ownership. The library copies what you pass before it returns. It owns all that it returns, so you free nothing.
+ * Ownership. The library copies what you pass before it returns. It owns everything it returns, so you free nothing.
  *   Returned pointers are valid until the next egregore_update or egregore_leave of the same client.
  * Threads. Any thread may call any function, and a client's calls run one at a time. An update on one thread
  *   invalidates the pointers that another holds. The library has threads of its own, but never calls your code.
@@ -30,12 +30,12 @@ enum {
   EGREGORE_JOINING = 1,         /* Nothing was done: keep calling egregore_update. */
   EGREGORE_ERROR_HANDLE = -1,   /* The client is 0 or unknown, or has left; or a leaderboard is closed. */
   EGREGORE_ERROR_ARGUMENT = -2, /* A null pointer, or an invalid value. */
-  EGREGORE_ERROR_SIZE = -3,     /* A size is not that of the game's type. */
+  EGREGORE_ERROR_SIZE = -3,     /* A size does not match the game's type. */
   EGREGORE_ERROR_VERSION = -4,  /* The header and the library are from different exports. */
   EGREGORE_ERROR_CONNECT = -5,  /* Joining or listing rooms has failed. Final: leave, and join again. */
   EGREGORE_ERROR_ENDED = -6,    /* The server has ended the session, for example by a kick. Final. */
   EGREGORE_ERROR_REJECTED = -7, /* The game or the server has rejected a call. */
-  EGREGORE_ERROR_LIMIT = -8,    /* A bound or a rate limit is reached. */
+  EGREGORE_ERROR_LIMIT = -8,    /* A size limit or a rate limit was exceeded. */
   EGREGORE_ERROR_NO_ANSWER = -9, /* The call may have run, but its answer is lost. */
   EGREGORE_ERROR_EXCEPTION = -10 /* The game's or the engine's code has thrown an exception. */
 };
@@ -150,7 +150,7 @@ typedef struct egregore_entry {
   double score;
   egregore_string name;
   egregore_string key; /* The row's key, as text. */
-  int32_t rank;        /* From 1. Equal scores share a rank. */
+  int32_t rank;        /* Starts at 1. Equal scores share a rank. */
 } egregore_entry;
 
 typedef struct egregore_leaderboard {

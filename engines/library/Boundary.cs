@@ -36,12 +36,12 @@ internal static unsafe class Boundary
         {
             lock (Sessions.Find(a.client))
             {
-                // Again, because another thread may have left in the meantime.
+                // Look it up again, because another thread may have left in the meantime.
                 return a.function(Sessions.Find(a.client), a.arguments);
             }
         });
 
-    /// <summary>The same, if the client has joined.</summary>
+    /// <summary>Runs a function under a client's lock, if the client has joined.</summary>
     public static Status IfJoined<T>(ulong client, T arguments, Action<Session, T> action) =>
         Guard(client, (arguments, action), static (session, a) =>
         {

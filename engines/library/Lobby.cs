@@ -50,8 +50,8 @@ internal static class Lobby
         {
             throw new EgregoreException(
                 Status.Version,
-                "The library is from another export than its header or bindings. Export again and rebuild. Restart "
-                    + "an editor that has loaded the old library."
+                "The library is from a different export than its header or bindings. Export again and rebuild. "
+                    + "Restart an editor that has loaded the old library."
             );
         }
 

@@ -6,13 +6,13 @@ namespace Egregore.Interop;
 /// <summary>Converts a record that is not a row: arguments, a result, an event, room options or a listing.</summary>
 internal interface IRecordBinding
 {
-    /// <summary>From a C struct to the game's record.</summary>
+    /// <summary>Converts a C struct to the game's record.</summary>
     object Read(nint value, nuint size, string name);
 
-    /// <summary>From a C struct to a FlatBuffer.</summary>
+    /// <summary>Converts a C struct to a FlatBuffer.</summary>
     byte[] Encode(nint value, nuint size, string name);
 
-    /// <summary>From a FlatBuffer to the caller's C struct.</summary>
+    /// <summary>Converts a FlatBuffer to the caller's C struct.</summary>
     void Decode(Arena arena, ReadOnlySpan<byte> bytes, nint value, nuint size, string name);
 
     /// <summary>Calls a reducer whose result is this record.</summary>
@@ -21,7 +21,7 @@ internal interface IRecordBinding
     /// <summary>The value of a successful <see cref="Call"/>.</summary>
     nint BoxAnswer(Arena arena, Task answer);
 
-    /// <summary>Posts each event that is this record.</summary>
+    /// <summary>Posts each event of this record type.</summary>
     void Listen(Session session, int index);
 
     /// <summary>Fetches the rooms of a game whose listing is this record.</summary>

@@ -18,7 +18,7 @@ internal sealed class Session
     public Session(Uri server, GameClientOptions options) =>
         _joining = Task.Run(() => GameClient.JoinAsync(server, GameBindings.Create(), options, null, _cancel.Token));
 
-    /// <summary>Holds all that C has received since the last update.</summary>
+    /// <summary>Holds all data returned to C since the last update.</summary>
     public Arena Arena { get; } = new();
 
     public OpenLeaderboards Leaderboards => field ??= new(this);

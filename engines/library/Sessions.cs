@@ -1,6 +1,6 @@
 namespace Egregore.Interop;
 
-/// <summary>The clients by handle. A handle is a serial number, so a stale or invented one finds nothing.</summary>
+/// <summary>The clients by handle. A handle is a serial number, so a stale or invalid one is never found.</summary>
 internal static class Sessions
 {
     private const int CountMax = 1_024;

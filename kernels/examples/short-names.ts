@@ -1,4 +1,4 @@
-// A validator: names of characters that fit over a head. It shows how a game or a player adds one
+// An example validator: a character's name must fit above its head. Games and players can add their own
 // (docs/guides/content-kernels.md).
 import { CHARACTER, field, follow, get, letters, NOTHING, root, wrong } from '../lib/asset';
 export { alloc } from '../lib/asset';

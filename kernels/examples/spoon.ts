@@ -1,4 +1,4 @@
-// A generator: spoons. It shows how a game or a player adds one (docs/guides/content-kernels.md).
+// An example generator that makes spoons. Games and players can add their own (docs/guides/content-kernels.md).
 import { get, ITEM, made, make, NOTHING, root, set, setText } from '../lib/asset';
 export { alloc } from '../lib/asset';
 
@@ -13,7 +13,7 @@ export function run(input: i32, length: i32): i64 {
   const spoon = make(ITEM, 6);
   setText(spoon, 0, size(seed), wood(seed / 4), ' spoon');
   set<u8>(spoon, 1, TOOL);
-  // Four numbers of 16 bits: attack, defence, magic, healing. A tool has magic and defence, together 12 + 4 a level.
+  // Four 16-bit stats: attack, defence, magic, healing. A tool's magic and defence add up to 12 + 4 per level.
   const magic = 1 + ((seed / 32) % (8 + 4 * level));
   set<u64>(spoon, 3, (magic << 32) | (3 << 16));
   setText(spoon, 5, 'Whoever eats with it ', dream(seed / 1024), '.');

@@ -78,7 +78,7 @@ function prefer(next: i32, factor: u32, way: u8): void {
   }
 }
 
-/** The first of the cheapest steps: 0 +x, 1 -x, 2 +z, 3 -z, 4 +x+z, 5 -x+z, 6 +x-z, 7 -x-z. */
+/** The cheapest direction; the first wins a tie: 0 +x, 1 -x, 2 +z, 3 -z, 4 +x+z, 5 -x+z, 6 +x-z, 7 -x-z. */
 function point(cell: i32, x: i32, z: i32): u8 {
   const cost = costOf(cell);
   if (cost == FAR) return NOWHERE;

@@ -22,7 +22,7 @@ function at(cell: i32): i32 {
 }
 
 function fall(): void {
-  // From below, so that water falls one cell a step.
+  // Work from the bottom up, so that water falls one cell per step.
   const end = layer * sy;
   for (let cell = layer; cell < end; cell++) {
     const level = at(cell),

@@ -6,7 +6,7 @@ export { alloc } from '../lib/abi';
 
 const HEADER: i32 = 8;
 const PATHS_MAX: u32 = 256;
-/** Paths times cells. */
+/** The limit on the number of paths times the number of cells. */
 const WORK_MAX: u32 = 4194304;
 const SIDE_MAX: i32 = 1024;
 const CELLS_MAX: i32 = 262144;
@@ -102,7 +102,7 @@ function search(from: i32, goal: i32): i32 {
 
 // ---- regions: the cells of a cluster that are connected inside it by steps that may be taken both ways ----
 
-const REGION: i32 = 24; // cells, sum of x, sum of z, sum of weights, cost + 1, the region before + 1
+const REGION: i32 = 24; // cells, sum of x, sum of z, sum of weights, cost + 1, previous region + 1
 let labels: usize = 0; // u32 by cell: region + 1, 0 is a wall
 let regions: usize = 0;
 let regionCount: i32 = 0;
@@ -159,7 +159,7 @@ function fill(x: i32, z: i32, stack: usize): void {
   store<i32>(region, sumWeight, 12);
 }
 
-/** Relaxes a step across a cluster's border. Its cost is that between the two regions' centres. */
+/** Relaxes a step across a cluster's border. Its cost is measured between the two regions' centres. */
 function cross(from: i32, fromX: i32, fromZ: i32, cost: i32, cell: i32, next: i32, goalX: i32, goalZ: i32): void {
   if (load<u32>(labels + (usize(cell) << 2)) != u32(from + 1)) return;
   const label = load<i32>(labels + (usize(next) << 2));

@@ -1,5 +1,5 @@
-// Reads and writes assets in a kernel (docs/guides/content-kernels.md). They are FlatBuffers: a table has
-// its fields by number, in the order of modules/Content/Egregore.Content/content.fbs.
+// Reads and writes assets in a kernel (docs/guides/content-kernels.md). They are FlatBuffers: a table's
+// fields are numbered in the order of modules/Content/Egregore.Content/content.fbs.
 import { answer, room } from './abi';
 export { alloc } from './abi';
 
@@ -10,22 +10,22 @@ export const CHARACTER: u8 = 1,
   MAP: u8 = 4,
   DIALOG: u8 = 5;
 
-/** The answer of a generator that does not make that kind, and of a validator that finds nothing wrong. */
+/** The result of a generator that does not support the kind, or of a validator that finds no problem. */
 export const NOTHING: i64 = 0;
 
 let begin: usize = 0;
 
-/** The table with which the input begins: a `GeneratorInput`, or an `Asset`. */
+/** The root table of the input: a `GeneratorInput`, or an `Asset`. */
 export function root(input: i32): usize {
   return follow(usize(input));
 }
 
-/** What a field refers to: a text or another table. */
+/** Follows a field's offset to a string or another table. */
 export function follow(field: usize): usize {
   return field + usize(load<u32>(field));
 }
 
-/** Where a table's field is; 0: it is left out, which means 0 or nothing. */
+/** The address of a table's field, or 0 if the field is absent (zero or empty). */
 export function field(table: usize, index: i32): usize {
   const list = table - usize(load<i32>(table));
   const entry = 4 + 2 * index;
@@ -33,24 +33,24 @@ export function field(table: usize, index: i32): usize {
   return offset == 0 ? 0 : table + offset;
 }
 
-/** A number of a table. */
+/** Reads a numeric field of a table. */
 export function get<T>(table: usize, index: i32): T {
   const at = field(table, index);
   return at == 0 ? <T>0 : load<T>(at);
 }
 
-/** How many letters a text has; 0 if it is left out. */
+/** The number of characters in a string field, or 0 if it is absent. */
 export function letters(table: usize, index: i32): i32 {
   const at = field(table, index);
   if (at == 0) return 0;
   const text = follow(at);
   let count = 0;
-  // UTF-8: all bytes but a letter's first begin with the bits 10.
+  // UTF-8 continuation bytes begin with the bits 10.
   for (let i: u32 = 0; i < load<u32>(text); i++) if ((load<u8>(text + i, 4) & 0xc0) != 0x80) count++;
   return count;
 }
 
-/** Begins the answer, an asset, and returns the table of its data. */
+/** Starts the output asset, and returns its data table. */
 export function make(kind: u8, fields: i32): usize {
   begin = room(4);
   const asset = addTable(5);
@@ -67,7 +67,7 @@ export function set<T>(table: usize, index: i32, value: T): void {
   store<T>(table + 4 + 8 * index, value);
 }
 
-/** Sets a text, which may come in parts. */
+/** Sets a string field to the concatenation of the parts. */
 export function setText(table: usize, index: i32, a: string, b: string = '', c: string = '', d: string = ''): void {
   const text = room(5 + 3 * (a.length + b.length + c.length + d.length));
   set<u32>(table, index, u32(text - table - 4 - 8 * index));
@@ -78,18 +78,18 @@ export function setText(table: usize, index: i32, a: string, b: string = '', c: 
   store<u32>(text, u32(end - text - 4));
 }
 
-/** The answer that {@link make} began. */
+/** Finishes the asset that {@link make} started, and returns the kernel's result. */
 export function made(): i64 {
   return answer(begin, i32(room(0) - begin));
 }
 
-/** A validator's answer: one sentence that says what is wrong. */
+/** Returns a validator's rejection: one sentence that describes the problem. */
 export function wrong(sentence: string): i64 {
   const text = room(3 * sentence.length);
   return answer(text, i32(write(text, sentence) - text));
 }
 
-/** Each field has 8 bytes, more than most need: the host packs what it keeps. */
+/** Each field has 8 bytes, more than most need: the host repacks the assets that it stores. */
 function addTable(fields: i32): usize {
   const listBytes = 4 + 2 * fields;
   const list = room(((listBytes + 7) & ~7) + 8 + 8 * fields);
@@ -100,7 +100,7 @@ function addTable(fields: i32): usize {
   return table;
 }
 
-/** UTF-8, without letters beyond U+FFFF. */
+/** Writes UTF-8. Characters beyond U+FFFF are not supported. */
 function write(at: usize, text: string): usize {
   for (let i = 0; i < text.length; i++) {
     const letter = text.charCodeAt(i);

@@ -2,7 +2,7 @@
 import { room } from './abi';
 
 let items: usize = 0; // u64: key << 32 | cell
-let places: usize = 0; // u32 by cell: 0 is outside, else place + 1
+let places: usize = 0; // u32 by cell: 0 if not in the heap, else its index + 1
 let count: i32 = 0;
 
 export function queueClear(cells: i32): void {

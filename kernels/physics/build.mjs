@@ -1,7 +1,7 @@
 // Links Rapier with driver.ts into one module without imports. The driver provides Rapier's 29 imports, and uses its
 // functions and memory. Rapier's code is unchanged, except that unreachable functions are removed.
 //
-//   npm ci && node build.mjs               writes physics.wasm, metered (our own meter, so it needs the .NET SDK)
+//   npm ci && node build.mjs               writes physics.wasm, metered (the meter needs the .NET SDK)
 //   node build.mjs --compile FILE          only links
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
@@ -38,13 +38,14 @@ function bounded(bytes, pagesMax) {
     const id = bytes[at];
     const [size, content] = leb(at + 1);
     at = content + size;
-    if (id === 8) throw new Error('It has a start function, which would run before it has fuel');
+    if (id === 8) throw new Error('The module has a start function, which would run before it has fuel');
     if (id !== 5) continue;
-    if (bytes[content] !== 1 || bytes[content + 1] !== 0) throw new Error('It has not one memory without a maximum');
+    if (bytes[content] !== 1 || bytes[content + 1] !== 0)
+      throw new Error('The module must have exactly one memory, without a maximum');
     const memory = [1, 1, ...bytes.subarray(content + 2, at), ...toLeb(pagesMax)];
     return Buffer.concat([bytes.subarray(0, start), Buffer.from([5, memory.length, ...memory]), bytes.subarray(at)]);
   }
-  throw new Error('It has no memory');
+  throw new Error('The module has no memory');
 }
 
 async function compile(file) {

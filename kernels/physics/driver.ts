@@ -93,10 +93,10 @@ import {
 export * from './glue';
 export * from './traps';
 
-/** Length of the step in which contacts begin, in seconds. */
+/** Length of the initial step that creates the contacts, in seconds. */
 const BEGIN_SECONDS: f32 = 0.00001;
 
-/** About what the engine takes for a body, and for a box, in bytes. */
+/** The approximate memory that Rapier needs per body and per box, in bytes. */
 const BODY_SPACE: i32 = 20480;
 const BOX_SPACE: i32 = 1536;
 
@@ -114,12 +114,12 @@ const ALL_GROUPS: i32 = -1;
 const PLAYER_GROUPS: i32 = 0x2ffff;
 const NO_PLAYER_GROUPS: i32 = 0x1fffd;
 
-/** An impact stops at least a fifth of an approach of at least this many m/s. */
+/** A contact is an impact if the approach speed is at least this many m/s, and drops by at least a fifth. */
 const IMPACT_SPEED: f32 = 0.5;
 const IMPACT_LEFT: f32 = 0.8;
 const VOXELS: u32 = 0xffff;
 
-/** Below these a body counts as slow: squares of m/s and rad/s. */
+/** A body is slow below these squared speeds, in m/s and rad/s. */
 const SLOW_LINEAR: f32 = 0.04;
 const SLOW_ANGULAR: f32 = 0.09;
 
@@ -131,7 +131,7 @@ let mode: u32 = 0;
 let impacts: i32 = 0;
 let impactsWritten: u32 = 0;
 let impactsMax: u32 = 0;
-/** The output's bodies, which hold the velocities before the step; and room for three vectors. */
+/** The output's bodies, which hold the velocities before the step, and scratch space for three vectors. */
 let results: i32 = 0;
 let scratch: i32 = 0;
 
@@ -141,7 +141,7 @@ let pairs: i32 = 0;
 let pairsWritten: u32 = 0;
 let pairsFound: u32 = 0;
 let pairsMax: u32 = 0;
-/** Pairs written before the current body's, which are kept in order. */
+/** The number of pairs written before those of the current body, which are kept sorted. */
 let pairsBefore: u32 = 0;
 
 /** Allocates the buffer for a task; 0 if it is too large. */
@@ -149,7 +149,7 @@ export function alloc(len: i32): i32 {
   return u32(len) > u32(INPUT_MAX) ? 0 : malloc(max(len, 16), 16);
 }
 
-/** Handles are an index with a generation, which is 0 where nothing was ever removed. */
+/** Handles are an index with a generation, which is 0 as long as nothing has been removed. */
 function handleOf(index: i32): f64 {
   return reinterpret<f64>(u64(u32(index)));
 }
@@ -318,7 +318,7 @@ function push(index: i32, x: f32, y: f32, z: f32): void {
   freeVector(impulse, 0);
 }
 
-/** Away from the centre, less with the distance; a body at the centre goes up. */
+/** Pushes bodies away from the centre, more weakly with distance. A body at the centre is pushed up. */
 function blast(at: i32, bodiesAt: i32, count: i32): void {
   const radius = f(at + 12);
   const position = malloc(16, 16);
@@ -374,7 +374,7 @@ function onPair(other: f64): void {
   store<u16>(pairs + (place << 2) + 2, u16(index));
 }
 
-/** The speed at which the current body approaches another one (below 0: voxels) against the normal in the scratch. */
+/** The current body's approach speed towards another (a negative index means voxels), along the scratch normal. */
 function approach(own: i32, other: i32): f32 {
   let speed: f32 = 0;
   for (let i = 0; i < 12; i += 4) speed -= (f(own + i) - (other < 0 ? 0 : f(other + i))) * f(scratch + i);
@@ -422,7 +422,7 @@ function findImpacts(bodiesAt: i32, count: i32): void {
       contactPairsWith(narrowPhase, handleOf(statics + current), CALLBACK);
 }
 
-/** Runs a task: the output's address and length, or a refusal. */
+/** Runs a task. Returns the output's address and length, or an error code. */
 export function run(ptr: i32, len: i32): i64 {
   if (len < HEADER || len > INPUT_MAX || load<u32>(ptr) != VERSION) return MALFORMED;
   const steps = load<u32>(ptr + 4);
@@ -592,7 +592,7 @@ export function run(ptr: i32, len: i32): i64 {
   return (i64(u32(out)) << 32) | i64(end - out + i32(impactsWritten) * IMPACT);
 }
 
-/** Records the velocities after a step. A body is slow only if it was after every step. */
+/** Records the velocities after a step. A body counts as slow only if it was slow after every step. */
 function readMotion(out: i32, count: i32): void {
   for (let i = 0; i < count; i++) {
     const to = out + i * OUT_BODY;

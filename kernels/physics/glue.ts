@@ -4,7 +4,7 @@
 import { onCollider } from './driver';
 import { malloc } from './engine';
 
-// What the engine's glue would hold as objects: constants, and numbers in slots.
+// Stand-ins for the JavaScript objects of Rapier's glue: constants, and numbers in slots.
 const UNDEFINED: i32 = 1024;
 const GLOBAL: i32 = 1028;
 const PERFORMANCE: i32 = 1029;
@@ -15,7 +15,7 @@ const NUMBERS_MAX: i32 = 64;
 
 let numbers: i32 = 0;
 let numbersUsed: i64 = 0;
-/** Where an array of floats that the engine fills lies. */
+/** The address of the float array that Rapier fills. */
 let floats: i32 = 0;
 
 /** Call it before Rapier runs. */
@@ -51,7 +51,7 @@ export function __wbg___wbindgen_is_function_1f9d30630b8b1d3d(index: i32): i32 {
 export function __wbg___wbindgen_is_undefined_8865fb403f8fe9d8(index: i32): i32 {
   return i32(index == UNDEFINED);
 }
-/** Neither true nor false: no callback gives one. */
+/** Returns "not a boolean", because no callback returns one. */
 export function __wbg___wbindgen_boolean_get_5b446f51afd21013(index: i32): i32 {
   return 0xffffff;
 }

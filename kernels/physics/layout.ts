@@ -1,4 +1,4 @@
-// The sizes, bounds and flags of a task and its answer (README.md), and the checks of a task's values.
+// The sizes, bounds and flags of a task and its result (README.md), and the validation of a task's values.
 
 export const VERSION: u32 = 1;
 export const HEADER: i32 = 64;
@@ -39,7 +39,7 @@ export function f(at: i32): f32 {
   return load<f32>(at);
 }
 
-/** Between two bounds; a NaN is not. */
+/** Whether a value is between two bounds. False for a NaN. */
 export function within(value: f32, least: f32, most: f32): bool {
   return value >= least && value <= most;
 }

@@ -1,5 +1,5 @@
-// The physics kernel in Node's V8, as a tab runs it. Reads tasks, a line of base64 each; writes for each {"code",
-// "fuel", "pages", "output" (base64), "ms"}.
+// Runs the physics kernel in Node's V8, as a browser does. Reads one base64 task per line, and writes {"code",
+// "fuel", "pages", "output" (base64), "ms"} for each.
 //
 //   node run.mjs
 import { readFileSync } from 'node:fs';

@@ -134,7 +134,7 @@ function add(pixel: usize, red: f32, green: f32, blue: f32): void {
   store<f32>(pixel, load<f32>(pixel, 8) + blue, 8);
 }
 
-/** The sky's light: from the horizon's to the zenith's, fast at first. */
+/** The sky's light: a gradient from the horizon to the zenith that is steepest at the horizon. */
 function sky(pixel: usize, dy: f32, red: f32, green: f32, blue: f32): void {
   const up: f32 = dy > 0 ? dy : 0;
   const part: f32 = up * (2 - up);
@@ -166,7 +166,7 @@ function disc(pixel: usize, dx: f32, dy: f32, dz: f32, red: f32, green: f32, blu
   );
 }
 
-/** How much darker a texel is than its kind: 1 to 1 - grain / 256. */
+/** A texel's brightness relative to its block's colour: 1 to 1 - grain / 256. */
 function grained(grain: u8, axis: i32, cell: i32, px: f32, py: f32, pz: f32): f32 {
   const x = axis == 0 ? cell << 4 : i32(floor<f32>(px * TEXELS)),
     y = axis == 1 ? cell << 4 : i32(floor<f32>(py * TEXELS)),

@@ -52,7 +52,7 @@ function clear(from: usize, to: usize): bool {
       goY = ny < dy,
       goZ = nz < dz;
     if (!goX && !goY && !goZ) return true;
-    // nx / dx <= ny / dy, without the division; borders that are crossed at once are crossed together.
+    // nx / dx <= ny / dy, without the division; on a tie, all tied borders are crossed in one step.
     const firstX = goX && (!goY || nx * dy <= ny * dx) && (!goZ || nx * dz <= nz * dx);
     const firstY = goY && (!goX || ny * dx <= nx * dy) && (!goZ || ny * dz <= nz * dy);
     const firstZ = goZ && (!goX || nz * dx <= nx * dz) && (!goY || nz * dy <= ny * dz);

@@ -7,7 +7,7 @@ const HEADER: i32 = 4;
 const SIDE_MAX: i32 = 128;
 const CELLS_MAX: i32 = 262144;
 const LIGHT_MAX: i32 = 15;
-const LOOKS: i32 = 256; // u8 by kind: low four bits the light it gives, 16 opaque, 32 dims the sky by one a block
+const LOOKS: i32 = 256; // u8 by kind: low four bits emitted light, 16 opaque, 32 dims sky light by one per block
 
 const heads = memory.data(64, 16); // i32 by level: the first entry + 1
 let sx: i32 = 0,

@@ -6,7 +6,7 @@ export { alloc } from '../lib/abi';
 const HEADER: i32 = 4;
 const SIDE_MAX: i32 = 64;
 const CELLS_MAX: i32 = 65536;
-const LOOKS: i32 = 256; // u8 by kind: 0 unseen, 1 opaque, 2 see-through
+const LOOKS: i32 = 256; // u8 by kind: 0 invisible, 1 opaque, 2 transparent
 const QUAD: i32 = 8;
 const EVEN: i32 = 0xff; // all four corners open
 
@@ -134,14 +134,14 @@ export function run(ptr: i32, len: i32): i64 {
   const stepZ = sx + 2,
     stepY = stepZ * (sz + 2);
   const first = input + HEADER + LOOKS + stepY + stepZ + 1;
-  // No more quads than faces; memory that is not written costs nothing.
+  // There are never more quads than faces, and unwritten memory costs nothing.
   out = room(4 + sx * sy * sz * 6 * QUAD);
   for (let face = 0; face < 6; face++) {
     const axis = face >> 1,
       sign = face & 1 ? -1 : 1;
     const slices = axis == 0 ? sx : axis == 1 ? sy : sz;
     const step = axis == 0 ? 1 : axis == 1 ? stepY : stepZ;
-    // u and v: of x faces y and z, of y faces x and z, of z faces x and y.
+    // (u, v) is (y, z) for x faces, (x, z) for y faces, and (x, y) for z faces.
     const us = axis == 0 ? sy : sx,
       vs = axis == 2 ? sy : sz;
     const su = axis == 0 ? stepY : 1,

@@ -15,7 +15,7 @@ const VEIN: i32 = 8; // u8 shift, x, y, z, kind, low, high, threshold; then u8 v
 
 const grounds = memory.data(SIZE * SIZE * 4, 16);
 
-/** Smoothstep of the place between two lattice points, 0 to 256. */
+/** Smoothstep of the position between two lattice points, 0 to 256. */
 // @ts-ignore: decorator
 @inline
 function weight(at: i32, shift: i32): i32 {
@@ -23,7 +23,7 @@ function weight(at: i32, shift: i32): i32 {
   return (t * t * (768 - 2 * t)) >> 16;
 }
 
-/** The lattice points along a chunk's side, which starts `from` blocks after the first of them. */
+/** The number of lattice points along a chunk's side, which starts `from` blocks after the first of them. */
 // @ts-ignore: decorator
 @inline
 function points(from: i32, length: i32, shift: i32): i32 {
@@ -49,7 +49,7 @@ function raise(octave: usize): void {
         se = i32(load<u16>(at + (wide << 1), 2));
       const west = (nw << 8) + (sw - nw) * wz,
         east = (ne << 8) + (se - ne) * wz;
-      // 12 bits became 20 and become 28; of them 12 are kept, around 0.
+      // Two interpolations widen 12 bits to 28. Keep the top 12, centred on 0.
       const value = (((west << 8) + (east - west) * weight(x0 + x, shift)) >> 16) - 2048;
       const ground = grounds + ((z * SIZE + x) << 2);
       store<i32>(ground, load<i32>(ground) + ((value * amplitude) >> 4));
@@ -88,7 +88,7 @@ function dig(vein: usize, blocks: usize, stone: u8, roof: i32): void {
           below = plane(corner + py * wide * deep, wide, wx, wz);
           above = plane(corner + (py + 1) * wide * deep, wide, wx, wz);
         }
-        // 8 bits became 24; the third axis keeps 24.
+        // Two axes have widened 8 bits to 24. The shift keeps the third axis within 24 bits.
         const value = below + ((above - below) >> 8) * weight(y0 + y, shift);
         if (value > threshold && load<u8>(column + y) == stone) store<u8>(column + y, kind);
       }

@@ -39,7 +39,7 @@ public sealed record RtcConfiguration
     public RtcCertificate? Certificate { get; init; }
 
     /// <summary>
-    /// Replaces the system's validation of a <c>turns:</c> server, whose certificate a test has made.
+    /// Replaces the system's validation of a <c>turns:</c> server, for tests that create their own certificate.
     /// </summary>
     internal System.Net.Security.RemoteCertificateValidationCallback? ValidateTurnServer { get; init; }
 }

@@ -27,7 +27,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     /// <summary>The longest message in either direction, in bytes. A longer one is dropped.</summary>
     public const int MessageBytesMax = DatagramAssociation.MessageBytesMax;
 
-    // It bounds the retransmissions that a client can direct at another address, by forging its own.
+    // Limits the retransmissions that a client can direct at a victim by forging its source address.
     private const long HandshakeUsMax = 3_000_000;
 
     // A client that sends more is disconnected.
@@ -49,8 +49,8 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
     private (long Second, int Packets) _received;
     private bool _isDisposed;
 
-    /// <param name="host">Has the UDP port.</param>
-    /// <param name="certificate">The server's.</param>
+    /// <param name="host">The host that owns the UDP port.</param>
+    /// <param name="certificate">The server's certificate.</param>
     /// <param name="offer">The client's session description. Its candidates are ignored.</param>
     /// <param name="addresses">The addresses at which the client can reach the host's port.</param>
     /// <param name="onMessage">Gets the client's messages, possibly reordered or repeated.</param>
@@ -211,7 +211,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDisposable
         }
     }
 
-    /// <summary>Counts a packet of the client. Returns false if it was one too many.</summary>
+    /// <summary>Counts a packet from the client. Returns false if it exceeds the rate limit.</summary>
     private bool CountPacket()
     {
         var second = _host.NowUs / 1_000_000;

@@ -12,17 +12,17 @@ namespace Egregore.WebRtc;
 /// <summary>One UDP port for any number of connections, with a thread that receives and one for timers.</summary>
 /// <remarks>
 /// A STUN request is routed by its user name, and a response by the end of its transaction id. Any other datagram is
-/// routed by its source address, which a connection claims when that address has proved the password.
+/// routed by its source address, which a connection claims when that address has proved that it knows the password.
 /// </remarks>
 public sealed class RtcHost : IDisposable
 {
     /// <summary>
-    /// After so many requests with a wrong password in one second, those from unknown addresses are dropped unchecked.
-    /// A check costs 2 µs.
+    /// After this many requests with a wrong password in one second, those from unknown addresses are dropped
+    /// unchecked. A check costs 2 µs.
     /// </summary>
     internal const int FailedChecksPerSecondMax = 2_000;
 
-    // For one IPv4 address or one IPv6 /48. An attempt at a link needs about one.
+    // The limit for one IPv4 address or one IPv6 /48. A connection attempt needs about one binding request.
     private const int BindingsPerWindowMax = 200;
     private const long BindingWindowUs = 4_000_000;
 
@@ -117,14 +117,16 @@ public sealed class RtcHost : IDisposable
         Sockets.ForEach(socket => socket.Dispose());
     }
 
-    /// <summary>Routes a connection's checks to it, and the responses to its own if it has a transaction tag.</summary>
+    /// <summary>
+    /// Routes a connection's checks to it, and, if it has a transaction tag, the responses to its own checks.
+    /// </summary>
     internal void Register(IHostClient client, IceCredentials credentials, uint? transactionTag)
     {
         ObjectDisposedException.ThrowIf(_isDisposed != 0, this);
         if (Interlocked.Increment(ref _connections) > _options.ConnectionsMax)
         {
             Interlocked.Decrement(ref _connections);
-            throw new RtcException(RtcErrorKind.LimitReached, $"the host has {_options.ConnectionsMax} connections");
+            throw new RtcException(RtcErrorKind.LimitReached, $"the limit is {_options.ConnectionsMax} connections");
         }
 
         _byUfrag[UfragKey(credentials)] = client;
@@ -239,8 +241,8 @@ public sealed class RtcHost : IDisposable
     }
 
     /// <summary>
-    /// Answers as a STUN server. Source addresses can be forged, so the rate limit keeps no state for each. They share
-    /// a fixed number of counters, by a hash whose seed is random.
+    /// Answers as a STUN server. Source addresses can be forged, so the rate limit keeps no state per address.
+    /// Addresses share a fixed number of counters, by a hash whose seed is random.
     /// </summary>
     private bool TryAnswer(HostSocket socket, in TransportAddress remote, in StunMessage request)
     {
@@ -267,7 +269,7 @@ public sealed class RtcHost : IDisposable
             if (failure is not null && _options.Port == 0)
                 failure = TryBind(address, 0);
             error = failure ?? error;
-            // A port that another program has on one address would work for some peers only.
+            // A port that another program has bound on one address would work for some peers only.
             if (error?.SocketErrorCode == SocketError.AddressAlreadyInUse)
                 break;
         }

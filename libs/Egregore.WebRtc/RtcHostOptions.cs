@@ -16,7 +16,7 @@ public sealed record RtcHostOptions
     /// </summary>
     public bool IncludeLoopback { get; init; }
 
-    /// <summary>The number of connections at a time.</summary>
+    /// <summary>The maximum number of concurrent connections.</summary>
     public int ConnectionsMax { get; init; } = 10_000;
 
     /// <summary>Whether the port is also a STUN server, which answers each address 50 times a second at most.</summary>

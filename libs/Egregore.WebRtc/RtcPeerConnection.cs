@@ -34,7 +34,7 @@ public sealed class RtcPeerConnection : IDisposable
     private RtcSdpType? _localType;
 
     /// <param name="configuration">The servers and the certificate.</param>
-    /// <param name="host">Has the UDP port. Two ports can have only one connection between them.</param>
+    /// <param name="host">The host that owns the UDP port. Two ports can have only one connection between them.</param>
     /// <exception cref="RtcException">OpenSSL 3 is missing, or the host is full.</exception>
     public RtcPeerConnection(RtcConfiguration configuration, RtcHost host)
     {
@@ -102,7 +102,7 @@ public sealed class RtcPeerConnection : IDisposable
         _remote = SessionDescription.TryParse(description.Sdp, out error);
         if (_remote is null)
             return false;
-        // An offerer that leaves the choice makes us the DTLS client, which saves half a round trip.
+        // If the offerer leaves the choice to us, we become the DTLS client, which saves half a round trip.
         var isDtlsServer = isOffer ? _remote.Setup == DtlsSetup.Active : _remote.Setup != DtlsSetup.Passive;
         Transport.Connect(_remote, _certificate, isControlling: !isOffer || _remote.IsIceLite, isDtlsServer);
         return true;
@@ -112,7 +112,7 @@ public sealed class RtcPeerConnection : IDisposable
     public bool TryAddIceCandidate(RtcIceCandidate candidate, out string error)
     {
         var parsed = Ice.IceCandidate.TryParse(candidate.Candidate);
-        error = parsed is null ? "it is no UDP candidate with an IP address" : "";
+        error = parsed is null ? "it is not a UDP candidate with an IP address" : "";
         using var scope = Transport.Enter();
         if (parsed is not null)
             Transport.Agent.CheckList.AddRemote(parsed);

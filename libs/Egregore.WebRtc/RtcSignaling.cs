@@ -20,7 +20,7 @@ public sealed record RtcIceCandidate
     public string? SdpMid { get; init; }
 }
 
-/// <summary>How far a connection is in finding its local candidates.</summary>
+/// <summary>A connection's progress in gathering its local candidates.</summary>
 public enum RtcIceGatheringState
 {
     New,

@@ -15,7 +15,7 @@ if (
 
 try
 {
-    // No await: a window must stay in the program's first thread.
+    // No await: a window must stay in the program's main thread.
     using var world = GameClient
         .JoinAsync(server, new CoinRush(), new GameClientOptions { Name = name, Room = room.FirstOrDefault() })
         .GetAwaiter()
@@ -30,7 +30,7 @@ catch (HttpRequestException e)
     return 69;
 }
 
-/// <summary>Coin Rush in a window, in one world with the players in browsers.</summary>
+/// <summary>Coin Rush in a window, sharing a world with browser players.</summary>
 internal sealed class CoinRushWindow : Microsoft.Xna.Framework.Game
 {
     private readonly GameClient _world;
@@ -71,7 +71,7 @@ internal sealed class CoinRushWindow : Microsoft.Xna.Framework.Game
 
         var best = _world.Table<CoinRush.Score, PeerId>().Rows.OrderByDescending(score => score.Coins);
         var scores = string.Join(", ", best.Select(score => $"{_world.NameOf(score.Player)}: {score.Coins}"));
-        Window.Title = $"Coin Rush {(_world.IsLive ? scores : _world.Refusal ?? "waits for the server")}";
+        Window.Title = $"Coin Rush {(_world.IsLive ? scores : _world.Refusal ?? "(reconnecting…)")}";
     }
 
     protected override void Draw(GameTime gameTime)

@@ -18,7 +18,7 @@ public sealed partial class Eights : Game
     [Table]
     public partial record Setup([Key] int Id, int HandSize, int TurnSeconds);
 
-    /// <summary>What everybody knows of a player. A seat without a player is a bot's.</summary>
+    /// <summary>A player's public state. A seat without a player belongs to a bot.</summary>
     [Table]
     public partial record Seat([Key] int Number, PeerId Player, int CardCount = 0, bool IsAway = false);
 
@@ -104,9 +104,9 @@ public sealed partial class Eights : Game
     private void SetBot(ReducerContext ctx, int number, bool isSeated)
     {
         if (Options.Room == "" || Running is not null || number < 0 || number >= PlayersMax)
-            throw ctx.Reject("Bots come and go between rounds.");
+            throw ctx.Reject("Bots can change only between rounds.");
         if (Seats.Find(number) is { } seat && !IsBot(seat))
-            throw ctx.Reject("A player sits there.");
+            throw ctx.Reject("That seat is taken.");
         if (isSeated)
             Seats.Put(new(number, default));
         else

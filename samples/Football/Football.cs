@@ -48,7 +48,7 @@ public sealed partial class Football : Game
     [Table(Scope = Scope.Account)]
     public partial record Career([Key] PeerId Player, int Wins, Rating Rating);
 
-    /// <summary>It plays at once, even if a rollback may take it back.</summary>
+    /// <summary>Pages show it at once, even though a rollback may cancel it.</summary>
     [Event]
     public partial record Kick(int Seat);
 
@@ -81,7 +81,7 @@ public sealed partial class Football : Game
     {
         var free = Enumerable.Range(0, Seats).Except(Members.Rows.Select(member => member.Seat));
         Members.Put(Members.Find(ctx.Sender) ?? new(ctx.Sender, free.First()));
-        // Leaving and joining again must not bring another one.
+        // Leaving and joining again must not grant another power-up.
         if (!PowerUps.Contains(ctx.Sender))
             Deal(ctx, ctx.Sender);
     }

@@ -5,7 +5,7 @@ public sealed partial class Labyrinth
 {
     private const int Side = 21;
 
-    /// <summary>The kind of asset <c>maze</c>.</summary>
+    /// <summary>The asset kind <c>maze</c>.</summary>
     public static readonly Content<Maze> Mazes = new()
     {
         Validate = Check,
@@ -13,7 +13,7 @@ public sealed partial class Labyrinth
         PlayUrl = "./?maze={id}",
     };
 
-    /// <summary>What players paint and sell.</summary>
+    /// <summary>A maze, which players paint and sell.</summary>
     public sealed record Maze(
         string Name,
         [Tiles(Side, Side, ". #e9dfc7 Floor", "# #4a4036 Wall", "@ #3b82f6 Start", "x #22c55e Exit")] string Tiles

@@ -13,7 +13,7 @@ public sealed partial class Labyrinth : Game
     /// <summary>A room's options: the id of a maze, or empty for a random one.</summary>
     public partial record Pick(string Maze = "");
 
-    /// <summary>The room's maze, in the row 0. If pages had it, a changed page would need no lantern.</summary>
+    /// <summary>The room's maze, in row 0. It is private, or a modified page would need no lantern.</summary>
     [Table(Private = true)]
     public partial record Board([Key] int Id, string Name, string Tiles, bool IsShared = false);
 

@@ -1,8 +1,6 @@
 using Egregore;
 
-/// <summary>
-/// A long valley, cut into zones: players plant trees anywhere, and pick what hangs on those of others.
-/// </summary>
+/// <summary>A long valley, split into zones. Players plant trees, and pick each other's apples.</summary>
 public sealed partial class Orchard : Game
 {
     private const int GrowMs = 10_000;
@@ -16,11 +14,11 @@ public sealed partial class Orchard : Game
         public Cell Place => new(X >> 4, Y >> 4);
     }
 
-    /// <summary>A basket goes where its player goes.</summary>
+    /// <summary>A basket follows its player from zone to zone.</summary>
     [Table]
     public partial record Basket([Key] PeerId Player, int Apples);
 
-    /// <summary>512 units along one side.</summary>
+    /// <summary>A zone is 512 units wide.</summary>
     public override int ZoneCells => 32;
 
     /// <summary>A busy zone is split, down to 128 units.</summary>
@@ -40,7 +38,7 @@ public sealed partial class Orchard : Game
         var (x, y) = ((int)ctx.Here.X, (int)ctx.Here.Y);
         if (Trees.InCell(new Cell(x >> 4, y >> 4)).Count >= 8)
             throw ctx.Reject("There is no room for another tree.");
-        // Drawn, not counted: each zone would count for itself.
+        // The id is random, because each zone would have its own counter.
         Trees.Insert(new Tree((long)(ctx.Random.NextUInt64() >> 11), x, y, ctx.Sender, ctx.WorldTimeMs + GrowMs));
     }
 

@@ -8,7 +8,7 @@ public sealed partial class Skirmish
     private const int Lines = 24;
     private const int KillsForVote = 5;
 
-    /// <summary>The kind of asset <c>battle-map</c>.</summary>
+    /// <summary>The asset kind <c>battle-map</c>.</summary>
     public static readonly Content<BattleMap> Maps = new()
     {
         Validate = CheckMap,
@@ -16,7 +16,7 @@ public sealed partial class Skirmish
         PlayUrl = "./?map={id}",
     };
 
-    /// <summary>The kind of asset <c>weapon</c>.</summary>
+    /// <summary>The asset kind <c>weapon</c>.</summary>
     public static readonly Content<Weapon> Weapons = new()
     {
         Validate = (weapon, check) =>
@@ -67,7 +67,7 @@ public sealed partial class Skirmish
     /// <summary>A room's options: the ids of assets, or empty for the standard ones.</summary>
     public partial record Picks(string Map = "", string Weapon = "");
 
-    /// <summary>The room's copy of the picked assets, in the row 0. Empty tiles stand for the standard arena.</summary>
+    /// <summary>The room's copy of the picked assets, in row 0. Empty tiles mean the standard arena.</summary>
     [Table]
     public partial record Loadout([Key] int Id, string Tiles, int Damage, int Range, int ReloadMs);
 
@@ -138,7 +138,7 @@ public sealed partial class Skirmish
         int Count(string kinds) => tiles.Count(kinds.Contains);
     }
 
-    /// <summary>Both teams get the same half, turned around the centre.</summary>
+    /// <summary>Both teams get the same half, rotated about the centre.</summary>
     private static BattleMap GenerateMap(DeterministicRandom random)
     {
         var tiles = Enumerable.Range(0, Columns * Lines).Select(cell => IsEdge(cell) ? '#' : '.').ToArray();

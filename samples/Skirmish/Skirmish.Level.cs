@@ -25,11 +25,11 @@ public sealed partial class Skirmish
     [Table(Durable = false)]
     public partial record Door([Key] int Tile, long OpenUntilMs);
 
-    /// <summary>An item that lies on the floor from a time on.</summary>
+    /// <summary>An item on the floor, and the time at which it becomes available.</summary>
     [Table(Durable = false)]
     public partial record Pickup([Key] int Id, Item Item, Vec At, long ReadyAtMs);
 
-    /// <summary>A fighter has got an item.</summary>
+    /// <summary>A fighter has picked up an item.</summary>
     [Event]
     public partial record Gain(int Seat, Item Item, Vec At);
 

@@ -138,7 +138,7 @@ public sealed partial class Skirmish : Game
     {
         if (Members.Contains(ctx.Sender))
             return;
-        // The engine shares out the seats of rooms, but not those of the main world.
+        // The engine limits the seats in rooms, but not in the main world.
         if (People(ctx).Count() == PlayersMax && Absences.Rows.FirstOrDefault() is { } absent)
         {
             ctx.Kick(absent.Player, "You were away, and another player needed the seat.");
@@ -225,7 +225,7 @@ public sealed partial class Skirmish : Game
         foreach (var member in People(ctx).Where(member => TeamOf(member.Seat) == winner))
         {
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
-            // Not with assets, which can be made for easy kills.
+            // Rooms with custom assets do not count, because those can be designed for easy kills.
             if (Fighters.Find(member.Seat)?.Kills >= KillsForVote && Rifle == Standard)
                 ctx.Establish(member.Player);
         }
@@ -264,7 +264,7 @@ public sealed partial class Skirmish : Game
             Seat(ctx, seat, ctx.Spawn<Monster>("Monster", SpawnPoint(seat)));
     }
 
-    /// <summary>During a round, a seat's new fighter waits like the dead: a new key must not be a new life.</summary>
+    /// <summary>During a round, a seat's new fighter waits to respawn, so a new key gives no extra life.</summary>
     private void Seat(ReducerContext ctx, int seat, PeerId player)
     {
         Members.Put(new Member(player, seat));

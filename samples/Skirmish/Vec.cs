@@ -1,6 +1,6 @@
 using Egregore;
 
-/// <summary>A point or a direction, in units. Its operations round alike on every machine, so replays match.</summary>
+/// <summary>A point or a direction, in units. Every machine gets the same results, so replays match.</summary>
 public readonly record struct Vec(float X, float Y)
 {
     /// <summary>Adds two vectors.</summary>

@@ -2,11 +2,15 @@ using Egregore.Content;
 
 namespace VoxelArena;
 
-/// <summary>Makes buildings of maps. The game's own class cannot name what a tab loads later, such as a map.</summary>
+/// <summary>
+/// Converts maps to buildings. It is a separate class, because the game's class cannot refer to types that a browser
+/// loads on demand, such as a map.
+/// </summary>
 internal static class Architect
 {
     /// <summary>
-    /// Draws the building. A map's edge is closed, so a gate leads out of the entry and another one out of the exit.
+    /// Creates the floor plan. A map's edge is closed, so a gate leads out of the entry and another one out of the
+    /// exit.
     /// </summary>
     /// <param name="bytes">A map that the server has checked.</param>
     public static Floorplan Of(ReadOnlyMemory<byte> bytes)
@@ -44,7 +48,7 @@ internal static class Architect
             _ => [floor],
         };
 
-    /// <summary>From a tile straight to the nearest edge.</summary>
+    /// <summary>Opens a straight passage from a tile to the nearest edge.</summary>
     private static void OpenGate(Map map, byte[][] columns, int tile, byte floor)
     {
         var (x, z) = (tile % map.Width, tile / map.Width);

@@ -7,12 +7,12 @@ using static VoxelArena.VoxelArenaGame;
 namespace VoxelArena;
 
 /// <summary>
-/// The arena as a traced picture takes it: its blocks, and crates as blocks where they stand. People and rubble are not
-/// in it. For one thread.
+/// Provides the arena's blocks to the ray tracer, with crates approximated as blocks. Players and rubble are omitted.
+/// Not thread-safe.
 /// </summary>
 public sealed class ArenaPhotos : IPhotoSource
 {
-    /// <summary>What stands for a crate among the kinds of blocks.</summary>
+    /// <summary>The block kind that represents a crate.</summary>
     public const byte CrateKind = (byte)BlockKind.Lamp + 1;
 
     private readonly VoxelArenaGame _game;
@@ -22,8 +22,8 @@ public sealed class ArenaPhotos : IPhotoSource
 
     /// <inheritdoc/>
     /// <remarks>
-    /// The means of the page's textures, as linear light (page/src/tiles.ts), a little brighter where grain darkens
-    /// them.
+    /// The mean colours of the page's textures (page/src/tiles.ts) in linear space, brightened slightly where grain
+    /// darkens them.
     /// </remarks>
     public IReadOnlyList<PhotoLook> Looks { get; } = MakeLooks();
 
@@ -60,7 +60,7 @@ public sealed class ArenaPhotos : IPhotoSource
             }
         }
 
-        // Below the world is rock, as in the rules of movement.
+        // Everything below the world is rock, as in the rules of movement.
         if (bounds.Y < 0)
             kinds[..(Math.Min(bounds.Height, -bounds.Y) * bounds.Width * bounds.Depth)].Fill((byte)BlockKind.Bedrock);
     }

@@ -3,8 +3,8 @@ using Egregore;
 namespace VoxelArena;
 
 /// <summary>
-/// A block's place in the world, packed into the key of its row: 24 bits of x, 24 of z, 16 of y, so that columns lie
-/// together.
+/// A block's position, packed into its row's key: 24 bits of x, 24 of z and 16 of y, so that a column's keys are
+/// adjacent.
 /// </summary>
 public readonly record struct BlockAt(int X, int Y, int Z)
 {
@@ -19,7 +19,7 @@ public readonly record struct BlockAt(int X, int Y, int Z)
     /// <summary>The chunk that the block is in.</summary>
     public Cell Chunk => new(X >> 4, Z >> 4);
 
-    /// <summary>Reads a key; any value names some place.</summary>
+    /// <summary>Decodes a key. Every value is a valid position.</summary>
     public static BlockAt Of(ulong packed) =>
         new((int)(packed >> 40) - Offset, (ushort)packed, (int)(packed >> 16 & 0xFFFFFF) - Offset);
 }

@@ -1,6 +1,6 @@
 namespace VoxelArena;
 
-/// <summary>What a block is made of. Kept in rows: add kinds at the end.</summary>
+/// <summary>What a block is made of. The values are stored in rows, so add kinds at the end.</summary>
 public enum BlockKind : byte
 {
     Air = 0,

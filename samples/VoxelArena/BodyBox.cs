@@ -3,7 +3,7 @@ using Egregore.Voxels;
 
 namespace VoxelArena;
 
-/// <summary>A box along the axes, in 1/4096 block.</summary>
+/// <summary>An axis-aligned box, in 1/4096 block.</summary>
 internal readonly record struct BodyBox(long MinX, long MinY, long MinZ, long MaxX, long MaxY, long MaxZ)
 {
     public static BodyBox Around(Triple middle, int halfX, int halfY, int halfZ) =>

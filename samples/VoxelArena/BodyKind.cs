@@ -1,9 +1,9 @@
 namespace VoxelArena;
 
-/// <summary>What a rigid body is. Kept in rows.</summary>
+/// <summary>The kind of a rigid body. The values are stored in rows.</summary>
 public enum BodyKind : byte
 {
-    /// <summary>Thrown or stacked by somebody.</summary>
+    /// <summary>A crate that a player has thrown or stacked.</summary>
     Crate = 0,
 
     /// <summary>A block that a blast broke loose.</summary>

@@ -7,8 +7,8 @@ using static VoxelArena.VoxelArenaGame;
 namespace VoxelArena;
 
 /// <summary>
-/// Plays the clients of <c>egregore bots</c>. It sprints around its home without a stop, and digs or places a block
-/// every three seconds.
+/// Controls the clients of <c>egregore bots</c>. It sprints around its home without stopping, and digs or places a
+/// block every three seconds.
 /// </summary>
 [ServerOnly]
 internal sealed class Bot : NpcKind
@@ -16,7 +16,7 @@ internal sealed class Bot : NpcKind
     private const int LookDown = -60;
     private const int RoamBlocks = 24;
 
-    // A player's eyes are never still: up to a fifth of a radian a tick, and three quarters off its way.
+    // A player's view is never still: it drifts by up to 0.2 radians per tick, and up to 0.75 radians from the heading.
     private const int WobblePerTick = 2_086;
     private const int WobbleMax = 7_823;
 

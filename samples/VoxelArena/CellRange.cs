@@ -2,7 +2,7 @@ using Egregore;
 
 namespace VoxelArena;
 
-/// <summary>The chunks that a box lies in.</summary>
+/// <summary>The chunks that a box overlaps.</summary>
 internal readonly struct CellRange
 {
     private readonly int _x;

@@ -1,20 +1,22 @@
 namespace VoxelArena;
 
-/// <summary>A map as a building: a few kinds of blocks for each tile, from the floor upwards.</summary>
+/// <summary>A map converted to a building: a short column of blocks for each tile, from the floor upwards.</summary>
 internal sealed class Floorplan(int width, int height, int entry, byte[][] columns)
 {
-    /// <summary>Tiles along x.</summary>
+    /// <summary>The number of tiles along x.</summary>
     public int Width => width;
 
-    /// <summary>Tiles along z.</summary>
+    /// <summary>The number of tiles along z.</summary>
     public int Height => height;
 
-    /// <summary>The tile where one comes in.</summary>
+    /// <summary>The X coordinate of the entry tile.</summary>
     public int EntryX => entry % width;
 
-    /// <summary>The same.</summary>
+    /// <summary>The Z coordinate of the entry tile.</summary>
     public int EntryZ => entry / width;
 
-    /// <summary>The blocks of a tile, counted row by row; empty: the land stays as it is.</summary>
+    /// <summary>
+    /// The blocks of a tile, whose index is in row-major order. If empty, the terrain is left unchanged.
+    /// </summary>
     public ReadOnlySpan<byte> Column(int tile) => columns[tile];
 }

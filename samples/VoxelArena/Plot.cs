@@ -3,7 +3,7 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
-/// <summary>What stands on a plot.</summary>
+/// <summary>The kind of structure on a plot.</summary>
 public enum PlotKind
 {
     House,
@@ -13,10 +13,10 @@ public enum PlotKind
     Field,
 }
 
-/// <summary>Five by five blocks of the village. Its door faces the plaza.</summary>
-/// <param name="Kind">What stands on it.</param>
-/// <param name="X">The block in its middle.</param>
-/// <param name="Z">The same.</param>
+/// <summary>An area of five by five blocks in the village. Its door faces the plaza.</summary>
+/// <param name="Kind">The structure on the plot.</param>
+/// <param name="X">The X coordinate of its centre block.</param>
+/// <param name="Z">The Z coordinate of its centre block.</param>
 public readonly record struct Plot(PlotKind Kind, int X, int Z)
 {
     internal const int Radius = 2;
@@ -25,7 +25,7 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
     private const int DepthBlocks = 6;
     private const int HeightBlocks = 14;
 
-    /// <summary>Its middle, on the floor.</summary>
+    /// <summary>The plot's centre, at floor level.</summary>
     public Position Middle => VillagePlan.At(X + 0.5, Z + 0.5);
 
     /// <summary>The point on the plaza in front of it.</summary>
@@ -74,11 +74,12 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
 
     private (int X, int Z) Inward => Math.Abs(X) > Math.Abs(Z) ? (-Math.Sign(X), 0) : (0, -Math.Sign(Z));
 
-    /// <summary>0 for the column in its middle, 1 for those around that, and so on.</summary>
+    /// <summary>Returns 0 for the centre column, 1 for the ring around it, and so on.</summary>
     internal int RingOf(BlockAt at) => Math.Max(Math.Abs(at.X - X), Math.Abs(at.Z - Z));
 
     /// <summary>
-    /// Its blocks when it is whole, from the bottom up. A new field also gets its fence, and level ground around that.
+    /// The blocks of the undamaged plot, from the bottom up. A new field also gets its fence, and level ground around
+    /// that.
     /// </summary>
     internal IEnumerable<(BlockAt At, BlockKind Kind)> Blocks(TerrainCache land, bool isNew)
     {

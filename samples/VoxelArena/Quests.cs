@@ -3,7 +3,7 @@ using Egregore;
 
 namespace VoxelArena;
 
-/// <summary>What a step of a quest asks for. Kept in rows: add deeds at the end.</summary>
+/// <summary>What a step of a quest asks for. The values are stored in rows, so add new ones at the end.</summary>
 public enum Deed
 {
     /// <summary>Talk to the quest's giver. Every quest ends with it.</summary>
@@ -33,16 +33,16 @@ public enum Deed
 
 /// <summary>A step of a quest, before it has a site.</summary>
 /// <param name="Deed">What it asks for.</param>
-/// <param name="Count">How many blocks or goblins.</param>
+/// <param name="Count">The number of blocks or goblins.</param>
 /// <param name="Text">The instruction.</param>
 /// <param name="Story">What the player reads when it is done.</param>
-/// <param name="At">Its site; null for the quest's own, which is drawn at random.</param>
+/// <param name="At">Its site; null for the quest's site, which is chosen at random.</param>
 internal sealed record QuestStep(Deed Deed, int Count, string Text, string Story, Position? At = null);
 
-/// <summary>A quest, without its last step, which is the way back.</summary>
+/// <summary>A quest, without its last step, which is to return to the giver.</summary>
 internal sealed record Quest(string Title, string Offer, int Gold, ImmutableArray<QuestStep> Steps);
 
-/// <summary>The travellers' quests. Each player gets them in this order, and then the last three by turns.</summary>
+/// <summary>The travellers' quests. Each player gets them in this order, and then the last three in rotation.</summary>
 internal static class Quests
 {
     private const int Repeated = 3;

@@ -1,6 +1,8 @@
 namespace VoxelArena;
 
-/// <summary>What players bring from their studio into the world, numbered as there. Kept in rows.</summary>
+/// <summary>
+/// The kinds of assets that players bring from the studio, with the studio's numbers. The values are stored in rows.
+/// </summary>
 public enum ThingKind : byte
 {
     None = 0,

@@ -4,21 +4,22 @@ using Egregore.Voxels;
 namespace VoxelArena;
 
 /// <summary>
-/// Whole numbers: a place in 1/4096 block, a velocity in 1/4096 block a second, or a spin in 1/4096 radian a second.
+/// An integer vector: a position in 1/4096 block, a velocity in 1/4096 block per second, or an angular velocity in
+/// 1/4096 radian per second.
 /// </summary>
 public readonly record struct Triple(int X, int Y, int Z)
 {
-    /// <summary>Component by component.</summary>
+    /// <summary>Adds two vectors.</summary>
     public static Triple operator +(Triple left, Triple right) =>
         new(left.X + right.X, left.Y + right.Y, left.Z + right.Z);
 
-    /// <summary>The same in the engine's coarser resolution.</summary>
+    /// <summary>Converts to the engine's coarser resolution.</summary>
     internal Position ToPosition() => Position.FromRaw(X >> 4, Y >> 4, Z >> 4);
 
-    /// <summary>The same in 1/4096 block.</summary>
+    /// <summary>Converts a position to 1/4096 block.</summary>
     internal static Triple Of(Position position) => new(position.RawX << 4, position.RawY << 4, position.RawZ << 4);
 
-    /// <summary>The middle of a block.</summary>
+    /// <summary>The centre of a block.</summary>
     internal static Triple MiddleOf(BlockAt at) =>
         new(
             (at.X << 12) + (MoveState.BlockUnits / 2),
@@ -26,14 +27,14 @@ public readonly record struct Triple(int X, int Y, int Z)
             (at.Z << 12) + (MoveState.BlockUnits / 2)
         );
 
-    /// <summary>The square of the distance to another place.</summary>
+    /// <summary>The squared distance to another position.</summary>
     internal long SquareTo(Triple other)
     {
         (var x, var y, var z) = ((long)X - other.X, (long)Y - other.Y, (long)Z - other.Z);
         return (x * x) + (y * y) + (z * z);
     }
 
-    /// <summary>The same direction with this length; straight up where there is no direction.</summary>
+    /// <summary>Scales the vector to a length. A zero vector points straight up.</summary>
     internal Triple WithLength(int length)
     {
         long own = IntegerMath.Sqrt((ulong)SquareTo(default));

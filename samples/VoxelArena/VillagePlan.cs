@@ -32,13 +32,13 @@ public static class VillagePlan
     /// <summary>The two fields.</summary>
     public static ImmutableArray<Plot> Fields { get; } = [new(PlotKind.Field, -7, 14), new(PlotKind.Field, 7, 14)];
 
-    /// <summary>All plots. Calls name a plot by its index here.</summary>
+    /// <summary>All plots. Reducer calls identify a plot by its index here.</summary>
     public static ImmutableArray<Plot> Plots { get; } = [.. Fields, Quarry, Smithy, Bakery, .. Houses];
 
     /// <summary>A point on the plaza's floor.</summary>
     public static Position At(double x, double z) => Position.At(x, Floor, z);
 
-    /// <summary>The distance between two points, without their heights.</summary>
+    /// <summary>The horizontal distance between two points.</summary>
     public static double Across(Position from, Position to) => from.DistanceTo(to.X, from.Y, to.Z);
 
     /// <summary>Whether goblins leave a player alone at this point, as on the ring where players spawn.</summary>

@@ -7,10 +7,12 @@ namespace VoxelArena;
 // A blast breaks blocks into bodies.
 public partial class VoxelArenaGame
 {
-    /// <summary>How far a player's eyes may be from the middle of a blast, in blocks.</summary>
+    /// <summary>How far a player's eyes may be from the centre of a blast, in blocks.</summary>
     public const int BlastReachBlocks = 24;
 
-    /// <summary>Bodies that one blast makes; it breaks the nearest blocks, and the others stay.</summary>
+    /// <summary>
+    /// The maximum number of bodies that one blast creates. It breaks the nearest blocks, and leaves the others.
+    /// </summary>
     public const int BlastBodiesMax = 200;
 
     private const int BlastRadiusMin = 3;
@@ -18,7 +20,7 @@ public partial class VoxelArenaGame
     private const long BlastTakesMs = 1_000;
     private const long BlastBurstMs = 2_000;
 
-    // Speeds in 1/4096 block a second: next to the middle, and at the rim.
+    // The rubble's speed at the centre and at the rim, in 1/4096 block per second.
     private const int BlastSpeed = 11 * MoveState.BlockUnits;
     private const int BlastRimSpeed = 5 * MoveState.BlockUnits;
     private const int BlastLift = 4 * MoveState.BlockUnits;
@@ -43,7 +45,7 @@ public partial class VoxelArenaGame
         foreach ((var dx, var dy, var dz) in Balls[radius - BlastRadiusMin])
         {
             var at = new BlockAt(middle.X + dx, middle.Y + dy, middle.Z + dz);
-            // The lowest layer holds the world; above the highest there is nothing.
+            // The bottom layer is indestructible, and there are no blocks above the top layer.
             if (at.Y is < 1 or >= VoxelArena.Terrain.TerrainGenerator.Height)
                 continue;
             var kind = KindAt(at);
@@ -80,7 +82,7 @@ public partial class VoxelArenaGame
             },
         };
 
-    // Bodies up to twice as far away as blocks break are pushed.
+    // Pushes the bodies within twice the blast's radius.
     private void Push(Triple centre, int radius)
     {
         var reach = 2 * radius * MoveState.BlockUnits;
@@ -103,7 +105,8 @@ public partial class VoxelArenaGame
         }
     }
 
-    // Away from the middle, slower farther out, and a little up; what would go down is thrown back by the ground.
+    // The velocity of rubble: outwards and slightly up, and slower farther out. A downward velocity is reflected by the
+    // ground.
     private static Triple Flung(Triple away, int radius)
     {
         long distance = IntegerMath.Sqrt((ulong)away.SquareTo(default));
@@ -112,7 +115,7 @@ public partial class VoxelArenaGame
         return velocity with { Y = (velocity.Y < 0 ? -velocity.Y / 2 : velocity.Y) + BlastLift };
     }
 
-    // The blocks of a ball, the nearest first.
+    // The block offsets within a sphere, nearest first.
     private static (int X, int Y, int Z)[] BallOf(int radius)
     {
         var ball = new List<(int X, int Y, int Z)>();

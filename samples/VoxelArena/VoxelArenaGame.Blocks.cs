@@ -4,10 +4,10 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
-// Digging and building: what the server decides, and what a player's own tab shows ahead of it.
+// Digging and building. The server decides, and the player's client predicts the result.
 public partial class VoxelArenaGame
 {
-    /// <summary>How far a player's eyes may be from the middle of a block, in blocks.</summary>
+    /// <summary>How far a player's eyes may be from the centre of a block, in blocks.</summary>
     public const int ReachBlocks = 6;
 
     private const long ChangeTakesMs = 100;
@@ -18,16 +18,16 @@ public partial class VoxelArenaGame
     {
         var at = new BlockAt(x, y, z);
         if (kind is BlockKind.Air or BlockKind.Bedrock or BlockKind.Water || !Enum.IsDefined(kind))
-            ctx.Reject("That cannot be built with.");
+            ctx.Reject("You cannot build with that block.");
         CheckReach(ctx, BodyOf(ctx), at);
         if (KindAt(at) is not (BlockKind.Air or BlockKind.Water))
-            ctx.Reject("There is a block already.");
+            ctx.Reject("There is already a block there.");
         if (IsInsideSomebody(ctx, at))
-            ctx.Reject("Somebody stands there.");
+            ctx.Reject("Somebody is standing there.");
         if (TopOfBodies(BodyBox.Of(at).Grown(-OverlapUnits)) is not null)
-            ctx.Reject("Something lies there.");
+            ctx.Reject("Something is in the way.");
         if (!HasNeighbour(at))
-            ctx.Reject("A block needs another one to hold on to.");
+            ctx.Reject("A block must be placed against another block.");
         Change(ctx, at, kind);
     }
 
@@ -71,7 +71,7 @@ public partial class VoxelArenaGame
     private static MoveState BodyOf(ReducerContext ctx)
     {
         if (!MoveState.TryRead(ctx.State(ctx.Sender), out var body))
-            ctx.Reject("You are not here yet.");
+            ctx.Reject("You have not spawned yet.");
         return body;
     }
 
@@ -115,8 +115,8 @@ public partial class VoxelArenaGame
             Paces.Put(pace);
     }
 
-    // What a player does takes time, of which some may be saved up: a tenth of a second for a block, and one second of
-    // them.
+    // Rate-limits a player's actions. Each has a time cost, and unused time allows a burst: a block costs 0.1 s, with a
+    // burst of one second.
     private static long BusyUntil(ReducerContext ctx, long busyUntil, long takesMs, long burstMs)
     {
         busyUntil = Math.Max(ctx.WorldTimeMs, busyUntil) + takesMs;
@@ -125,7 +125,7 @@ public partial class VoxelArenaGame
         return busyUntil;
     }
 
-    // A chunk as the page draws it: 16 x 64 x 16 kinds of blocks, each at (y * 16 + z) * 16 + x.
+    // A chunk as the page draws it: 16 x 64 x 16 block kinds, indexed by (y * 16 + z) * 16 + x.
     [Query]
     private ReadOnlyMemory<byte> Chunk(int x, int z)
     {
@@ -163,7 +163,7 @@ public partial class VoxelArenaGame
 
     private static bool IsInsideSomebody(ReducerContext ctx, BlockAt at)
     {
-        // From the middle of a block to the feet of a body that touches it are less than three.
+        // The feet of a body that touches a block are less than three blocks from its centre.
         var middle = Position.At(at.X + 0.5, at.Y + 0.5, at.Z + 0.5);
         foreach (var peer in ctx.PeersNear(middle, 3))
         {

@@ -5,15 +5,16 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
-// Crates, and what all bodies have in common: ids, room, and when they go.
+// Crates, and the logic that all bodies share: ids, the limit on their number, and removal.
 public partial class VoxelArenaGame
 {
     /// <summary>
-    /// Bodies in the world. Where one more comes, the oldest rubble goes, and without rubble the oldest crate.
+    /// The maximum number of bodies. At the limit, a new body replaces the oldest rubble or, if there is none, the
+    /// oldest crate.
     /// </summary>
     public const int BodiesMax = 1024;
 
-    /// <summary>Rubble that slept so long goes.</summary>
+    /// <summary>Rubble is removed after it has been asleep for this long.</summary>
     public const long RubbleRestsMs = 30_000;
 
     private const long SweepEveryMs = 5_000;
@@ -24,15 +25,16 @@ public partial class VoxelArenaGame
     private const int ThrowSpin = 2 * MoveState.BlockUnits;
     private const int StackMax = 8;
 
-    // The box of a turned body is larger than the body.
+    // Some overlap is allowed, because the bounding box of a rotated body is larger than the body.
     private const int OverlapUnits = MoveState.BlockUnits / 8;
     private const int StackGapUnits = MoveState.BlockUnits / 256;
     private const int CrateHalfUnits = 1840;
 
-    // No body reaches farther from its centre than this: the diagonal of a block.
+    // An upper bound on how far a body extends from its centre.
     private const int ReachUnits = MoveState.BlockUnits;
 
-    // From the eyes, in 1/4096 block: the nearer ones for who looks at the ground or a wall.
+    // The distances from the eyes at which a thrown crate may start, in 1/4096 block. The shorter ones are for a player
+    // who faces the ground or a wall.
     private static readonly int[] ThrowFrom = [4915, 3277, 1638];
 
     [Reducer(Predicted = true), Gone(0, 1, 2)]
@@ -88,7 +90,7 @@ public partial class VoxelArenaGame
 
     private static RigidBody Crate(Triple at) => RigidBody.Box(at.ToPosition(), 0.9, 0.9, 0.9);
 
-    // Rubble that has slept long enough goes.
+    // Removes rubble that has been asleep long enough.
     [Reducer(Internal = true)]
     private void SweepBodies(ReducerContext ctx)
     {
@@ -111,7 +113,8 @@ public partial class VoxelArenaGame
         ctx.Schedule(Calls.SweepBodies(), due);
     }
 
-    // The server's ids rise; a prediction's lie above them all, and are the same each time it runs again.
+    // The server's ids increase. Predicted ids are greater than all of them, and stay the same when a prediction
+    // reruns.
     private static ulong NextBodyId(ReducerContext ctx) =>
         ctx.IsPrediction ? 1UL << 63 | ctx.Random.NextUInt64() >> 1 & ~0xFFUL : ctx.Transaction << 8;
 
@@ -124,7 +127,7 @@ public partial class VoxelArenaGame
             SweepLater(ctx);
     }
 
-    /// <summary>The highest point of the bodies that meet a box; null: none does.</summary>
+    /// <summary>The highest point of the bodies that overlap a box; null if none does.</summary>
     private long? TopOfBodies(in BodyBox box)
     {
         long? top = null;
@@ -166,7 +169,7 @@ public partial class VoxelArenaGame
         Keep(ctx, pace with { CratesUntil = BusyUntil(ctx, pace.CratesUntil, CrateTakesMs, CrateBurstMs) });
     }
 
-    // Where a heading and a pitch point, of length 2^14: as VoxelRaycast.Look has it.
+    // The direction vector for a yaw and a pitch, with length 2^14. It matches VoxelRaycast.Look.
     private static Triple Direction(ushort yaw, sbyte pitch)
     {
         var up = Math.Max(pitch, (sbyte)-127) * 16_384 / 127;

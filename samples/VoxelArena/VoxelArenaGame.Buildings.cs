@@ -7,16 +7,16 @@ namespace VoxelArena;
 // Maps become buildings on free ground, around the player who stands at the entry.
 public partial class VoxelArenaGame
 {
-    /// <summary>Tiles of a map that can be built.</summary>
+    /// <summary>The maximum number of tiles in a map that can be built.</summary>
     public const int BuildingTilesMax = 1_024;
 
-    /// <summary>Blocks that one building may change.</summary>
+    /// <summary>The maximum number of blocks that one building may change.</summary>
     public const int BuildingBlocksMax = 4_000;
 
     /// <summary>How far the ground may rise or fall under a building, in blocks.</summary>
     public const int SlopeMax = 4;
 
-    // Trees are not higher.
+    // The height that is cleared above the ground. No tree is taller.
     private const int ClearedBlocks = 10;
     private const long BuildingTakesMs = 60_000;
 
@@ -25,7 +25,7 @@ public partial class VoxelArenaGame
         var plan = Architect.Of(map);
         if (plan.Width * plan.Height > BuildingTilesMax)
             ctx.Reject($"A building may have {BuildingTilesMax} tiles; this map is larger.");
-        // The layer of the floor, and the corner, so that the player stands at the entry.
+        // Choose the floor level and the corner so that the player stands at the entry.
         var level = (body.Y >> 12) - 1;
         var (left, back) = ((body.X >> 12) - plan.EntryX, (body.Z >> 12) - plan.EntryZ);
         CheckFree(ctx, plan, left, level, back);
@@ -64,7 +64,7 @@ public partial class VoxelArenaGame
         var (nearX, nearZ) = ((long)Math.Clamp(0, left, right), (long)Math.Clamp(0, back, front));
         const int plaza = TerrainGenerator.PlazaRadius + 2;
         if ((nearX * nearX) + (nearZ * nearZ) <= plaza * plaza)
-            ctx.Reject("The plaza stays free. Go a little farther away.");
+            ctx.Reject("The plaza must stay clear. Move farther away.");
         for (var x = left; x < right; x++)
         {
             for (var z = back; z < front; z++)
@@ -103,8 +103,8 @@ public partial class VoxelArenaGame
         }
 
         if (TopOfBodies(box) is not null)
-            ctx.Reject("Something lies there.");
-        // From the middle to beyond the corners.
+            ctx.Reject("Something is in the way.");
+        // Search a radius around the centre that includes the corners.
         var middle = Position.At((left + right) / 2.0, level, (back + front) / 2.0);
         foreach (var peer in ctx.PeersNear(middle, plan.Width + plan.Height))
         {
@@ -114,7 +114,7 @@ public partial class VoxelArenaGame
                 && BodyBox.Around(new Triple(body.X, body.Y, body.Z), 2048, 2048, 2048).Meets(box)
             )
             {
-                ctx.Reject("Somebody stands there.");
+                ctx.Reject("Somebody is standing there.");
             }
         }
     }

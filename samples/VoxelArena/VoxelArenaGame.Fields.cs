@@ -4,13 +4,13 @@ using VoxelArena.Minds;
 
 namespace VoxelArena;
 
-// What is at stake in a night: the raids on the fields, their fences, the hired guard, and the harvest at dawn.
+// The night's gameplay: the raids on the fields, their fences, the hired guard, and the harvest at dawn.
 public partial class VoxelArenaGame
 {
     /// <summary>The most crops that the farmers plant in a day.</summary>
     public const int SeedsPerDay = 8;
 
-    /// <summary>The gaps that goblins tear into a whole fence as they leave.</summary>
+    /// <summary>The number of gaps that goblins tear into a complete fence as they leave.</summary>
     public const int TornGaps = 3;
 
     private const int NoField = -1;
@@ -25,7 +25,7 @@ public partial class VoxelArenaGame
     private void Steal(ReducerContext ctx)
     {
         if (Creatures.Find(ctx.Sender)?.IsRaider() != true)
-            throw ctx.Reject("That is not for you to do.");
+            throw ctx.Reject("You are not allowed to do that.");
         var crops = VillagePlan
             .Fields.Where(plot => plot.Middle.DistanceTo(ctx.Here) <= 2)
             .SelectMany(plot => plot.Crops);
@@ -109,7 +109,7 @@ public partial class VoxelArenaGame
         }
     }
 
-    /// <summary>Without this, one whole fence would end the raids for good. Returns whether there was one.</summary>
+    /// <summary>Without this, one complete fence would end the raids for good. Returns whether there was one.</summary>
     private bool TearFences(ReducerContext ctx)
     {
         var whole = VillagePlan.Fields.Where(plot => !GapsOf(plot).Any()).ToArray();

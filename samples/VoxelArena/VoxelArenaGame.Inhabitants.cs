@@ -7,10 +7,12 @@ namespace VoxelArena;
 // Characters from the studio live in the world as NPCs.
 public partial class VoxelArenaGame
 {
-    /// <summary>Characters in a world. Another one replaces the oldest of those whose makers are away.</summary>
+    /// <summary>
+    /// The maximum number of characters in a world. At the limit, a new one replaces the oldest whose maker is offline.
+    /// </summary>
     public const int InhabitantsMax = 64;
 
-    /// <summary>Characters that one player has brought.</summary>
+    /// <summary>The maximum number of characters that one player can add.</summary>
     public const int InhabitantsPerPlayerMax = 4;
 
     /// <summary>The NPC of a character from the studio.</summary>

@@ -10,7 +10,7 @@ namespace VoxelArena;
 // Fights: goblins raid the fields at night, and guards chase players who blast the village.
 public partial class VoxelArenaGame
 {
-    /// <summary>Goblins in a world at one time.</summary>
+    /// <summary>The maximum number of goblins in a world.</summary>
     public const int GoblinsMax = 24;
 
     /// <summary>How far a strike reaches, in blocks.</summary>
@@ -123,7 +123,7 @@ public partial class VoxelArenaGame
         RequireNpc(ctx, "goblin");
         var at = RequireReach(ctx, player, BiteBlocks + 0.05);
         if (ctx.IsNpc(player) || (Villages.Count > 0 && VillagePlan.IsSafe(at)))
-            throw ctx.Reject("That one is safe.");
+            throw ctx.Reject("That target cannot be bitten.");
         var victim = AdventurerOf(player);
         if (ctx.WorldTimeMs < victim.SparedUntilMs)
             return;
@@ -180,7 +180,7 @@ public partial class VoxelArenaGame
     [YarnFunction]
     private bool IsNight(ReducerContext ctx) => Villages.Find(0) is { IsNight: true };
 
-    /// <summary>After a blast: one in or beside the village makes its player an outlaw.</summary>
+    /// <summary>Makes a player an outlaw if its blast was in or next to the village.</summary>
     private void Witness(ReducerContext ctx, BlockAt middle, int brokenBlocks)
     {
         if (brokenBlocks == 0 && IsBlastProof(middle))
@@ -263,7 +263,9 @@ public partial class VoxelArenaGame
         return to;
     }
 
-    /// <summary>Anybody can make any item in the studio, so only having a stat counts, and not its size.</summary>
+    /// <summary>
+    /// Anybody can make any item in the studio, so a stat counts only as present or absent, whatever its value.
+    /// </summary>
     private (int Attack, int Defence, int Healing) ItemsOf(PeerId player)
     {
         var (attack, defence, healing) = (0, 0, 0);

@@ -3,7 +3,7 @@ using Egregore.Npcs;
 
 namespace VoxelArena;
 
-// Who is here, under which name, and where they come back to.
+// Tracks which players are online, their names, and the positions to which they return.
 public partial class VoxelArenaGame
 {
     private const int WorldRadius = 65_000;
@@ -51,7 +51,7 @@ public partial class VoxelArenaGame
         name = name.Trim();
         if (PlayerName.Problem(name) is { } problem)
             throw ctx.Reject(problem);
-        var player = Players.Find(ctx.Sender) ?? throw ctx.Reject("You are not here.");
+        var player = Players.Find(ctx.Sender) ?? throw ctx.Reject("You have not joined.");
         Players.Put(player with { Name = name, Colour = colour == 0 ? player.Colour : colour & 0xFFFFFF });
     }
 
@@ -60,11 +60,11 @@ public partial class VoxelArenaGame
     private void MovePlayer(ReducerContext ctx, PeerId player, Position to)
     {
         if (IsAway(player))
-            throw ctx.Reject("That player is not here.");
+            throw ctx.Reject("That player is not in the world.");
         ctx.Teleport(player, to);
     }
 
-    // Journals of older worlds call it: players' rows had their last places.
+    // Exists for the journals of older worlds, in which a player's row stored its last position.
     [Reducer(Internal = true)]
     private void PlayerMoved(ReducerContext ctx, PeerRef peer, int x, int y, int z)
     {
@@ -74,7 +74,7 @@ public partial class VoxelArenaGame
         }
     }
 
-    /// <summary>A bright colour of a peer's own.</summary>
+    /// <summary>A bright colour derived from a player's id.</summary>
     private static uint ColourOf(ulong low) =>
         (low % 6) switch
         {

@@ -6,7 +6,8 @@ using VoxelArena.Minds;
 
 namespace VoxelArena;
 
-// Quests. A player takes one and is paid in a dialog. No call says that a step is done: the server sees the deed.
+// Quests. A player accepts a quest and collects its reward in a dialog. Clients never report progress: the server
+// detects it.
 public partial class VoxelArenaGame
 {
     private const int VoteWeightMax = 10;
@@ -19,7 +20,7 @@ public partial class VoxelArenaGame
     private const int PilgrimsMax = 32;
     private const int StudioGoldMax = 25;
 
-    // A reducer may read 256 positions, so the players of a crowd take turns.
+    // A reducer may read only 256 positions, so large numbers of players are checked in rotation.
     private const int WatchedMax = 64;
 
     /// <summary>A step of a player's quest.</summary>
@@ -32,11 +33,11 @@ public partial class VoxelArenaGame
     /// <param name="Title">Its name.</param>
     /// <param name="Gold">Its reward.</param>
     /// <param name="Steps">All steps.</param>
-    /// <param name="Texts">The instruction of each.</param>
-    /// <param name="Stories">What the player reads after each.</param>
+    /// <param name="Texts">The instruction for each step.</param>
+    /// <param name="Stories">The text shown after each step.</param>
     /// <param name="Counted">The blocks that count for the current step, so that none counts twice.</param>
     /// <param name="Step">The index of the current step.</param>
-    /// <param name="Progress">The blocks or goblins of the current step.</param>
+    /// <param name="Progress">The number of blocks or goblins counted for the current step.</param>
     /// <param name="Pilgrim">The NPC that follows the player, if any.</param>
     /// <param name="AmbushAtMs">When the next ambush may come.</param>
     [Table(Private = true)]
@@ -75,7 +76,7 @@ public partial class VoxelArenaGame
         Save(AdventurerOf(ctx.Sender));
     }
 
-    /// <summary>Sees to the steps that depend on where somebody is.</summary>
+    /// <summary>Checks the steps that depend on the position of a player or an NPC.</summary>
     [Reducer(EveryMs = 500)]
     private void WatchQuests(ReducerContext ctx)
     {
@@ -185,7 +186,7 @@ public partial class VoxelArenaGame
         return isRested && StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), quest.Id) : null;
     }
 
-    /// <summary>A player writes the reward into such a quest, so the pay depends only on the deeds.</summary>
+    /// <summary>A player writes the reward into such a quest, so the pay depends only on its steps.</summary>
     private static Quest ToDeeds(Thing quest, string giver, ulong seed)
     {
         ImmutableArray<QuestStep> steps =
@@ -252,7 +253,7 @@ public partial class VoxelArenaGame
         var isAtSite = step.Deed is Deed.Dig or Deed.Build && VillagePlan.Across(middle, step.At) <= SiteBlocks;
         if (isAtSite || (step.Deed == Deed.Fence && VillagePlan.Fields.Any(plot => plot.FenceTops.Contains(at))))
         {
-            // Undoing the work takes it back.
+            // Undoing the work also undoes the progress.
             var counted = errand.Counted.Remove(at.Packed);
             counted = isDug == (step.Deed == Deed.Dig) ? counted.Add(at.Packed) : counted;
             Advance(ctx, errand with { Counted = counted, Progress = counted.Length });

@@ -5,16 +5,18 @@ using Egregore.Voxels;
 
 namespace VoxelArena;
 
-// What players bring from their studio: characters, their quests and dialogs, and items that lie on the ground.
+// Assets that players bring from the studio: characters, their quests and dialogs, and items on the ground.
 public partial class VoxelArenaGame
 {
-    /// <summary>Things in the world. Where one more comes, the oldest of those whose makers are away goes.</summary>
+    /// <summary>
+    /// The maximum number of assets in the world. At the limit, a new one replaces the oldest whose maker is offline.
+    /// </summary>
     public const int ThingsMax = 512;
 
-    /// <summary>Things in the world that one player has put there.</summary>
+    /// <summary>The maximum number of assets that one player can place.</summary>
     public const int ThingsPerPlayerMax = 16;
 
-    /// <summary>Items that a player carries.</summary>
+    /// <summary>The maximum number of items that a player can carry.</summary>
     public const int BagMax = 9;
 
     /// <summary>How far a player may be from an item to take it, or from a character to talk, in blocks.</summary>
@@ -36,18 +38,18 @@ public partial class VoxelArenaGame
     private const long LookTakesMs = 500;
     private const long LookBurstMs = 2_000;
 
-    // Looking at a thing costs the server a millisecond or more, also if it is then refused. What is refused leaves no
-    // row, so this stands beside the tables: a replay runs only what was not refused.
+    // Validating an asset costs the server at least a millisecond, even if it is rejected. A rejected call writes no
+    // row, so this rate limit is stored outside the tables. That is safe, because a replay runs only accepted calls.
     private readonly Dictionary<PeerId, long> _looksUntil = [];
 
-    /// <summary>Something that players made and put into the world.</summary>
-    /// <param name="Id">Rises: the transaction that brought it.</param>
-    /// <param name="Kind">What it is. A quest or a dialog belongs to a character.</param>
-    /// <param name="At">The ground under it.</param>
-    /// <param name="Maker">Who put it there.</param>
-    /// <param name="Speaker">The character that it belongs to; 0: it stands for itself.</param>
-    /// <param name="Name">What others read.</param>
-    /// <param name="Creation">The thing itself, as <c>content.fbs</c> has it.</param>
+    /// <summary>A player-made asset that was placed in the world.</summary>
+    /// <param name="Id">The number of the transaction that added it, so ids increase.</param>
+    /// <param name="Kind">The kind of asset. A quest or a dialog belongs to a character.</param>
+    /// <param name="At">The position of the ground below it.</param>
+    /// <param name="Maker">The player who placed it.</param>
+    /// <param name="Speaker">The character that it belongs to; 0 if it is independent.</param>
+    /// <param name="Name">The display name.</param>
+    /// <param name="Creation">The serialized asset, as defined in <c>content.fbs</c>.</param>
     [Table]
     public partial record Thing(
         [Key] ulong Id,
@@ -65,14 +67,14 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>An item that a player carries.</summary>
-    /// <param name="Id">As it was on the ground.</param>
-    /// <param name="Owner">Who carries it.</param>
-    /// <param name="Name">What others read.</param>
-    /// <param name="Creation">The item itself.</param>
+    /// <param name="Id">The id that it had on the ground.</param>
+    /// <param name="Owner">The player who carries it.</param>
+    /// <param name="Name">The display name.</param>
+    /// <param name="Creation">The serialized item.</param>
     [Table]
     public partial record Belonging([Key] ulong Id, [Index] PeerId Owner, string Name, ReadOnlyMemory<byte> Creation);
 
-    // The studio of the engine offers it under this name (docs/guides/content.md).
+    // The engine's studio calls the reducer with this name (docs/guides/content.md).
     [Reducer]
     private void PutThing(ReducerContext ctx, ReadOnlyMemory<byte> creation)
     {
@@ -95,7 +97,7 @@ public partial class VoxelArenaGame
         var speaker = 0ul;
         if (kind is ThingKind.Quest or ThingKind.Dialog)
         {
-            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand beside a character who is to tell it.");
+            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand next to the character that gets it.");
             (speaker, at) = (character.Id, character.At);
             name = PlainContent.Texts(creation, character.Name)[0];
         }
@@ -132,13 +134,13 @@ public partial class VoxelArenaGame
     [Reducer(Predicted = true)]
     private void RemoveThing(ReducerContext ctx, ulong id)
     {
-        var thing = Things.Find(id) ?? throw ctx.Reject("It is gone already.");
+        var thing = Things.Find(id) ?? throw ctx.Reject("It has already been removed.");
         if (thing.Maker != ctx.Sender)
             throw ctx.Reject("Only the player who put it there can send it away.");
         Remove(ctx, thing);
     }
 
-    /// <summary>All texts of a thing that lies or stands near, or that somebody carries; the name first.</summary>
+    /// <summary>Returns all texts of a nearby or carried asset, starting with its name.</summary>
     [Query]
     private ImmutableArray<string> Texts(ulong id) =>
         Things.Find(id) is { } thing
@@ -197,11 +199,11 @@ public partial class VoxelArenaGame
             throw ctx.Reject("That is too far away.");
     }
 
-    // Things fall with the ground under them, so only the way over land counts.
+    // Assets drop when the ground below them is dug away, so only the horizontal distance counts.
     private static bool IsNear(Triple at, Triple other, int blocks = NearBlocks) =>
         (at with { Y = 0 }).SquareTo(other with { Y = 0 }) <= (long)blocks * blocks << 24;
 
-    // Under the player, or beside it where something stands already.
+    // Finds a free position at the player's feet, or next to them if that one is taken.
     private Triple RoomNear(in MoveState body)
     {
         foreach (var (dx, dz) in Beside)

@@ -30,13 +30,13 @@ public partial class VoxelArenaGame
 
     /// <summary>What a player owns and has achieved. Only that player receives the row.</summary>
     /// <param name="Player">The player.</param>
-    /// <param name="Gold">Buys tools and bread.</param>
+    /// <param name="Gold">The currency for tools and bread.</param>
     /// <param name="Health">1 to <see cref="HealthMax"/>.</param>
-    /// <param name="Stone">For quests, and for the smith to buy.</param>
-    /// <param name="Bread">Restores health.</param>
-    /// <param name="HasPickaxe">Digs stone.</param>
-    /// <param name="HasSword">Triples the damage of a strike.</param>
-    /// <param name="HasArmour">Stops half of all bites.</param>
+    /// <param name="Stone">The stone that it carries, for quests or to sell to the smith.</param>
+    /// <param name="Bread">The bread that it carries, which restores health.</param>
+    /// <param name="HasPickaxe">Whether it has a pickaxe, which is needed to dig stone.</param>
+    /// <param name="HasSword">Whether it has a sword, which triples the damage of a strike.</param>
+    /// <param name="HasArmour">Whether it has armour, which blocks half of all bites.</param>
     /// <param name="QuestsDone">How many of the travellers' quests it has finished.</param>
     /// <param name="HasHelped">Whether it has fought, built or paid for the fields since the last dawn.</param>
     /// <param name="HasSavedHarvest">Whether it has ever helped in a night that left most crops standing.</param>
@@ -45,7 +45,7 @@ public partial class VoxelArenaGame
     /// <param name="StrikesAtMs">When it can strike again.</param>
     /// <param name="SellsAtMs">When the smith buys its stone again.</param>
     /// <param name="WorksAtMs">When it can take another repeatable quest.</param>
-    /// <param name="HasBlade">Fells a goblin with one strike.</param>
+    /// <param name="HasBlade">Whether it has a steel blade, which kills a goblin with one strike.</param>
     /// <param name="SparedUntilMs">When it can be bitten again.</param>
     [Table(Version = 2)]
     public partial record Adventurer(
@@ -70,8 +70,8 @@ public partial class VoxelArenaGame
     );
 
     /// <summary>
-    /// What a player should do next. In a world with a village, each player who is here has one; in others, only a
-    /// player on a quest.
+    /// What a player should do next. In a world with a village, each online player has one; in others, only a player on
+    /// a quest.
     /// </summary>
     /// <param name="Player">The player, which alone receives the row.</param>
     /// <param name="Title">The name of the goal or quest.</param>
@@ -81,8 +81,10 @@ public partial class VoxelArenaGame
     /// <param name="Progress">How much of <paramref name="Count"/> is done.</param>
     /// <param name="Count">0 if there is nothing to count.</param>
     /// <param name="IsQuest">Whether the player can give it up.</param>
-    /// <param name="IsSite">Whether deeds count within <see cref="SiteBlocks"/> of <paramref name="At"/>.</param>
-    /// <param name="IsGap">Whether the place is the foot of a fence that needs a block on top.</param>
+    /// <param name="IsSite">
+    /// Whether quest actions count within <see cref="SiteBlocks"/> of <paramref name="At"/>.
+    /// </param>
+    /// <param name="IsGap">Whether the position is the foot of a fence that needs a block on top.</param>
     [Table]
     public partial record Objective(
         [Key, Owner] PeerId Player,
@@ -133,7 +135,7 @@ public partial class VoxelArenaGame
             _ => 2,
         };
 
-    /// <summary>Whether the player has no use for one more.</summary>
+    /// <summary>Whether the player already has a ware, and cannot use another one.</summary>
     [YarnFunction]
     private bool Has(ReducerContext ctx, Ware ware)
     {

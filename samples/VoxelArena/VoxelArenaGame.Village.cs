@@ -7,7 +7,7 @@ namespace VoxelArena;
 // The village: its founding, its clock, its land, and its inhabitants' work.
 public partial class VoxelArenaGame
 {
-    /// <summary>The crops of both fields when they are full.</summary>
+    /// <summary>The number of crops when both fields are full.</summary>
     public const int CropsMax = 16;
 
     private const int DayTakesMs = 300_000;
@@ -15,7 +15,7 @@ public partial class VoxelArenaGame
     private const int MendedBlocksMax = 48;
     private const int CueBlocks = 32;
 
-    /// <summary>What has happened.</summary>
+    /// <summary>The kind of event that a cue reports.</summary>
     public enum CueKind
     {
         Bought,
@@ -36,16 +36,16 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>The village. There is one row, with the key 0, or none in a world without a village.</summary>
-    /// <param name="Id">0.</param>
+    /// <param name="Id">Always 0.</param>
     /// <param name="MidnightMs">The world time at which its first day began.</param>
     /// <param name="DayMs">The length of a day and a night.</param>
-    /// <param name="Smith">The smith, at which first goals point.</param>
-    /// <param name="Traveller">A traveller, likewise.</param>
-    /// <param name="Crops">How many grow in the fields, at most <see cref="CropsMax"/>.</param>
+    /// <param name="Smith">The smith, the target of the first objectives.</param>
+    /// <param name="Traveller">A traveller, the target of later objectives.</param>
+    /// <param name="Crops">The number of crops in the fields, at most <see cref="CropsMax"/>.</param>
     /// <param name="IsNight">Whether the rules have begun the night.</param>
     /// <param name="RaidHour">The hour of the latest raid, counted from the first midnight.</param>
     /// <param name="Damaged">A bit for each of <see cref="VillagePlan.Plots"/> that a blast may have hit.</param>
-    /// <param name="Lost">The crops that were missing at the latest dawn. They make bread dearer.</param>
+    /// <param name="Lost">The crops that were missing at the latest dawn. They raise the price of bread.</param>
     /// <param name="Target">The index of the field that the raiders go for; -1 if they can rob neither.</param>
     /// <param name="IsGuarded">Whether a player has hired a guard until the next dawn.</param>
     /// <param name="HiredGuard">That guard, once it is on duty.</param>
@@ -73,9 +73,9 @@ public partial class VoxelArenaGame
         public bool IsNightAt(long timeMs) => HoursAt(timeMs) % 24 is >= 21 or < 5;
     }
 
-    /// <summary>Something for the page to play a sound for.</summary>
+    /// <summary>An event for which the page plays a sound.</summary>
     /// <param name="Kind">What has happened.</param>
-    /// <param name="At">Where.</param>
+    /// <param name="At">Where it has happened.</param>
     /// <param name="Who">The player or NPC that it has happened to, if any.</param>
     /// <param name="Text">A sentence to show; may be empty.</param>
     [Event]
@@ -100,7 +100,7 @@ public partial class VoxelArenaGame
             FoundVillage(ctx);
     }
 
-    /// <summary>An operator can call it in an older world. It replaces all that stands on the plots.</summary>
+    /// <summary>An operator can call it in an older world. It replaces everything on the plots.</summary>
     [Reducer(Internal = true)]
     private void FoundVillage(ReducerContext ctx)
     {
@@ -120,7 +120,9 @@ public partial class VoxelArenaGame
             Save(AdventurerOf(player.Peer));
     }
 
-    /// <summary>For load tests: adds the village's nine inhabitants this many more times. They stay for good.</summary>
+    /// <summary>
+    /// For load tests: adds the village's nine inhabitants this many more times. They are never removed.
+    /// </summary>
     [Reducer(Internal = true)]
     private void CrowdVillage(ReducerContext ctx, int times)
     {
@@ -191,13 +193,13 @@ public partial class VoxelArenaGame
 
     /// <summary>
     /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been
-    /// built there. These minds run only on trusted hosts, so the position is not checked.
+    /// built there. These NPCs run only on trusted hosts, so the position is not checked.
     /// </summary>
     [Reducer]
     private void Escape(ReducerContext ctx, Position to)
     {
         if (ctx.FindNpc(ctx.Sender) is not { } npc || Creatures.Contains(npc.Id))
-            throw ctx.Reject("That is not for you to do.");
+            throw ctx.Reject("You are not allowed to do that.");
         ctx.Log.Info($"{npc.Name} was trapped at {ctx.Here}.");
         var feet = new BlockAt(to.RawX >> 8, to.RawY >> 8, to.RawZ >> 8);
         while (IsSolid(feet) || IsSolid(feet with { Y = feet.Y + 1 }))
@@ -241,10 +243,10 @@ public partial class VoxelArenaGame
     private static void RequireNpc(ReducerContext ctx, params string[] kinds)
     {
         if (!kinds.Contains(ctx.FindNpc(ctx.Sender)?.Kind))
-            throw ctx.Reject("That is not for you to do.");
+            throw ctx.Reject("You are not allowed to do that.");
     }
 
-    /// <summary>Lets all who are near a player or NPC hear it.</summary>
+    /// <summary>Emits a sound cue for everyone near a player or an NPC.</summary>
     private static void Sound(ReducerContext ctx, CueKind kind, PeerId who)
     {
         if (ctx.PositionOf(who) is { } at)

@@ -12,18 +12,18 @@ using VoxelArena.Terrain;
 namespace VoxelArena;
 
 /// <summary>
-/// The arena: a land from a seed in which players walk, dig, build, throw crates and blast, around a village that
+/// The arena: procedural terrain in which players walk, dig, build, throw crates and blast, around a village that
 /// trades, gives quests and is raided at night.
 /// </summary>
 public partial class VoxelArenaGame : Game
 {
-    // kernels/examples. A machine compiles each array once.
+    // The sources are in kernels/examples. A machine compiles each array only once.
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");
     private static readonly ReadOnlyMemory<byte> ShortNames = Kernel("short-names");
 
     private TerrainCache? _terrain;
 
-    /// <summary>Makes a game for one world.</summary>
+    /// <summary>Creates the game for one world.</summary>
     public VoxelArenaGame() => Photos = new ArenaPhotos(this);
 
     /// <inheritdoc/>
@@ -51,11 +51,11 @@ public partial class VoxelArenaGame : Game
             new AccountsModule(),
         ];
 
-    /// <summary>A block that differs from the land: placed, or dug.</summary>
-    /// <param name="At">Where, as <see cref="BlockAt"/> packs it.</param>
-    /// <param name="Kind">What is there now; air where somebody dug.</param>
-    /// <param name="By">Who changed it last.</param>
-    /// <param name="Changed">When, in world time, milliseconds.</param>
+    /// <summary>A block that differs from the generated terrain, because it was placed or dug.</summary>
+    /// <param name="At">The position, packed by <see cref="BlockAt"/>.</param>
+    /// <param name="Kind">The current kind; air if the block was dug.</param>
+    /// <param name="By">The player who changed it last.</param>
+    /// <param name="Changed">The world time of that change, in milliseconds.</param>
     [Table]
     public partial record Block([Key] ulong At, BlockKind Kind, PeerRef By, long Changed)
     {
@@ -64,34 +64,37 @@ public partial class VoxelArenaGame : Game
         public Cell Chunk => BlockAt.Of(At).Chunk;
     }
 
-    /// <summary>Everybody who was ever here.</summary>
-    /// <param name="Peer">Who.</param>
-    /// <param name="Name">As others see it.</param>
+    /// <summary>A player who has joined at least once.</summary>
+    /// <param name="Peer">The player's id.</param>
+    /// <param name="Name">The display name.</param>
     /// <param name="Colour">0xRRGGBB.</param>
-    /// <param name="Online">Whether the player is here now.</param>
-    /// <param name="X">The feet, where the server had them last and the player comes back to, in 1/4096 block.</param>
-    /// <param name="Y">The same.</param>
-    /// <param name="Z">The same.</param>
+    /// <param name="Online">Whether the player is online.</param>
+    /// <param name="X">
+    /// The X coordinate of the last known position of the feet, where the player returns, in 1/4096 block.
+    /// </param>
+    /// <param name="Y">The Y coordinate of that position.</param>
+    /// <param name="Z">The Z coordinate of that position.</param>
     [Table]
     public partial record Player([Key] PeerRef Peer, string Name, uint Colour, bool Online, int X, int Y, int Z);
 
     /// <summary>A rigid body: a crate or rubble. Physics moves it while it is awake.</summary>
-    /// <param name="Id">Rises: the transaction, and the number in it.</param>
-    /// <param name="Kind">What it is.</param>
-    /// <param name="Block">What it is made of; a crate is of planks.</param>
+    /// <param name="Id">An increasing id, made of the transaction number and an index within the transaction.</param>
+    /// <param name="Kind">Whether it is a crate or rubble.</param>
+    /// <param name="Block">Its material; planks for a crate.</param>
     /// <param name="Rigid">Its shape, pose and motion.</param>
-    /// <param name="Born">When it was made, in world time, milliseconds.</param>
-    /// <param name="By">Who made it.</param>
+    /// <param name="Born">The world time of its creation, in milliseconds.</param>
+    /// <param name="By">The player who created it.</param>
     [Table(Version = 2)]
     public partial record Body([Key] ulong Id, BodyKind Kind, BlockKind Block, RigidBody Rigid, long Born, PeerRef By)
     {
-        /// <summary>Whether it may go to make room.</summary>
+        /// <summary>Whether it is rubble, which is removed first when the body limit is reached.</summary>
         [Index]
         public bool Rubble => Kind == BodyKind.Rubble;
     }
 
     /// <summary>
-    /// How fast a player changes things. Each change adds to a time; one too far ahead of now is too fast.
+    /// A player's rate limits. Each action advances a timestamp, and is rejected if that gets too far ahead of the
+    /// current time.
     /// </summary>
     [Table(Private = true)]
     private partial record Pace(
@@ -102,7 +105,7 @@ public partial class VoxelArenaGame : Game
         long BuildingUntil = 0
     );
 
-    /// <summary>That bodies are to be looked after, and when: one row, or none while there is nothing to do.</summary>
+    /// <summary>The next scheduled clean-up of bodies. There is one row, or none if nothing is scheduled.</summary>
     [Table(Private = true)]
     private partial record Sweep([Key] uint Id, long Due);
 
@@ -112,19 +115,19 @@ public partial class VoxelArenaGame : Game
     /// <inheritdoc/>
     public override int ViewCells => 12;
 
-    /// <summary>The land.</summary>
+    /// <summary>The generated terrain.</summary>
     public TerrainCache Terrain =>
 #pragma warning disable EGGAME105 // A cache of what the seed determines.
         _terrain ??= new TerrainCache(new TerrainGenerator(Options.Seed), Options.CacheBytesMax);
 #pragma warning restore EGGAME105
 
-    /// <summary>The land and the blocks, as photos see them.</summary>
+    /// <summary>The terrain and the changed blocks, for ray-traced photos.</summary>
     public IPhotoSource Photos { get; }
 
     /// <inheritdoc/>
     protected override IMotion Motion => new ArenaMotion(this);
 
-    /// <summary>Where a player stands who was never here: on a ring around the middle of the plaza.</summary>
+    /// <summary>The spawn state of a new player, on a ring around the centre of the plaza.</summary>
     public static MoveState Spawn(PeerId peer)
     {
         var angle = (ushort)(peer.Low * 0x9E37);

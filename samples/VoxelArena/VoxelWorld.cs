@@ -5,7 +5,7 @@ using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena;
 
-/// <summary>The voxels: the terrain, and over it the rows of what was dug and placed.</summary>
+/// <summary>The voxel world: the generated terrain, overlaid with the rows of dug and placed blocks.</summary>
 public readonly struct VoxelWorld : IVoxelSource
 {
     private readonly TerrainCache _terrain;
@@ -13,19 +13,21 @@ public readonly struct VoxelWorld : IVoxelSource
 
     private readonly bool _marksUnknown;
 
-    /// <summary>As this machine shows them: where rows are missing, the land as it was made.</summary>
-    /// <param name="terrain">The land.</param>
-    /// <param name="blocks">The changes to it.</param>
+    /// <summary>
+    /// Creates a view of the locally known blocks. Where rows are missing, it shows the generated terrain.
+    /// </summary>
+    /// <param name="terrain">The generated terrain.</param>
+    /// <param name="blocks">The changed blocks.</param>
     public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks) =>
         (_terrain, _blocks) = (terrain, new StepTable<Block, ulong>(blocks));
 
-    /// <summary>For movement: it marks the blocks that this machine does not know.</summary>
-    /// <param name="terrain">The land.</param>
-    /// <param name="blocks">The changes to it.</param>
+    /// <summary>Creates a view for movement, which marks the blocks that this machine does not know.</summary>
+    /// <param name="terrain">The generated terrain.</param>
+    /// <param name="blocks">The changed blocks.</param>
     public VoxelWorld(TerrainCache terrain, StepTable<Block, ulong> blocks) =>
         (_terrain, _blocks, _marksUnknown) = (terrain, blocks, true);
 
-    /// <summary>What is at a place.</summary>
+    /// <summary>Returns the kind of block at a position.</summary>
     public BlockKind KindAt(int x, int y, int z)
     {
         var change = Change(x, y, z);
@@ -36,7 +38,7 @@ public readonly struct VoxelWorld : IVoxelSource
     public VoxelClass At(int x, int y, int z) =>
         _marksUnknown && !_blocks.Knows(new Cell(x >> 4, z >> 4)) ? VoxelClass.Unknown : Class(KindAt(x, y, z));
 
-    /// <summary>A chunk as it is now, laid out as <see cref="TerrainGenerator.Fill"/> says.</summary>
+    /// <summary>Copies a chunk's current blocks, in the layout of <see cref="TerrainGenerator.Fill"/>.</summary>
     public static void CopyChunk(
         TerrainCache terrain,
         Table<Block, ulong> changes,
@@ -54,7 +56,7 @@ public readonly struct VoxelWorld : IVoxelSource
         }
     }
 
-    /// <summary>How movement takes a kind of block.</summary>
+    /// <summary>Returns how movement treats a kind of block.</summary>
     public static VoxelClass Class(BlockKind kind) =>
         kind switch
         {

@@ -92,7 +92,7 @@ internal static class CommandsReference
         );
     }
 
-    // A description that states its own default does so because the value depends on the machine, or has a meaning.
+    // Some descriptions state their own default, because it depends on the machine or needs an explanation.
     private static string Row(string names, Symbol symbol, object? usual)
     {
         var description = Escape(

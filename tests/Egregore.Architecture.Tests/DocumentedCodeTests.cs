@@ -12,7 +12,7 @@ namespace Egregore.Architecture.Tests;
 /// Compiles the C# blocks of the README and the guides with the source generator, one page at a time.
 /// </summary>
 /// <remarks>
-/// A block is a whole file, unless a comment stands directly above it: <c>&lt;!-- members --&gt;</c> for members of a
+/// A block is a whole file, unless a comment appears directly above it: <c>&lt;!-- members --&gt;</c> for members of a
 /// game, or <c>&lt;!-- statements --&gt;</c> for the body of an async method. Code that the reader need not see follows
 /// a colon, as in <c>&lt;!-- statements: Uri server = null!; --&gt;</c>. Such fragments get every <c>using</c> of their
 /// page.

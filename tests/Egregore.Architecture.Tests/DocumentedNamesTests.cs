@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.Architecture.Tests;
 
-/// <summary>The documentation names no type, member, option or file that is gone.</summary>
+/// <summary>Checks that every type, member, option and file that the documentation names exists.</summary>
 public sealed partial class DocumentedNamesTests
 {
     private static readonly string[] Folders =

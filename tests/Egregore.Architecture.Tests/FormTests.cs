@@ -1,6 +1,6 @@
 namespace Egregore.Architecture.Tests;
 
-/// <summary>What no formatter holds: strings, comments and documents end at 120 columns, too.</summary>
+/// <summary>Checks what no formatter enforces: strings, comments and documents also end at 120 columns.</summary>
 public sealed class FormTests
 {
     private const int ColumnsMax = 120;

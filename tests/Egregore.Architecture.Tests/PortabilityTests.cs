@@ -54,7 +54,9 @@ public sealed partial class PortabilityTests
         return lines;
     }
 
-    /// <summary>A device's name, a forbidden character, a final dot or space, or text that macOS normalizes.</summary>
+    /// <summary>
+    /// Matches a device name, a forbidden character, a trailing dot or space, or text that macOS normalizes.
+    /// </summary>
     [GeneratedRegex(@"(?i:(^|/)(con|prn|aux|nul|com\d|lpt\d)($|[./]))|[<>:""\\|?*]|[. ]($|/)|[^ -~]")]
     private static partial Regex NotPortable();
 }

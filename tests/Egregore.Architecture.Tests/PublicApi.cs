@@ -4,7 +4,7 @@ using System.Text;
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// Prints the public surface of an assembly, one member a line, in an order that does not depend on the compiler.
+/// Prints the public surface of an assembly, one member per line, in an order that does not depend on the compiler.
 /// </summary>
 internal static class PublicApi
 {

@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// The public surface of each library, pinned. A change shows up in review as a change of <c>api/NAME.txt</c>; write
-/// the files anew with <c>EGREGORE_UPDATE_API=1 dotnet test tests/Egregore.Architecture.Tests</c>.
+/// The public surface of each library, pinned. A change shows up in review as a change of <c>api/NAME.txt</c>;
+/// regenerate the files with <c>EGREGORE_UPDATE_API=1 dotnet test tests/Egregore.Architecture.Tests</c>.
 /// </summary>
 public sealed class PublicApiTests
 {

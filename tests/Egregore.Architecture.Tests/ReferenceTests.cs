@@ -23,7 +23,7 @@ public sealed class ReferenceTests
 
     private static readonly string[] EngineFolders = ["src", "modules", "libs"];
 
-    /// <summary>What browsers load. It must not lead to the server's code.</summary>
+    /// <summary>The projects that browsers load. They must not depend on the server's code.</summary>
     private static readonly string[] InBrowsers =
     [
         "Egregore.Tab",
@@ -72,8 +72,8 @@ public sealed class ReferenceTests
         );
 
     /// <summary>
-    /// Games use the engine, never the other way round. Documentation may take one as its example, and the template is
-    /// made of one.
+    /// Games use the engine, never the other way round. Documentation may use a game as an example, and the template is
+    /// built from one.
     /// </summary>
     [Fact]
     public void No_engine_project_names_a_game_or_what_is_in_it()

@@ -35,7 +35,7 @@ public sealed class AccusationTests
     }
 
     [Fact]
-    public void A_flood_of_votes_ends_at_the_bound_and_a_conviction_gives_one_back()
+    public void A_flood_of_votes_stops_at_the_quota_and_a_conviction_refunds_one_vote()
     {
         var counted = Enumerable.Range(1_000, 1_000).Count(number => Counts(Player(number)));
         Assert.Equal(Accusations.PerHourMax, counted);

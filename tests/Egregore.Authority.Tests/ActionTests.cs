@@ -7,7 +7,7 @@ namespace Egregore.Authority.Tests;
 public sealed class ActionTests
 {
     [Fact]
-    public void An_action_is_answered_once_durable_and_its_rows_reach_the_subscribers()
+    public void A_call_is_answered_once_it_is_durable_and_its_rows_reach_the_subscribers()
     {
         var world = LineWorld.Start();
         var actor = RawClient.Join(world);
@@ -26,7 +26,7 @@ public sealed class ActionTests
     }
 
     [Fact]
-    public void Wrong_actions_get_a_reason_and_leave_no_trace()
+    public void Invalid_calls_get_a_reason_and_leave_no_trace()
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);

@@ -5,7 +5,7 @@ using Egregore.Wire;
 namespace Egregore.Authority.Tests;
 
 /// <summary>
-/// What one address can take with any number of keys, and one IPv6 network with any number of addresses.
+/// Quotas for one address with any number of keys, and for one IPv6 network with any number of addresses.
 /// </summary>
 public sealed class AddressQuotaTests
 {
@@ -49,7 +49,7 @@ public sealed class AddressQuotaTests
     }
 
     [Fact]
-    public void A_rate_tells_how_long_to_wait_and_recovers()
+    public void A_rate_limiter_reports_how_long_to_wait_and_recovers()
     {
         var time = new SteppedTime();
         var rate = new AddressRate(perSecond: 10, burstSeconds: 1, time);

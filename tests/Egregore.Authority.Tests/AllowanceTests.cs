@@ -77,7 +77,7 @@ public sealed class AllowanceTests
     }
 
     [Fact]
-    public void Snapshots_of_trust_count_against_the_bytes_of_the_key_that_asks()
+    public void Reputation_snapshots_count_against_the_byte_quota_of_the_requesting_key()
     {
         var world = LineWorld.Start(LineWorld.Unlinked with { BytesPerSecond = 1_024 });
         world.Praise(hours: 2, Enumerable.Range(0, 200).Select(_ => world.Random.NextKey().Peer));

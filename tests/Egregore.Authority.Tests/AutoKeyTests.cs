@@ -9,7 +9,7 @@ public sealed partial class AutoKeyTests
     private readonly TestWorld<Archery> _world = new();
 
     [Fact]
-    public void Keys_rise_skip_taken_ones_and_are_not_reused_after_a_delete_or_a_restart()
+    public void Keys_increase_skip_existing_keys_and_are_not_reused_after_a_delete_or_a_restart()
     {
         foreach (var id in (long[])[0, 3, 0, 0])
             _world.Call(Archery.Calls.Post(id));
@@ -20,7 +20,7 @@ public sealed partial class AutoKeyTests
     }
 
     [Fact]
-    public void The_counter_of_a_non_durable_table_is_not_stored_and_replays_hold()
+    public void The_counter_of_a_non_durable_table_is_not_stored_and_replays_still_match()
     {
         var bytes = _world.Journal("").SizeBytes;
         _world.Call(Archery.Calls.Shoot(isScored: false));

@@ -115,7 +115,7 @@ public sealed class ChatTests
     }
 
     [Fact]
-    public void The_server_passes_on_only_valid_messages_within_the_senders_rate()
+    public void The_server_relays_only_valid_messages_within_the_senders_rate()
     {
         var world = Start();
         var heard = Listen(world.Join("Bob"));

@@ -25,7 +25,7 @@ public sealed class CheatTests
     }
 
     [Fact]
-    public void A_speed_hacker_is_detected_isolated_and_removed_and_the_honest_play_on()
+    public void A_speed_hacker_is_detected_isolated_and_removed_while_honest_players_continue()
     {
         RunUntil(() => _ada.ClientCore.FindNeighbour(_mallory.Id)!.Exchange == ExchangeState.Closed);
         Assert.Equal(NeighbourPath.Server, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
@@ -57,7 +57,7 @@ public sealed class CheatTests
         Assert.Equal(new[] { _bob.Id, kim.Id }.Order(), _ada.ClientCore.Neighbours.Select(other => other.Peer).Order());
         Assert.Equal((2, 2), (DirectLinks(_ada), DirectLinks(_bob)));
 
-        // She behaves from now on, so only her neighbours can tell.
+        // She behaves from now on, so only her neighbours know that she cheated.
         _mallory.Drop();
         _world.StartServer();
         _world.Add("Mallory", "", null, _key).WaitUntilJoined();
@@ -70,7 +70,7 @@ public sealed class CheatTests
 
     private bool IsGone() => _ada.PositionOf(_mallory) is null && _bob.PositionOf(_mallory) is null;
 
-    /// <summary>Everybody runs to and fro, for at most a minute.</summary>
+    /// <summary>Everybody runs back and forth, for at most a minute.</summary>
     private void RunUntil(Func<bool> condition)
     {
         for (var turn = 0; !condition(); turn++)

@@ -11,7 +11,7 @@ public sealed class CrowdTests
     private const int Block = 256;
 
     [Fact]
-    public void Inputs_that_come_together_are_computed_one_by_one()
+    public void Inputs_that_arrive_together_are_simulated_one_by_one()
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var player = RawClient.Join(world);
@@ -28,7 +28,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public void Who_leaves_is_gone_from_the_others_sight()
+    public void A_player_who_leaves_disappears_for_the_others()
     {
         var world = LineWorld.Start();
         var first = RawClient.Join(world);
@@ -80,7 +80,7 @@ public sealed class CrowdTests
         world.Advance(seconds: 3);
         Assert.Equal(0, ada.Corrections);
 
-        // She goes on walking while the correction is on its way.
+        // She keeps walking while the correction is in flight.
         ada.Call(new ReducerCall("teleport", new Teleport { Z = 5 * Block }.ToArray()));
         world.Advance(seconds: 5);
         ada.Stop();
@@ -97,7 +97,7 @@ public sealed class CrowdTests
         foreach (var (i, client) in clients.Index())
             client.Teleport(i * 2 * Block);
 
-        // They meet in the first second. All bytes of the next four count.
+        // They meet in the first second. All bytes of the next four seconds are counted.
         for (var tick = 1; tick <= 100; tick++)
         {
             world.NextTick();

@@ -136,8 +136,8 @@ public sealed partial class EffectTests
     }
 
     [Theory]
-    [InlineData(500, 3, "POST to hooks.test was answered with status 500")]
-    [InlineData(404, 1, "POST to hooks.test was answered with status 404")]
+    [InlineData(500, 3, "POST to hooks.test returned status 500")]
+    [InlineData(404, 1, "POST to hooks.test returned status 404")]
     [InlineData(0, 3, "it took longer than 5 s")]
     public void The_last_failure_reaches_the_game(int status, int requests, string error)
     {
@@ -159,7 +159,7 @@ public sealed partial class EffectTests
         Assert.Equal(12, _world.Http.Requests.Count);
         var key = Assert.Single(Keys.Distinct());
         Assert.Contains(
-            $"Error: effect announce ({key}) has failed in its last attempt, number 12: Connection refused. It is kept "
+            $"Error: effect announce ({key}) failed on its last attempt, number 12: Connection refused. It is kept "
                 + "for 7 days. To try again: egregore call retry_effects --room den",
             _world.Log.Last(),
             StringComparison.Ordinal
@@ -190,7 +190,7 @@ public sealed partial class EffectTests
     }
 
     [Fact]
-    public void A_result_that_the_game_cannot_take_keeps_the_effect_and_is_no_failure_for_the_game()
+    public void A_result_that_the_game_cannot_apply_keeps_the_effect_and_does_not_count_as_a_failure()
     {
         _world.Http.Respond = _ => new TestResponse(200, "-1");
         _world.Call(Shop.Calls.Buy("hat"));

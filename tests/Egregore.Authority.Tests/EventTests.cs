@@ -85,7 +85,7 @@ public sealed class EventTests
         eve.Send(Kind.Event, forged);
         _world.Advance(seconds: 1);
 
-        // Nor over a direct link.
+        // Forging fails over a direct link, too.
         var bob = _world.Join("Bob");
         _world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id));
         var bytes = new byte[1_000];

@@ -38,7 +38,7 @@ public sealed class HiddenRowLeakTests
         if (zoneCells > 0)
             Assert.Single(world.Rows<Hand>("z-1-0"));
 
-        // Eve asks in every way, with and without patches.
+        // Eve tries every kind of subscription, with and without patches.
         var id = 100u;
         foreach (var table in eve.ClientCore.World.Tables)
         {
@@ -113,11 +113,11 @@ public sealed class HiddenRowLeakTests
     [InlineData("cards", "rank")]
     [InlineData("plans", "target")]
     [InlineData("members", "team")]
-    public void A_subscription_does_not_tell_whether_hidden_rows_match(string table, string index)
+    public void A_subscription_does_not_reveal_whether_hidden_rows_match(string table, string index)
     {
         Assert.Equal(Guess(actual: 7), Guess(actual: 8));
 
-        // The answers, with the times at which the subscription budget has let them through.
+        // Returns the server's answers, and the times at which the subscription budget let them through.
         List<string> Guess(int actual)
         {
             var options = LineWorld.Unlinked with { SubscriptionBytesPerSecond = 1_024 };
@@ -155,7 +155,7 @@ public sealed class HiddenRowLeakTests
         return (player.WaitUntilJoined(), tap);
     }
 
-    /// <summary>All that arrives at a client, from the server and over direct links.</summary>
+    /// <summary>Records everything that a client receives, from the server and over direct links.</summary>
     private sealed class Tap
     {
         private readonly List<byte[]> _messages = [];

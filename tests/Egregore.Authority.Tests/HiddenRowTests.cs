@@ -86,7 +86,7 @@ public sealed class HiddenRowTests
 
     [Theory]
     [InlineData(BrokenTeam, "a bug")]
-    [InlineData(WritingTeam, "written by reducers only")]
+    [InlineData(WritingTeam, "written only by reducers")]
     public void A_method_that_throws_or_writes_hides_the_row_and_is_logged(int team, string says)
     {
         _ada.Call(Calls.Enlist(1, ""));

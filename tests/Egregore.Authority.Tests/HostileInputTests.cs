@@ -7,13 +7,13 @@ namespace Egregore.Authority.Tests;
 public sealed class HostileInputTests
 {
     [Fact]
-    public void Each_kind_with_a_payload_that_is_none_is_refused_with_a_reason()
+    public void Each_message_kind_with_an_invalid_payload_is_refused_with_a_reason()
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
         foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind != Kind.Call))
         {
-            // Refusals are thinned to ten a second, so the clock steps between two.
+            // Refusals are limited to ten a second, so the clock advances between messages.
             world.Advance(seconds: 0.2);
             client.Send(kind, [9, 9, 255]);
             var refusal = client.Receive(Kind.Refusal).As<Refusal>();
@@ -25,7 +25,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public void A_batch_is_its_messages_and_a_batch_in_a_batch_is_none()
+    public void A_batch_is_unpacked_into_its_messages_and_a_nested_batch_is_invalid()
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
@@ -38,7 +38,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public void A_time_ahead_of_truths_clock_is_refused()
+    public void A_timestamp_ahead_of_the_servers_clock_is_refused()
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
@@ -49,7 +49,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public void Actions_have_a_rate_of_their_own()
+    public void Reducer_calls_have_their_own_rate_limit()
     {
         var world = LineWorld.Start(LineWorld.Unlinked with { CallsPerSecond = 2 });
         var client = RawClient.Join(world);
@@ -60,7 +60,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public void A_flood_of_messages_for_another_player_closes_the_one_who_sends_it()
+    public void A_flood_of_messages_for_another_player_disconnects_the_sender()
     {
         var world = LineWorld.Start(
             new()
@@ -81,12 +81,12 @@ public sealed class HostileInputTests
 
         Assert.Contains("too many refused messages", flood.ReceiveUntilClosed().Text, StringComparison.Ordinal);
 
-        // A sender that loses one message is told, and stays.
+        // A sender that loses one message is notified, and stays connected.
         neighbour.Send(Kind.Gossip, gossip, victim.Id);
         var refusal = neighbour.Receive(Kind.Refusal).As<Refusal>();
         Assert.Equal((RefusalCode.Overloaded, victim.Id), (refusal.Code, refusal.Target));
 
-        // The server's own messages had room all the time.
+        // The server's own messages always had space in the queue.
         victim.Connection.IsStalled = false;
         victim.Ping(2);
         neighbour.Send(Kind.Gossip, [1, 2, 3], victim.Id);

@@ -66,7 +66,7 @@ public sealed class LeaderboardTests
             {
                 for (var i = 0; i < 1_000; i++)
                 {
-                    // It grows to several chunks, and shrinks again.
+                    // The ranking grows to several chunks, and shrinks again.
                     var (name, points) = ($"c{random.Next(3_000)}", random.Next(40));
                     if (random.Next(20) < round && model.Remove(name))
                     {
@@ -74,7 +74,7 @@ public sealed class LeaderboardTests
                     }
                     else if (round < 20)
                     {
-                        // The model is in the order in which the scores were reached.
+                        // The reference model lists players in the order in which the scores were reached.
                         if (model.GetValueOrDefault(name) != points)
                             model.Remove(name);
                         db.Table<League.Clan, string>().Put(new League.Clan(name, model[name] = points));

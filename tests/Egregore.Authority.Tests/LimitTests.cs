@@ -4,14 +4,14 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Clients of games and servers at the ends of their ranges.</summary>
+/// <summary>Clients of games and servers whose settings are at their limits.</summary>
 public sealed class LimitTests
 {
     // More subscriptions than the server's burst of messages.
     [Theory]
     [InlineData(45, 20)]
     [InlineData(450, 200)]
-    public void A_game_with_many_tables_is_joined(int tables, int messagesPerSecond)
+    public void A_client_can_join_a_game_with_many_tables(int tables, int messagesPerSecond)
     {
         var world = new TestWorld(
             () => new Notes(tables),

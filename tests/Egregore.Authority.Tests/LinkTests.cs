@@ -8,7 +8,7 @@ namespace Egregore.Authority.Tests;
 /// <summary>Which players link to each other, and so learn each other's addresses.</summary>
 public sealed class LinkTests
 {
-    // Players start hundreds of units apart, and see 64.
+    // Players start hundreds of units apart, and can see 64 units far.
     private const int Wide = 30_000;
 
     private static readonly Signal Offer = new()
@@ -19,7 +19,7 @@ public sealed class LinkTests
     };
 
     [Fact]
-    public void A_player_moves_on_over_its_link_when_the_server_is_down()
+    public void A_player_keeps_moving_over_its_link_when_the_server_is_down()
     {
         var world = new TestWorld<Lounge>();
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
@@ -77,7 +77,7 @@ public sealed class LinkTests
         world.StopServer(kill: true);
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id), secondsMax: 30);
 
-        // A player's start follows from its key and the server's secret.
+        // A player's spawn point is derived from its key and the server's secret.
         TestPlayer JoinAt(int x)
         {
             var motion = (IMotion)world.World(null).Definition.Motion!;

@@ -2,7 +2,7 @@ using Egregore.Authority.Zones;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>With the default bounds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
+/// <summary>Uses the default thresholds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
 public sealed class LoadShedderTests : IZoneRegions
 {
     private readonly List<string> _events = [];
@@ -14,7 +14,7 @@ public sealed class LoadShedderTests : IZoneRegions
     public LoadShedderTests() => _ladder = new LoadShedder(new LoadOptions(), this);
 
     [Fact]
-    public void Load_is_shed_in_order_and_taken_back_in_reverse()
+    public void Load_is_shed_in_order_and_restored_in_reverse_order()
     {
         _quadrantsMax = 1;
 
@@ -27,7 +27,7 @@ public sealed class LoadShedderTests : IZoneRegions
         Assert.EndsWith("9 Split, 12 split, 15 TimeDilation", Run(20, 100));
 
     [Fact]
-    public void A_load_that_wavers_around_a_bound_changes_nothing()
+    public void A_load_that_fluctuates_around_a_threshold_changes_nothing()
     {
         Run(6, 100);
 
@@ -49,7 +49,7 @@ public sealed class LoadShedderTests : IZoneRegions
     }
 
     [Fact]
-    public void A_quarter_merges_after_a_calm_period_whose_peak_fits()
+    public void A_quadrant_merges_after_a_calm_period_if_its_peak_load_fits()
     {
         Run(9, 20);
         Assert.False(_ladder.FitsInto(35));

@@ -63,7 +63,7 @@ public sealed partial class LoopTests
     }
 
     [Fact]
-    public void A_module_loop_wakes_a_resting_world_on_time()
+    public void A_module_loop_wakes_an_idle_world_on_time()
     {
         var world = new TestWorld<Belfry>(options: new() { });
         var ada = world.Join("Ada");
@@ -77,7 +77,7 @@ public sealed partial class LoopTests
                 restTicks = Math.Max(restTicks, world.World(null).RestTicks);
                 return ada.Events<Chimes.Ding>().Count > count;
             });
-            // One tick, and the way to the client.
+            // One tick, plus the latency to the client.
             Assert.InRange(world.NowMs - ada.Events<Chimes.Ding>()[^1].AtMs, 0, 50 + 20 + 1);
         }
 

@@ -24,7 +24,7 @@ public sealed class MatchmakerTests : IMatchHost
     [InlineData(3, 10, 2)]
     [InlineData(4, 12, 4)]
     [InlineData(5, 7, 1)]
-    public void Every_match_keeps_the_rules_and_few_players_are_left(int seed, int players, int teams)
+    public void Every_match_follows_the_rules_and_few_players_are_left_over(int seed, int players, int teams)
     {
         var random = new Random(seed);
         var rules = new MatchRules
@@ -78,7 +78,7 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
-    public void Many_parties_that_do_not_fit_keep_nobody_from_a_match()
+    public void Many_parties_that_do_not_fit_do_not_block_other_matches()
     {
         var rules = new MatchRules { Players = 6, Teams = 2 };
         Add(rules, size: 1, skill: 0);
@@ -90,7 +90,7 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
-    public void A_short_match_has_even_teams()
+    public void An_underfilled_match_has_even_teams()
     {
         var rules = new MatchRules
         {
@@ -130,7 +130,7 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
-    public void A_client_that_asks_again_keeps_its_place_and_gets_a_result_that_it_has_missed()
+    public void A_client_that_polls_again_keeps_its_queue_position_and_gets_a_missed_result()
     {
         var terms = new MatchRules
         {
@@ -223,7 +223,7 @@ public sealed class MatchmakerTests : IMatchHost
     }
 
     [Fact]
-    public void A_search_says_that_its_party_is_incomplete_or_that_no_room_opens()
+    public void A_search_reports_an_incomplete_party_or_a_room_that_cannot_open()
     {
         var terms = new MatchRules { Players = 2 }.ToTerms([], roomPlayersMax: 2);
         var (ada, party) = (new PeerId(1, 1), new MatchParty("our-secret", Size: 2));

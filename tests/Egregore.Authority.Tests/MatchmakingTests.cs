@@ -11,7 +11,7 @@ public sealed partial class MatchmakingTests
     private readonly TestWorld<Ladder> _world = new();
 
     [Fact]
-    public void By_default_one_room_fills_after_the_other_without_a_wait()
+    public void By_default_rooms_fill_one_after_another_without_waiting()
     {
         var world = new TestWorld<Trio>();
         var started = world.NowMs;
@@ -23,7 +23,7 @@ public sealed partial class MatchmakingTests
         Assert.Equal([1, 3, 1], rooms.CountBy(room => room).Select(room => room.Value));
         Assert.Equal(ada.Room, rooms[0]);
 
-        // A full match takes nobody until only one player is left.
+        // A full match admits no new players until only one player is left.
         invited.Leave();
         world.Advance(seconds: 4);
         Assert.Equal(rooms[4], world.FindMatch("Eve").Wait().Room);
@@ -99,7 +99,7 @@ public sealed partial class MatchmakingTests
     }
 
     [Fact]
-    public void A_wrong_party_is_told_what_is_wrong()
+    public void An_invalid_party_gets_a_specific_error()
     {
         var party = new MatchParty("the-secret", Size: 2);
         var ada = _world.FindMatch("Ada", Doubles, party);
@@ -138,7 +138,7 @@ public sealed partial class MatchmakingTests
         var closed = Searches(2, new Ladder.Mode(Map: "closed"));
         Assert.Equal("That map is closed.", Assert.Throws<ReducerRejectedException>(closed[1].Wait).Message);
         var bug = Assert.Throws<InvalidOperationException>(_world.FindMatch("Bob", new Ladder.Mode(5)).Wait);
-        Assert.Equal("OnMatch has returned Players = 10; it must be 1 to 8.", bug.InnerException!.Message);
+        Assert.Equal("OnMatch returned Players = 10; it must be 1 to 8.", bug.InnerException!.Message);
         Assert.Contains("at most 1024 bytes", ErrorOf(new Ladder.Mode(Map: new string('x', 2_000)), party: null));
     }
 
@@ -160,7 +160,7 @@ public sealed partial class MatchmakingTests
     }
 
     [Fact]
-    public void A_match_starts_short_after_a_while_and_backfill_evens_the_teams()
+    public void A_match_starts_underfilled_after_a_while_and_backfill_evens_the_teams()
     {
         var first = Searches(2, Casual);
         _world.Advance(seconds: 9);

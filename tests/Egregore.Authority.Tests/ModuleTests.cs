@@ -7,7 +7,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>The world part of a module.</summary>
+/// <summary>The part of a module that runs in a world on the server.</summary>
 public sealed class ModuleTests
 {
     private readonly List<Probe> _parts = [];

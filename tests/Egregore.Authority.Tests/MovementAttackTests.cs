@@ -8,7 +8,9 @@ using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Hand-made messages attack the server's simulation. None gains a step, or stops the world.</summary>
+/// <summary>
+/// Hand-made messages attack the server's simulation. None of them gains extra movement or stops the world.
+/// </summary>
 public sealed class MovementAttackTests
 {
     private const int Step = LineGame.StepMax;
@@ -215,7 +217,7 @@ public sealed class MovementAttackTests
 
         Assert.InRange(ada.Position.RawX, 399, 400);
         var received = ada.Drain();
-        // Ten a second at most.
+        // At most ten corrections a second.
         Assert.InRange(received.Count(message => message.Kind == Kind.Motion), 1, 201);
         Assert.Equal(-3_000, HeaderOf(received.Last(message => message.Kind == Kind.Snapshot)).EarlyMs);
         Assert.Empty(world.Reputation().Incidents);
@@ -229,7 +231,7 @@ public sealed class MovementAttackTests
         eve.Teleport(0);
         eve = eve.ResumeAfterOutage();
 
-        // She would act at one place, and choose afterwards to have been at another.
+        // Otherwise she could act at one position, and claim later to have been at another.
         eve.Act(2, "mark-here", new SetMark().ToArray());
         eve.SendInputs(eve.Tick, Right, ticks: 60);
         world.Advance(seconds: 3);
@@ -279,7 +281,7 @@ public sealed class MovementAttackTests
     }
 
     [Fact]
-    public void A_step_that_throws_leaves_its_player_in_place_and_the_world_goes_on()
+    public void A_step_that_throws_leaves_its_player_in_place_and_the_world_continues()
     {
         var world = LineWorld.Start(game: () => new LineGame { Moves = new Brittle() });
         var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
@@ -294,7 +296,7 @@ public sealed class MovementAttackTests
         world.Advance(seconds: 1);
         Assert.Equal((60, 7), (ada.Position.RawX, eve.Position.RawX));
         Assert.All(world.Log, line => Assert.Contains(nameof(DivideByZeroException), line));
-        // One line a second.
+        // One log line a second.
         Assert.InRange(world.Log.Count, 1, 8);
     }
 
@@ -340,7 +342,7 @@ public sealed class MovementAttackTests
         var first = eve.Welcome.StateTick;
         for (var round = 0; round < Rounds; round++)
         {
-            // She claims every tick of the last twelve seconds and of the next half.
+            // She claims every tick of the last twelve seconds and of the next half second.
             eve.SendInputs(eve.Tick + 10, Right, ticks: 255);
             world.Advance(seconds: 0.437);
             if (how is "goodbye" or "ended session")

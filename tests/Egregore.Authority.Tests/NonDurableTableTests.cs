@@ -51,7 +51,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void They_are_empty_after_a_kill_and_the_replay_holds_for_every_kind_of_read()
+    public void They_are_empty_after_a_kill_and_the_replay_matches_for_every_kind_of_read()
     {
         var ada = _world.Join("Ada");
         for (var life = 1; life <= 3; life++)
@@ -63,7 +63,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
                 ada.Call(Horde.Calls.Record(how, life));
             }
 
-            // Later lives begin from a snapshot, while the replay begins from the one before it.
+            // Later runs of the server start from a snapshot, while the replay starts from the previous one.
             if (life == 1)
                 _world.World(null).Transactor.Journal.RequestSnapshot();
             _world.Advance(seconds: 0.3);
@@ -98,7 +98,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_call_behind_a_write_that_fails_is_undone_with_it_and_sends_no_event()
+    public void A_call_after_a_failed_write_is_rolled_back_with_it_and_sends_no_event()
     {
         var ada = _world.Join("Ada");
         ada.Call(Horde.Calls.Spawn(1));
@@ -114,7 +114,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
         Assert.Equal(3, ada.Sees<Horde.Monster>(0)!.Health);
         Assert.Empty(ada.Events<Horde.Bang>());
 
-        // On its own, it needs no disk.
+        // On its own, this call needs no disk write.
         ada.Call(Horde.Calls.Heal(0, 0));
         _world.IsDiskFull = false;
         ada.Call(Horde.Calls.Record("find", 0));
@@ -160,7 +160,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
 
         version = () => new Forgetful();
         var refusal = Assert.Throws<SchemaRefusedException>(world.StartServer);
-        Assert.Contains("1 stored row, and is not durable now", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("1 stored row, and is no longer durable", refusal.Message, StringComparison.Ordinal);
 
         version = () => new ForgetfulOnPurpose();
         world.StartServer();

@@ -13,7 +13,7 @@ public sealed class PlaceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_call_finds_its_sender_where_its_inputs_have_led_by_then(bool hasLinks)
+    public void A_call_sees_its_sender_at_the_position_of_the_calls_tick(bool hasLinks)
     {
         var world = LineWorld.Start(new() { DirectLinks = hasLinks });
         var client = RawClient.Join(world);
@@ -21,7 +21,8 @@ public sealed class PlaceTests
         client.Walk(new(Block), ticks: 5);
         Assert.Equal(5 * Block, Ask(world, client, 2));
 
-        // Inputs that are early, and a call in their middle: it waits for its tick, and later inputs wait for it.
+        // The inputs arrive early, with a call among them. The call waits for its tick, and later inputs wait for the
+        // call.
         var (tick, startMs) = (client.Tick, world.NowMs);
         client.SendInputs(tick + 8, new(Block), ticks: 8);
         client.SendInputs(tick + 9, default);
@@ -29,13 +30,13 @@ public sealed class PlaceTests
         Assert.InRange(world.NowMs - startMs, 130, 300);
         world.Advance(seconds: 1);
 
-        // Neither a tick that has passed nor one that has not come takes it elsewhere.
+        // Claiming a past or a future tick does not change the sender's position.
         Assert.Equal(13 * Block, Ask(world, client, 4, tick));
         Assert.Equal(13 * Block, Ask(world, client, 5, tick + 100_000));
     }
 
     [Fact]
-    public void A_resumed_session_acts_where_it_was_and_walks_on_from_there()
+    public void A_resumed_session_continues_from_its_last_position()
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var first = RawClient.Join(world);
@@ -54,7 +55,7 @@ public sealed class PlaceTests
     }
 
     [Fact]
-    public void In_a_calm_world_a_call_finds_others_where_their_last_input_has_led()
+    public void In_an_idle_world_a_call_sees_others_at_the_position_after_their_last_input()
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var (ada, bob) = (RawClient.Join(world), RawClient.Join(world));
@@ -71,7 +72,7 @@ public sealed class PlaceTests
     }
 
     [Fact]
-    public void A_server_that_stops_in_order_keeps_the_newest_places()
+    public void A_graceful_shutdown_stores_the_latest_positions()
     {
         var world = new TestWorld<Dice>();
         var ada = world.Join("Ada");
@@ -79,7 +80,7 @@ public sealed class PlaceTests
         ada.Move(new TopDownInput((sbyte)(start.RawX < 20 * Block ? 127 : -127), 0));
         world.Advance(seconds: 0.5);
         ada.Stop();
-        // A call takes the player's inputs with it.
+        // A call also sends the player's pending inputs.
         ada.Call(Dice.Calls.Roll(6));
         world.StopServer();
         ada.Leave();

@@ -5,7 +5,9 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>A player can choose its id by making keys, so the same play gives the same outcome with any ids.</summary>
+/// <summary>
+/// A player can choose its id by generating keys, so the same play must give the same outcome with any ids.
+/// </summary>
 public sealed partial class PlayerIdTests
 {
     private static readonly string[] Names = ["Ada", "Bob", "Cay", "Dan"];
@@ -24,7 +26,7 @@ public sealed partial class PlayerIdTests
             player.Call(Race.Calls.Score(100, isRejected: false));
         AssertTop("Ada Bob Cay Dan");
 
-        // Neither writing the same score again nor a rollback costs a player its place.
+        // Neither writing the same score again nor a rollback costs a player its rank.
         players[0].Call(Race.Calls.Score(100, isRejected: false));
         Assert.Throws<ReducerRejectedException>(() => players[0].Call(Race.Calls.Score(5, isRejected: true)));
         players[1].Call(Race.Calls.Score(99, isRejected: false));

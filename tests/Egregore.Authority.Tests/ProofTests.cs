@@ -67,7 +67,7 @@ public sealed class ProofTests
     }
 
     [Fact]
-    public void No_damage_turns_honest_inputs_into_a_proof()
+    public void No_corruption_turns_honest_inputs_into_a_proof()
     {
         var random = new Random(1);
         var honest = Sign(_honest, _dora.Key);

@@ -15,7 +15,7 @@ public sealed class RelayTests
     [InlineData(Kind.Introductions)]
     [InlineData(Kind.Chat)]
     [InlineData(Kind.Batch)]
-    public void What_only_truth_may_say_is_not_passed_on(Kind kind)
+    public void Messages_that_only_the_server_may_send_are_not_relayed(Kind kind)
     {
         var world = LineWorld.Start();
         var from = RawClient.Join(world);
@@ -27,7 +27,7 @@ public sealed class RelayTests
     }
 
     [Fact]
-    public void Whom_nobody_knows_is_no_target()
+    public void An_unknown_peer_is_not_a_valid_target()
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>People report players.</summary>
+/// <summary>Reports that players file against other players.</summary>
 public sealed class ReportTests
 {
     private const int ReportsPerHour = 20;
@@ -40,7 +40,7 @@ public sealed class ReportTests
             Report(eve, ada);
             world.Advance(seconds: 1);
             return eve.Drain()
-                .Any(one => one.Kind == Kind.Refusal && one.As<Refusal>().Text.Contains("in this hour", Ordinal));
+                .Any(one => one.Kind == Kind.Refusal && one.As<Refusal>().Text.Contains("hourly report", Ordinal));
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class ReputationTests
     [InlineData(1, 30_000, 40_000)]
     [InlineData(10, 500_000, 600_000)]
     [InlineData(1_000, 980_000, ReputationTable.WeightMax)]
-    public void Weight_grows_with_hours_and_has_an_end(int hours, int least, int most)
+    public void Weight_grows_with_play_time_up_to_a_maximum(int hours, int least, int most)
     {
         Play(Old, hours);
         Assert.InRange(_table.WeightOf(Old, Now), least, most);
@@ -40,7 +40,7 @@ public sealed class ReputationTests
     }
 
     [Fact]
-    public void What_took_ten_hours_is_lost_at_once_and_a_new_key_starts_at_the_bottom()
+    public void Ten_hours_of_reputation_are_lost_at_once_and_a_new_key_starts_at_the_minimum()
     {
         Play(Old, 10);
         _table.Charge(Old, 20, Now);
@@ -49,7 +49,7 @@ public sealed class ReputationTests
     }
 
     [Fact]
-    public void What_another_node_knows_counts_once_and_in_any_order()
+    public void Reputation_from_another_node_is_merged_once_and_in_any_order()
     {
         var other = new ReputationTable();
         Play(Old, 10);
@@ -68,7 +68,7 @@ public sealed class ReputationTests
     }
 
     [Fact]
-    public void Praise_among_newcomers_is_worth_nothing_and_among_friends_no_more_than_time()
+    public void Praise_among_newcomers_is_worthless_and_among_friends_is_limited_by_time()
     {
         var newcomers = Enumerable.Range(0, 500).Select(i => new PeerId(2, (ulong)i)).ToArray();
         var friends = Enumerable.Range(0, 10).Select(i => new PeerId(3, (ulong)i)).ToArray();
@@ -89,7 +89,7 @@ public sealed class ReputationTests
     }
 
     [Fact]
-    public void A_full_table_forgets_newcomers_and_not_the_old()
+    public void A_full_table_evicts_newcomers_and_keeps_established_players()
     {
         var table = new ReputationTable();
         for (var minute = 600; minute > 0; minute--)

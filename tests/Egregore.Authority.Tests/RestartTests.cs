@@ -12,7 +12,7 @@ namespace Egregore.Authority.Tests;
 /// <summary>A restart changes nothing that a reducer or a page can observe.</summary>
 public sealed partial class RestartTests
 {
-    // A restart stores these rows anew. The positions in them are compared instead.
+    // A restart rewrites these rows. The positions in them are compared instead.
     private static readonly string[] Rewritten = ["kept_places", "npc_records"];
     private static readonly string[] Internal = ["$scheduled", "$keys", "$shared_keys", "$rank_stamps", "$names"];
 
@@ -26,7 +26,7 @@ public sealed partial class RestartTests
     [Trait("Suite", "Full")]
     [InlineData(3, null, true)]
     [InlineData(4, "room", false)]
-    public void Many_more_runs_do_so_too(ulong seed, string? room, bool takesSnapshots) =>
+    public void Many_more_random_runs_leave_the_same_state(ulong seed, string? room, bool takesSnapshots) =>
         CheckRuns(seed, runs: 50, room, takesSnapshots);
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed partial class RestartTests
         );
     }
 
-    /// <summary>More often than the option allows, so that a few calls are enough.</summary>
+    /// <summary>Takes snapshots more often than the option allows, so that a few calls are enough.</summary>
     internal static void TakeSnapshotsOften(TestWorld world)
     {
         world.Options = world.Options with { Server = world.Options.Server with { SnapshotEveryBytes = 1_024 } };
@@ -132,7 +132,7 @@ public sealed partial class RestartTests
         AssertReplays(world, room);
     }
 
-    /// <summary>Lets the world come to rest, and describes it bit for bit, with the order of all rows.</summary>
+    /// <summary>Lets the world settle, and describes it bit for bit, with the order of all rows.</summary>
     private static List<string> Observe(TestWorld world, TestPlayer[] players, string? room)
     {
         var nextKeys = players.Select(player =>
@@ -199,7 +199,7 @@ public sealed partial class RestartTests
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
     }
 
-    /// <summary>Written without a thought of restarts.</summary>
+    /// <summary>A game written with no regard for restarts.</summary>
     internal sealed partial class Brawl : Game
     {
         public partial record Rules(int Health = 100);

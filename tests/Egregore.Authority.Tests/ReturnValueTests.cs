@@ -12,7 +12,7 @@ public sealed partial class ReturnValueTests
     private readonly TestWorld<Cards> _world = new();
 
     [Fact]
-    public void Players_and_the_server_get_typed_values_and_replays_hold()
+    public void Players_and_the_server_get_typed_values_and_replays_match()
     {
         var ada = _world.Join("Ada");
         var card = ada.Call(Cards.Calls.Draw());

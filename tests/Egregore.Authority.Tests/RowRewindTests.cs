@@ -74,7 +74,7 @@ public sealed partial class RowRewindTests
     }
 
     [Fact]
-    public void A_row_that_is_inserted_again_has_no_past_and_a_loop_sees_the_present()
+    public void A_reinserted_row_has_no_history_and_a_loop_sees_the_present()
     {
         var world = Start(rewindMs: 250);
         var ada = world.Join("Ada");
@@ -118,7 +118,7 @@ public sealed partial class RowRewindTests
 
         world.Advance(seconds: 12);
         var drawn = Array.ConvertAll(players, Drawn);
-        // The server computes this moment of each player after its delay, while the hare runs on.
+        // The server simulates this moment for each player after that player's delay, while the hare keeps running.
         world.Call(Range.Calls.Watch(players[0].Id, players[1].Id));
         var shots = world.Rows<Range.Shot>();
         Assert.Equal(drawn[0] - (20 * Range.UnitsPerMs), shots[0].Seen, tolerance: 0.3);

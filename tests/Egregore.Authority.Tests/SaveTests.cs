@@ -83,7 +83,7 @@ public sealed partial class SaveTests
         world.Restart();
         world.Advance(seconds: 6);
         Assert.Contains(world.Log, line => line.Contains("AllowSharedChanges", StringComparison.Ordinal));
-        // The copy of a copy is no better.
+        // A copy of the copy cannot pay out either.
         ada.Call(Casino.Calls.Save());
         ada = ada.Load(0);
         foreach (var call in (ReducerCall[])[Casino.Calls.Refund(), Casino.Calls.Quit()])

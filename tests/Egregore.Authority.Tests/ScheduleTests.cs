@@ -4,7 +4,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Scheduled calls have no player to tell of a rejection.</summary>
+/// <summary>A scheduled call has no sender to notify of a rejection.</summary>
 public sealed class ScheduleTests
 {
     [Fact]

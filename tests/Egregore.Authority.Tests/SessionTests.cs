@@ -10,7 +10,7 @@ public sealed class SessionTests
     [InlineData("")]
     [InlineData("not-a-ticket")]
     [InlineData("AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
-    public void What_is_no_ticket_is_refused(string ticket)
+    public void An_invalid_ticket_is_refused(string ticket)
     {
         var world = LineWorld.Start();
         var client = new RawClient(world);
@@ -19,7 +19,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Nothing_is_taken_before_the_hello_and_nobody_waits_for_it_for_ever()
+    public void Nothing_is_accepted_before_the_hello_and_a_missing_hello_times_out()
     {
         var world = LineWorld.Start();
         var early = new RawClient(world);
@@ -35,7 +35,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Another_version_of_the_game_is_told_so()
+    public void A_client_with_another_game_version_is_told_so()
     {
         var world = LineWorld.Start();
         var client = new RawClient(world);
@@ -75,7 +75,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Whoever_is_replaced_is_told_so()
+    public void A_replaced_connection_is_notified()
     {
         var world = LineWorld.Start();
         var older = RawClient.Join(world);
@@ -99,7 +99,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_new_session_of_a_peer_takes_the_place_of_the_one_before()
+    public void A_peers_new_session_replaces_its_previous_one()
     {
         var world = LineWorld.Start(game: () => new PresenceGame());
         var watcher = RawClient.Join(world);
@@ -111,7 +111,7 @@ public sealed class SessionTests
         var second = RawClient.Join(world, first.Key);
         Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
 
-        // The time in which the first might have been resumed passes, and nobody goes.
+        // The first session's resume window expires, and the player is not removed.
         world.Advance(seconds: 31);
         Assert.Equal(2, world.Sessions().Count);
         Assert.All(world.Rows<Mark>(), mark => Assert.Equal("+", mark.Text));

@@ -181,7 +181,7 @@ public sealed partial class SharedTableTests
     }
 
     [Fact]
-    public void A_room_replays_from_its_own_journal_and_a_change_of_the_rules_shows()
+    public void A_room_replays_from_its_own_journal_and_a_rule_change_is_detected()
     {
         var (ada, bob) = (_world.Join("Ada", "a"), _world.Join("Bob", "b"));
         foreach (var (clan, points) in new[] { ("x", 5), ("y", 7), ("z", 5), ("x", -1) })
@@ -278,7 +278,7 @@ public sealed partial class SharedTableTests
 
     [Theory]
     [InlineData(typeof(Retyped), "In the shared tables: ")]
-    [InlineData(typeof(Unshared), "has another Scope now")]
+    [InlineData(typeof(Unshared), "now has a different Scope")]
     [InlineData(typeof(Extended), null)]
     public void A_change_of_the_schema_is_checked(Type next, string? refusal)
     {
@@ -319,7 +319,7 @@ public sealed partial class SharedTableTests
         _world.AdvanceUntil(() => board.Own!.Score == 2, secondsMax: 5);
     }
 
-    /// <summary>Returns what frees it again.</summary>
+    /// <summary>Fills the shared journal's disk, and returns an action that frees it.</summary>
     private Action FillSharedDisk()
     {
         var usual = _world.Disk;

@@ -85,7 +85,7 @@ public sealed class SmoothTests
     }
 
     [Fact]
-    public void A_row_stops_at_its_last_value_and_starts_again_without_a_leap()
+    public void A_row_stops_at_its_last_value_and_starts_again_without_a_jump()
     {
         var world = new TestWorld<Horde>();
         var ada = world.Join("Ada");

@@ -43,7 +43,7 @@ public sealed partial class SplitTests
     }
 
     [Fact]
-    public void A_busy_zone_splits_and_merges_again_and_each_action_counts_once()
+    public void A_busy_zone_splits_and_merges_again_and_each_call_counts_once()
     {
         var load = new LoadOptions
         {
@@ -56,7 +56,7 @@ public sealed partial class SplitTests
         var stones = 0;
         WorkUntil(() => Zones(world).Any(zone => zone is { SideCells: 8, Players: 1 }));
 
-        // The game writes for a newcomer on land of another zone. She is away when her own zone is merged.
+        // A newcomer's join writes a row in another zone's region. She is offline when her own zone is merged.
         var key = world.Random.NextKey();
         var cay = world.Add("Cay", "", null, key).WaitUntilJoined();
         for (var i = 0; i < 3; i++)
@@ -83,7 +83,7 @@ public sealed partial class SplitTests
             }
         }
 
-        // Each walks towards its pile, and adds one stone.
+        // Each player walks towards its pile, and adds one stone.
         void Carry(params (TestPlayer Player, int Column)[] workers)
         {
             var calls = Array.ConvertAll(workers, one => one.Player.BeginCall(Quarry.Calls.Carry(one.Column)));
@@ -127,7 +127,7 @@ public sealed partial class SplitTests
     [Theory]
     [InlineData(0, 2)]
     [InlineData(1, 1)]
-    public void A_busy_zone_shows_movement_half_as_often(int busyPlayers, int framesInTwoTicks)
+    public void A_busy_zone_sends_movement_half_as_often(int busyPlayers, int framesInTwoTicks)
     {
         var load = new LoadOptions { BusyPlayers = busyPlayers, BusySeconds = 1 };
         var world = new TestWorld<Straight>(options: new() { Server = LineWorld.Unlinked with { ZoneLoad = load } });
@@ -148,7 +148,7 @@ public sealed partial class SplitTests
     public void A_join_that_writes_on_both_sides_of_a_border_is_refused_in_the_end()
     {
         var refusal = Assert.Throws<InvalidOperationException>(() => new TestWorld<Straddle>().Join("Ada"));
-        Assert.Contains("reaches over a border", refusal.Message);
+        Assert.Contains("across a zone border", refusal.Message);
     }
 
     private static IReadOnlyList<ZoneInfo> Zones(TestWorld world) => world.World(null).Zone!.Load.Zones;

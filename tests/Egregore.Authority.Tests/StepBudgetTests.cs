@@ -162,7 +162,7 @@ public sealed partial class StepBudgetTests
     {
         var (eve, ada, bob) = (_world.Join("Eve", "a"), _world.Join("Ada", "a"), _world.Join("Bob", "b"));
 
-        // Just within the budget is as expensive as over it.
+        // A call just within the budget costs as much as one over it.
         var calls = Enumerable.Range(0, 10).Select(i => eve.BeginCall(Calls.Walk(190_000, i % 2))).ToArray();
         ada.Call(Calls.Walk(3, 1));
         bob.Call(Calls.Walk(3, 1));
@@ -175,7 +175,7 @@ public sealed partial class StepBudgetTests
     }
 
     [Fact]
-    public void Chat_is_no_way_around_the_allowance_of_steps()
+    public void Chat_cannot_bypass_the_step_allowance()
     {
         var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
         for (var i = 0; i < 4; i++)
@@ -293,7 +293,7 @@ public sealed partial class StepBudgetTests
     private void AssertLogged(string text) =>
         Assert.Contains(_world.Log, line => line.Contains(text, StringComparison.Ordinal));
 
-    /// <summary>100 ms pass whenever it is read.</summary>
+    /// <summary>A clock that advances by 100 ms on every read.</summary>
     private sealed class Hurried : TimeProvider
     {
         private long _reads;

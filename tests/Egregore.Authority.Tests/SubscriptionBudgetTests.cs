@@ -32,7 +32,7 @@ public sealed class SubscriptionBudgetTests
     [InlineData("area")]
     [InlineData("resume")]
     [InlineData("new session")]
-    public void Asking_for_a_table_again_and_again_stays_within_the_budget(string how)
+    public void Subscribing_to_a_table_repeatedly_stays_within_the_budget(string how)
     {
         var eve = RawClient.Join(_world);
         Go(eve, cell: 50);
@@ -89,7 +89,7 @@ public sealed class SubscriptionBudgetTests
     }
 
     [Fact]
-    public void A_subscription_that_takes_back_a_deferred_cancel_is_answered()
+    public void A_subscription_that_reverses_a_deferred_cancel_is_answered()
     {
         var eve = InDebt();
         eve.Send(Kind.Subscribe, Books with { Cancel = true });

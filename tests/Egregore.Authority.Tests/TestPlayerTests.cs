@@ -6,7 +6,7 @@ namespace Egregore.Authority.Tests;
 
 #pragma warning disable CA1822 // A reducer cannot be static.
 
-/// <summary>What a maker's test can do as a player, beside reducer calls and movement.</summary>
+/// <summary>What a game developer's test can do as a player, besides reducer calls and movement.</summary>
 public sealed partial class TestPlayerTests
 {
     private readonly TestWorld<Lobby> _world = new();

@@ -5,7 +5,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>What the test kit promises to the makers of games.</summary>
+/// <summary>What the test kit guarantees to game developers.</summary>
 public sealed class TestWorldTests
 {
     private static readonly TestNetwork Bad = new()
@@ -88,7 +88,8 @@ public sealed class TestWorldTests
         var ada = world.Join("Ada", network: new TestNetwork { LatencyMs = latencyMs });
         var beforeMs = world.NowMs;
         ada.Call(Dice.Calls.Roll(6));
-        // One tick is the frame in the lead, and one the wait for the call's tick. The lead also has a margin of 6 ms.
+        // One tick comes from the frame in the lead, and one from waiting for the call's tick. The lead also has a
+        // margin of 6 ms.
         Assert.InRange(world.NowMs - beforeMs, 2 * latencyMs, (2 * latencyMs) + 100 + 6);
     }
 
@@ -137,7 +138,7 @@ public sealed class TestWorldTests
         var ada = world.Join("Ada");
         for (var round = 1; round <= 12; round++)
         {
-            // Before it arrives, before it is durable, and before its answer is back.
+            // Kills the server before the call arrives, before it is durable, and before its result returns.
             var call = ada.BeginCall(Dice.Calls.Roll(6));
             world.Advance(round * 0.0005);
             world.Restart(downSeconds: 0.1);

@@ -18,11 +18,11 @@ public sealed class TransferTests(ITestOutputHelper output)
     private int _writesLeft = int.MaxValue;
 
     [Fact]
-    public void Transfers_are_neither_lost_nor_doubled_by_kills() => Run(seed: 1, transfers: 400);
+    public void Transfers_are_neither_lost_nor_duplicated_by_kills() => Run(seed: 1, transfers: 400);
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Nor_are_ten_thousand()
+    public void Ten_thousand_transfers_are_neither_lost_nor_duplicated()
     {
         for (var seed = 2ul; seed < 7; seed++)
             Run(seed, transfers: 2_000);
@@ -110,7 +110,7 @@ public sealed class TransferTests(ITestOutputHelper output)
             Count(isAhead ? "while a room writes" : "while no room writes");
         _world.StopServer(kill: true);
 
-        // The next life dies too, while it completes the rooms' journals.
+        // The restarted server is killed too, while it completes the rooms' journals.
         _writesLeft = round % 3 == 0 ? round / 3 % 4 : int.MaxValue;
         _world.StartServer();
         Array.ForEach(Rooms, room => _world.World(room));

@@ -13,7 +13,7 @@ namespace Egregore.Authority.Tests;
 /// <summary>Rows with a cell reach a client only if they are near its player, whatever it subscribes to.</summary>
 public sealed partial class ViewTests
 {
-    /// <summary>The default view of six cells, and four of slack.</summary>
+    /// <summary>The default view of six cells, plus four cells of slack.</summary>
     private const int Bound = 10;
 
     private static readonly Subscribe Chests = new() { Id = 1, TableName = "chests" };
@@ -39,7 +39,7 @@ public sealed partial class ViewTests
     }
 
     [Fact]
-    public void An_index_is_no_way_around_it()
+    public void An_index_cannot_bypass_the_view()
     {
         var eve = Join(cell: 50);
         eve.Send(Kind.Subscribe, Chests with { Index = "kind", Key = new byte[] { 0x80, 0, 0, 0 } });

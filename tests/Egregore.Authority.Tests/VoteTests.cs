@@ -7,7 +7,7 @@ using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Neighbours say that somebody breaks the rules.</summary>
+/// <summary>Neighbours vote that a player breaks the rules.</summary>
 public sealed class VoteTests
 {
     private const int Block = 256;
@@ -79,7 +79,7 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public void Votes_push_out_neither_a_conviction_nor_its_steps()
+    public void Votes_evict_neither_a_conviction_nor_its_steps()
     {
         var world = LineWorld.Start(LineWorld.Linked);
         var keys = Enumerable.Range(0, 60).Select(_ => RawClient.Join(world)).ToArray();
@@ -121,7 +121,7 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public void Praise_for_invented_players_is_not_kept()
+    public void Praise_for_nonexistent_players_is_not_stored()
     {
         var world = LineWorld.Start();
         var eve = RawClient.Join(world);
@@ -148,7 +148,7 @@ public sealed class VoteTests
         var ada = RawClient.Join(world);
         for (var request = 1u; request <= 20; request++)
         {
-            // Everybody is lucky once in five times.
+            // One call in five is a lucky guess, which any player could make.
             ada.Act(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
             ada.Receive(Kind.CallResult);
         }

@@ -13,7 +13,7 @@ public sealed class ZoneTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Players_see_over_a_border_and_cross_it_with_what_they_have(bool hasLinks)
+    public void Players_see_across_a_border_and_cross_it_with_their_rows(bool hasLinks)
     {
         Start(hasLinks);
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
@@ -43,7 +43,7 @@ public sealed class ZoneTests
     }
 
     [Fact]
-    public void Whoever_asks_for_a_zone_comes_to_where_the_player_is()
+    public void A_player_who_requests_a_zone_is_sent_to_its_current_zone()
     {
         Start(true);
         var key = _world.Random.NextKey();
@@ -79,7 +79,7 @@ public sealed class ZoneTests
 
         _world.AdvanceUntil(() => Handles() is (> 0, > 0));
 
-        // A body that leaves the crowd, however briefly, comes back under another handle.
+        // A body that leaves the interest manager, however briefly, returns under another handle.
         var before = Handles();
         foreach (var x in (int[])[280, 232])
         {

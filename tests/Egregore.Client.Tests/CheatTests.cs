@@ -1,6 +1,6 @@
 namespace Egregore.Client.Tests;
 
-/// <summary>Somebody has changed the rules in their copy of a game, or its clock.</summary>
+/// <summary>A player has modified the rules or the clock in their copy of a game.</summary>
 public sealed partial class CheatTests
 {
     /// <summary>CoinRush, but the player is three times as fast.</summary>
@@ -17,7 +17,7 @@ public sealed partial class CheatTests
             };
     }
 
-    /// <summary>What a speed hack does to a program: from some moment on, its clock runs ten times as fast.</summary>
+    /// <summary>Simulates a speed hack: once enabled, the clock runs ten times as fast.</summary>
     private sealed class SpeedHack : TimeProvider
     {
         private long _since = long.MaxValue;
@@ -32,13 +32,13 @@ public sealed partial class CheatTests
     }
 
     [Fact]
-    public async Task A_program_with_other_rules_of_movement_is_told_to_update_and_not_taken_for_a_cheat()
+    public async Task A_client_with_other_movement_rules_is_told_to_update_and_is_not_sanctioned()
     {
         await using var server = await GameServer.StartAsync();
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
             GameClient.JoinAsync(server.Address, new FastRush())
         );
-        Assert.Contains("move by other rules now: update it", refused.Message);
+        Assert.Contains("have changed: update it", refused.Message);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed partial class CheatTests
         await GameServer.UntilAsync(
             () =>
             {
-                // Everybody runs to and fro.
+                // Everybody runs back and forth.
                 var speed = (sbyte)(frame++ / 100 % 2 == 0 ? 127 : -127);
                 foreach (var client in all)
                     client.Move(new TopDownInput(speed, 0));

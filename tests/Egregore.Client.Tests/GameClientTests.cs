@@ -20,7 +20,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task A_refused_call_says_why_in_the_programs_own_thread()
+    public async Task A_refused_call_reports_its_reason_on_the_programs_own_thread()
     {
         await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada");
@@ -47,7 +47,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task A_coin_that_is_reached_is_taken()
+    public async Task A_player_can_collect_a_coin_within_reach()
     {
         await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada");
@@ -61,7 +61,7 @@ public sealed class GameClientTests
             [ada]
         );
         ada.Move(default(TopDownInput));
-        // The server hears of a step a moment later than it is seen.
+        // The server receives a step slightly later than the client shows it.
         var taken = Task.CompletedTask;
         await GameServer.UntilAsync(
             () =>
@@ -141,7 +141,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task With_a_key_file_a_player_comes_back_and_is_here_only_once()
+    public async Task With_a_key_file_a_player_keeps_its_identity_and_has_only_one_session()
     {
         await using var server = await GameServer.StartAsync();
         var options = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
@@ -169,7 +169,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
-    public async Task A_private_room_is_entered_by_its_code()
+    public async Task A_private_room_is_joined_with_its_code()
     {
         await using var server = await GameServer.StartAsync();
         await using var ada = await server.JoinAsync("Ada", new GameClientOptions { Room = RoomChoice.NewPrivate });

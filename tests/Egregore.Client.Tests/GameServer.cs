@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>A server on a free port, and the frames of the programs that play on it.</summary>
+/// <summary>Runs a server on a free port, and drives the frames of its clients.</summary>
 internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOptions> change, TimeProvider time)
     : IAsyncDisposable
 {
@@ -17,8 +17,8 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
 
     public EgregoreWorlds Worlds => _server!.Services.GetRequiredService<EgregoreWorlds>();
 
-    /// <param name="game">Makes one for the server, and one for each client; CoinRush by default.</param>
-    /// <param name="change">Its settings.</param>
+    /// <param name="game">Creates a game for the server and for each client; CoinRush by default.</param>
+    /// <param name="change">Changes the server's options.</param>
     /// <param name="time">The clock of the server and its clients.</param>
     public static async Task<GameServer> StartAsync(
         Func<Game>? game = null,
@@ -35,7 +35,7 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
         return server;
     }
 
-    /// <summary>On the same port, with the same data.</summary>
+    /// <summary>Restarts the server on the same port, with the same data.</summary>
     public async Task StartAgainAsync()
     {
         var options = new ServerOptions
@@ -51,7 +51,7 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
         Address = _server.Address;
     }
 
-    /// <summary>A client with an API key.</summary>
+    /// <summary>Creates an HTTP client with an API key.</summary>
     public HttpClient NewOperator() =>
         new() { BaseAddress = Address, DefaultRequestHeaders = { Authorization = new("Bearer", ApiKey) } };
 
@@ -60,16 +60,16 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
     public Task<GameClient> JoinAsync(string name, GameClientOptions? options = null) =>
         GameClient.JoinAsync(Address, game(), (options ?? new GameClientOptions()) with { Name = name }, time);
 
-    /// <summary>A file beside the server's data, which goes with it.</summary>
+    /// <summary>The path of a file next to the server's data, which is deleted with that data.</summary>
     public string FileOf(string name) => Path.Combine(_folder, name);
 
-    /// <summary>The clients' programs draw frames until something is so.</summary>
-    public static async Task UntilAsync(Func<bool> isSo, GameClient[] clients, int seconds = 60)
+    /// <summary>Runs the clients' frames until a condition holds.</summary>
+    public static async Task UntilAsync(Func<bool> condition, GameClient[] clients, int seconds = 60)
     {
         var clock = Stopwatch.StartNew();
-        while (!isSo())
+        while (!condition())
         {
-            Assert.True(clock.Elapsed.TotalSeconds < seconds, $"not so after {seconds} s");
+            Assert.True(clock.Elapsed.TotalSeconds < seconds, $"timed out after {seconds} s");
             foreach (var client in clients)
                 client.Update();
             await Task.Delay(5);

@@ -110,7 +110,7 @@ public sealed partial class JoinFailureTests
         private void Offer(ReducerContext ctx, int give, int take) => _ = Name;
     }
 
-    /// <summary>The system's clock, whose timer fires when the test says so.</summary>
+    /// <summary>The system clock, with a timer that the test fires manually.</summary>
     private sealed class HandTimers : TimeProvider
     {
         public TimerCallback Fire { get; private set; } = null!;

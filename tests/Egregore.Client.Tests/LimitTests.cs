@@ -10,7 +10,7 @@ public sealed class LimitTests
     private static readonly GameClientOptions Relayed = new() { Direct = false };
 
     [Fact]
-    public async Task A_game_with_65_tables_is_joined()
+    public async Task A_client_can_join_a_game_with_65_tables()
     {
         await using var server = await GameServer.StartAsync(() => new Notes(65));
         await using var ada = await server.JoinAsync("Ada", Relayed);
@@ -33,7 +33,7 @@ public sealed class LimitTests
     [InlineData(4_097, false)]
     [InlineData(65_536, false)]
     [InlineData(300_000, false)]
-    public async Task Arguments_over_the_limit_are_rejected_and_the_session_goes_on(int bytes, bool fits)
+    public async Task Arguments_over_the_limit_are_rejected_and_the_session_continues(int bytes, bool fits)
     {
         await using var server = await GameServer.StartAsync(() => new Notes(1));
         await using var ada = await server.JoinAsync("Ada", Relayed);
@@ -89,7 +89,7 @@ public sealed class LimitTests
         Assert.Equal("The world has more rows than this client can hold (100 rows, or 512 MiB).", error.Message);
     }
 
-    // The server's pace makes these rows take longer than the join's timeout of 20 s.
+    // At the server's send rate, these rows take longer than the join's timeout of 20 s.
     [Fact]
     [Trait("Suite", "Full")]
     public async Task A_million_rows_arrive()

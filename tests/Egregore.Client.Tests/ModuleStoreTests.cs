@@ -2,11 +2,11 @@ using Egregore.Modules;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>A client module of a native program keeps something for the next run.</summary>
+/// <summary>A client module of a native program persists data for the next run.</summary>
 public sealed partial class ModuleStoreTests
 {
     [Fact]
-    public async Task A_module_finds_what_it_kept_last_and_a_write_that_fails_loses_nothing_older()
+    public async Task A_module_loads_its_latest_data_and_a_failed_write_preserves_the_older_data()
     {
         await using var server = await GameServer.StartAsync();
         var options = new GameClientOptions { ModulesFolder = server.FileOf("kept"), Direct = false };

@@ -28,7 +28,7 @@ public sealed class ServerLoginTests
     [InlineData("evil.example", "evil.example", HttpStatusCode.Forbidden)]
     [InlineData("evil.example", "play.example", HttpStatusCode.Unauthorized)]
     [InlineData("evil.example", null, HttpStatusCode.Unauthorized)]
-    public async Task A_login_counts_only_at_the_server_that_the_client_chose(
+    public async Task A_login_is_valid_only_at_the_server_that_the_client_chose(
         string chosen,
         string? claimed,
         HttpStatusCode? refusal
@@ -65,7 +65,7 @@ public sealed class ServerLoginTests
         }
     }
 
-    /// <summary>Passes a login on to a server, with a host name of its own choice.</summary>
+    /// <summary>Forwards a login to a server, with a host name of its own choice.</summary>
     private sealed class Relay(Uri server, string? host) : HttpClientHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(

@@ -23,7 +23,7 @@ public sealed partial class SplitTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_busy_zone_splits_and_merges_again_and_each_action_counts_once()
+    public async Task A_busy_zone_splits_and_merges_again_and_each_call_counts_once()
     {
         var load = new LoadOptions
         {
@@ -41,7 +41,7 @@ public sealed partial class SplitTests
 
         await WorkAsync(server, workers, zones => zones.Any(zone => zone is { SideCells: 8, Players: 1 }));
 
-        // The game writes for a newcomer on land of another zone. She is away when her own zone is merged.
+        // A newcomer's join writes a row in another zone's region. She is offline when her own zone is merged.
         var key = new GameClientOptions { KeyFile = server.FileOf("cay.key") };
         await using (var cay = await server.JoinAsync("Cay", key))
         {
@@ -139,7 +139,7 @@ public sealed partial class SplitTests
 
         public int Stones { get; private set; }
 
-        /// <summary>True: it has carried so many stones, and all are acknowledged.</summary>
+        /// <summary>Returns true once it has carried this many stones and all are acknowledged.</summary>
         public bool Step(int stonesMax)
         {
             var away = (column * 16) + 8 - client.Me.X;

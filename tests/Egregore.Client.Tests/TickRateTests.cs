@@ -3,12 +3,12 @@ using Egregore.World;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>Honest players of games whose motion has another rate than the server's 20 Hz.</summary>
+/// <summary>Honest players of games whose motion has a different rate from the server's 20 Hz.</summary>
 public sealed class TickRateTests
 {
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Players_at_60_hz_are_no_speed_cheats()
+    public async Task Players_at_60_hz_are_not_treated_as_speed_hackers()
     {
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(
@@ -54,7 +54,7 @@ public sealed class TickRateTests
             Assert.Throws<InvalidOperationException>(() => WorldDefinition.Of(new Walk(rateHz))).Message
         );
 
-    // A room makes a game of its own, without arguments.
+    // Each room creates its own game instance, without arguments.
     private sealed class Walk60() : Walk(60)
     {
         protected override void Register(WorldBuilder world) => RegisterNothing(world);
@@ -91,7 +91,7 @@ public sealed class TickRateTests
             Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
     }
 
-    /// <summary>The system's clock, which the test moves ahead for the server and its clients alike.</summary>
+    /// <summary>The system clock, which the test advances for both the server and its clients.</summary>
     private sealed class FastClock : TimeProvider
     {
         private long _aheadMs;

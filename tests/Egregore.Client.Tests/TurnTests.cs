@@ -8,16 +8,16 @@ using Egregore.Wire;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>With the real coturn, as docs/guides/operations.md sets it up.</summary>
+/// <summary>Runs against a real coturn server, configured as in docs/guides/operations.md.</summary>
 [Trait("Suite", "Full")]
 public sealed class TurnTests
 {
     [Fact]
-    public async Task Logins_expire_and_are_renewed_while_somebody_plays_who_hides_the_address()
+    public async Task Logins_expire_and_are_renewed_while_a_player_with_a_hidden_address_plays()
     {
         using var turn = await Guide.StartTurnAsync("north");
         var time = new ManualTime();
-        // The TURN server's clock is right: a login that was good for an hour has expired there.
+        // The TURN server uses the real time, so a login that was valid for an hour has expired there.
         time.Advance(TimeSpan.FromSeconds(-3_610));
         await using var server = await GameServer.StartAsync(
             change: options =>
@@ -44,11 +44,11 @@ public sealed class TurnTests
         Assert.False(await OpensAsync(told.Urls, DateTimeOffset.UtcNow.AddSeconds(-10)));
     }
 
-    /// <summary>Whether the TURN server takes a login that expires then.</summary>
+    /// <summary>Whether the TURN server accepts a login with the given expiry time.</summary>
     private static async Task<bool> OpensAsync(IReadOnlyList<string> urls, DateTimeOffset expires)
     {
         var username = $"{expires.ToUnixTimeSeconds()}:ada";
-#pragma warning disable CA5350 // As coturn has it.
+#pragma warning disable CA5350 // coturn requires SHA-1.
         var password = HMACSHA1.HashData("north"u8, Encoding.UTF8.GetBytes(username));
 #pragma warning restore CA5350
         using var host = new RtcHost(new RtcHostOptions { Addresses = [IPAddress.Loopback] });

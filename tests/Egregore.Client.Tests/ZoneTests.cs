@@ -6,7 +6,7 @@ using Egregore.World;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>A world of several zones: its border is at x = 256, and players notice nothing of it.</summary>
+/// <summary>A world of several zones, with a border at x = 256 that players do not notice.</summary>
 public sealed class ZoneTests
 {
     private static readonly TopDownInput Right = new(127, 0);
@@ -14,7 +14,7 @@ public sealed class ZoneTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Players_see_over_a_border_and_cross_it_with_what_they_have()
+    public async Task Players_see_across_a_border_and_cross_it_with_their_rows()
     {
         await using var server = await GameServer.StartAsync(() => new Frontier());
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
@@ -43,7 +43,7 @@ public sealed class ZoneTests
             all
         );
 
-        // Ada takes what stands on the other side, and still has what she had.
+        // Ada takes a flag on the other side, and keeps her purse.
         await WalkAsync(ada, 250, all);
         await ActAsync(ada, Frontier.Calls.Take(3), all);
         await GameServer.UntilAsync(() => ada.Table<Frontier.Purse, PeerId>().Find(ada.Self)?.Coins == 2, all);
@@ -54,7 +54,7 @@ public sealed class ZoneTests
         await ActAsync(bob, Frontier.Calls.Take(2), all);
         await GameServer.UntilAsync(() => Flags(ada).Length == 0 && Sees(ada, bob), all);
 
-        // After a restart, the main world sends Ada to the zone in which she has left.
+        // After a restart, the main world sends Ada to the zone in which she disconnected.
         await WalkAsync(ada, 300, all);
         await ActAsync(ada, Frontier.Calls.Plant(4, 0), all);
         await Task.WhenAll(ada.DisposeAsync().AsTask(), bob.DisposeAsync().AsTask());
@@ -80,7 +80,7 @@ public sealed class ZoneTests
         await WalkAsync(ada, 280, [ada]);
         await ActAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
 
-        // She strolls less than a cell inside the main world, which has her socket but not her session.
+        // She walks less than one cell into the main world, which has her socket but not her session.
         using var http = server.NewOperator();
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (await http.GetFromJsonAsync<WorldStats>("api/stats", limit.Token) is not { Sessions: 0, Connections: 1 })
@@ -114,7 +114,7 @@ public sealed class ZoneTests
     private static Task WalkAsync(GameClient client, int x, GameClient[] all) =>
         GameServer.UntilAsync(() => Walk(client, x), all);
 
-    /// <summary>True: the player is there.</summary>
+    /// <summary>Walks towards x, and returns true once the player has arrived.</summary>
     private static bool Walk(GameClient client, int x)
     {
         var away = x - client.Players[0].X;

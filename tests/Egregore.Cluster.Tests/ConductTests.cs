@@ -12,7 +12,7 @@ using Npgsql;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>Nodes tell each other who broke the rules.</summary>
+/// <summary>Nodes share reputations and sanctions.</summary>
 [Trait("Suite", "Full")]
 public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, IAsyncLifetime, IDisposable
 {
@@ -35,7 +35,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public async Task Whoever_is_removed_on_one_node_is_out_on_all_also_when_that_node_is_gone()
+    public async Task A_ban_on_one_node_applies_on_all_nodes_even_after_that_node_stops()
     {
         var (first, second) = (NewNode(), NewNode());
         await ShareAsync(first, second);
@@ -49,7 +49,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     }
 
     [Fact]
-    public async Task What_two_nodes_saw_at_once_adds_up_to_the_harder_penalty()
+    public async Task Simultaneous_offences_on_two_nodes_add_up_to_the_harsher_penalty()
     {
         var (first, second) = (NewNode(), NewNode());
         await ShareAsync(first, second);
@@ -62,7 +62,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     }
 
     [Fact]
-    public async Task What_is_kept_does_not_grow_with_time_and_newcomers_are_no_news()
+    public async Task Stored_reputations_do_not_grow_over_time_or_with_new_players()
     {
         var node = NewNode();
         await ShareAsync(node);

@@ -12,7 +12,7 @@ public sealed class DatagramTests(Postgres postgres) : IClassFixture<Postgres>
     private readonly List<GameClient> _clients = [];
 
     [Fact]
-    public async Task Datagrams_go_to_the_node_of_the_world_also_after_a_failover()
+    public async Task Datagrams_go_to_the_worlds_node_even_after_a_failover()
     {
         using var first = await StartAsync();
         await using var ada = await JoinAsync(first, "one");

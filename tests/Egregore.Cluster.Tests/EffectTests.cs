@@ -40,7 +40,7 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
         Assert.Equal("1", await CallAsync(other, "calls_of", "player=1"));
     }
 
-    /// <summary>What <c>egregore call</c> prints.</summary>
+    /// <summary>Runs <c>egregore call</c>, and returns its output.</summary>
     private static Task<string> CallAsync(Node node, params string[] arguments) =>
         Node.RunAsync(["call", .. arguments, "--room", "den", "--url", node.Url], Secret);
 }

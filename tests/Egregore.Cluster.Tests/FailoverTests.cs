@@ -3,11 +3,13 @@ using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>Times mean nothing while another test starts three more nodes.</summary>
+/// <summary>
+/// These tests run alone, because their timings are meaningless while another test starts three more nodes.
+/// </summary>
 [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
 public sealed class Alone;
 
-/// <summary>Whatever ends, players go on by themselves, and nothing that was acknowledged is lost.</summary>
+/// <summary>After any failure, players resume automatically, and no acknowledged call is lost.</summary>
 /// <remarks>Thirty worlds, 300 players and ten rounds, or as many as <c>EGREGORE_SOAK_ROUNDS</c> says.</remarks>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
@@ -22,7 +24,7 @@ public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) :
     private const int DatabaseSecondsMax = 20;
 
     [Fact]
-    public async Task Players_go_on_when_the_database_restarts_and_when_a_node_dies_hangs_or_stops()
+    public async Task Players_resume_when_the_database_restarts_and_when_a_node_dies_hangs_or_stops()
     {
         var rounds = int.TryParse(Environment.GetEnvironmentVariable("EGREGORE_SOAK_ROUNDS"), out var asked)
             ? asked
@@ -39,7 +41,7 @@ public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) :
                 1 => ("database stopped", DatabaseSecondsMax, await trial.LoseDatabaseAsync(postgres.Stop)),
                 < 6 => ("killed", KilledSecondsMax, await trial.ReplaceAsync(node => node.Kill())),
                 6 => ("hung", HungSecondsMax, await trial.ReplaceAsync(node => node.Pause())),
-                // A rolling upgrade, as docs/guides/operations.md tells it.
+                // A rolling upgrade, as docs/guides/operations.md describes it.
                 _ => (
                     "stopped",
                     StoppedSecondsMax,

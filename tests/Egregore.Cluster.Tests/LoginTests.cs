@@ -88,7 +88,7 @@ public sealed class LoginTests : IAsyncLifetime, IDisposable
         Assert.Equal(IdentityResult.Ok, await RedeemAsync(node, node.IssueFor(Device)));
     }
 
-    /// <summary>As a socket does it.</summary>
+    /// <summary>Redeems a ticket as a new connection does.</summary>
     private static Task<IdentityResult> RedeemAsync(Tickets node, string ticket)
     {
         var done = new TaskCompletionSource<IdentityResult>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -13,7 +13,7 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
     private static readonly GameClientOptions Any = new() { Room = RoomChoice.Match(), Direct = false };
 
     [Fact]
-    public async Task Matches_form_and_saves_load_across_nodes_also_after_the_queues_node_dies()
+    public async Task Matches_form_and_saves_load_across_nodes_even_after_the_queues_node_dies()
     {
         var game = typeof(Cellar).Assembly.Location;
         var nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game)));

@@ -13,7 +13,7 @@ public sealed partial class MigrationTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-migration-");
 
     [Fact]
-    public async Task Rooms_and_shared_tables_are_converted_once_as_the_dry_run_has_said()
+    public async Task Rooms_and_shared_tables_are_converted_once_as_the_dry_run_predicted()
     {
         await using (var one = await StartAsync(new Gold()))
         await using (var two = await StartAsync(new Gold()))

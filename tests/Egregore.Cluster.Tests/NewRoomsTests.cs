@@ -9,7 +9,7 @@ namespace Egregore.Cluster.Tests;
 public sealed class NewRoomsTests(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]
-    public async Task One_address_makes_half_of_the_rooms_and_keeps_nobody_out()
+    public async Task One_address_creates_at_most_half_of_the_rooms_and_locks_nobody_out()
     {
         var folder = Directory.CreateTempSubdirectory("egregore-node-");
         var options = new ServerOptions

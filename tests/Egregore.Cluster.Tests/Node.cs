@@ -5,7 +5,7 @@ using Egregore.Server;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>A node in a process of its own: <c>egregore serve --cluster</c>.</summary>
+/// <summary>A node in a separate process: <c>egregore serve --cluster</c>.</summary>
 internal sealed class Node : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-node-").FullName;
@@ -35,10 +35,10 @@ internal sealed class Node : IDisposable
 
     public Uri Address { get; }
 
-    /// <summary>The address as nodes write it.</summary>
+    /// <summary>The address in the format that nodes use.</summary>
     public string Url => Address.ToString().TrimEnd('/');
 
-    /// <summary>What follows a page's address in the link that the node prints for its operator.</summary>
+    /// <summary>The URL fragment of the link that the node prints for its operator.</summary>
     public string KeyFragment => "#key=" + Key;
 
     /// <summary>The operator's API key.</summary>
@@ -48,7 +48,7 @@ internal sealed class Node : IDisposable
 
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>Whether nobody is served by it any more.</summary>
+    /// <summary>Whether the node has exited or is paused.</summary>
     public bool IsGone => HasEnded || _isPaused;
 
     public string Log
@@ -60,9 +60,9 @@ internal sealed class Node : IDisposable
         }
     }
 
-    /// <param name="database">The cluster's; null for a server that is alone, on SQLite.</param>
+    /// <param name="database">The cluster's connection string; null for a standalone server on SQLite.</param>
     /// <param name="game">The game's library.</param>
-    /// <param name="more">For its command line.</param>
+    /// <param name="more">Extra command-line arguments.</param>
     public static async Task<Node> StartAsync(string? database, string game, params string[] more)
     {
         var node = new Node(database, game, more);
@@ -100,7 +100,7 @@ internal sealed class Node : IDisposable
         return (await run.StandardOutput.ReadToEndAsync() + await run.StandardError.ReadToEndAsync()).Trim();
     }
 
-    /// <summary>Starts its process, after a kill as well, and waits until it listens.</summary>
+    /// <summary>Starts or restarts the process, and waits until it listens.</summary>
     public async Task StartAsync()
     {
         _isPaused = false;
@@ -131,24 +131,24 @@ internal sealed class Node : IDisposable
         }
     }
 
-    /// <summary>SIGKILL: nothing is flushed, and nobody is told.</summary>
+    /// <summary>Sends SIGKILL, so the node flushes nothing and notifies nobody.</summary>
     public void Kill()
     {
         _process.Kill();
         _process.WaitForExit();
     }
 
-    /// <summary>SIGTERM: it ends in its own time.</summary>
+    /// <summary>Sends SIGTERM, for a graceful shutdown.</summary>
     public void Stop() => Signal("TERM");
 
-    /// <summary>SIGSTOP: it hangs, and its sockets stay open.</summary>
+    /// <summary>Sends SIGSTOP, so the node hangs with its sockets open.</summary>
     public void Pause()
     {
         Signal("STOP");
         _isPaused = true;
     }
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signal("CONT");
 
     public Task EndAsync() => _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(30));

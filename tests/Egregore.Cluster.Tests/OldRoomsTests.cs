@@ -7,12 +7,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>Rooms in which nobody was for a long time.</summary>
+/// <summary>Rooms that have been empty for a long time.</summary>
 [Trait("Suite", "Full")]
 public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]
-    public async Task A_room_that_nobody_visits_leaves_the_database_with_all_it_had()
+    public async Task An_abandoned_room_is_deleted_from_the_database_with_all_its_data()
     {
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);

@@ -3,7 +3,7 @@ using Egregore.Client;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>Calls a reducer all the time, one call after the other, and remembers which were acknowledged.</summary>
+/// <summary>Calls a reducer continuously, one call at a time, and records which calls were acknowledged.</summary>
 internal sealed class Player(GameClient client, int number, int pauseMs)
 {
     private readonly Random _tokens = new(number);
@@ -16,25 +16,25 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
 
     public GameClient Client => client;
 
-    /// <summary>The calls whose answer has come, as the world should have counted them.</summary>
+    /// <summary>The acknowledged calls, as the world should have counted them.</summary>
     public Tally.Mark Acknowledged { get; private set; } = new(number, 0, 0);
 
-    /// <summary>Its first session, which should be its last one.</summary>
+    /// <summary>The id of the first session, which should never change.</summary>
     public ulong Session { get; } = client.ClientCore.Session;
 
-    /// <summary>The longest time that a call or the lost session was waited for, since <see cref="Forget"/>.</summary>
+    /// <summary>The longest wait for a response or a reconnection since <see cref="Forget"/>.</summary>
     public TimeSpan Gap { get; private set; }
 
     /// <inheritdoc/>
     public override string ToString() =>
         $"{number} of '{client.Room}' ({client.ClientCore.ConnectionState}, {client.ClientCore.ServerRefusal?.Text})";
 
-    /// <summary>How long the player had no session after each border, in milliseconds.</summary>
+    /// <summary>How long the player had no session after each border crossing, in milliseconds.</summary>
     public List<double> Crossings { get; } = [];
 
     public void Forget() => Gap = TimeSpan.Zero;
 
-    /// <summary>Makes no more calls; ends with the last answer.</summary>
+    /// <summary>Stops calling. The task completes when the last response arrives.</summary>
     public Task StopAsync()
     {
         _hasStopped = true;
@@ -53,14 +53,14 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
         }
 
         Assert.Null(_call.Exception);
-        // Without a session it calls at once: its pause must not hide a part of the wait.
+        // Without a session, call immediately, so that the pause does not hide part of the outage.
         if (_hasStopped || (client.IsLive && Stopwatch.GetElapsedTime(_acknowledgedAt).TotalMilliseconds < pauseMs))
             return;
         _calledAt = Stopwatch.GetTimestamp();
         _call = CallAsync(_tokens.NextInt64());
     }
 
-    /// <summary>To and fro over the border inside the main world.</summary>
+    /// <summary>Walks back and forth across the zone border in the main world.</summary>
     private void Walk()
     {
         var away = client.Players[0].X - Tally.Border;

@@ -6,12 +6,12 @@ using Npgsql;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>The commands with which docs/guides/operations.md takes a cluster back to a point in time.</summary>
+/// <summary>Tests the point-in-time recovery commands in docs/guides/operations.md.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres>
 {
-    /// <summary>Only ends a test that hangs.</summary>
+    /// <summary>A timeout that only a hanging test reaches.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
             await CountAsync(player, 0b00001);
             await RunGuideAsync("pg_basebackup");
             await CountAsync(player, 0b00010);
-            // From the clock that stamps commits, and while no call is under way.
+            // Read the time from the clock that stamps commits, while no call is in flight.
             until = await AskAsync("SELECT clock_timestamp()::text");
             await CountAsync(player, 0b00100);
             Assert.Equal(new Tally.Mark(0, 4, 0b01111), await CountAsync(player, 0b01000));
@@ -66,8 +66,10 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
         }
     }
 
-    /// <summary>One call, until it is acknowledged and the server's row has replaced the prediction.</summary>
-    /// <returns>The row as the world has it then.</returns>
+    /// <summary>
+    /// Makes one call, and waits until it is acknowledged and the server's row has replaced the prediction.
+    /// </summary>
+    /// <returns>The row's state after the call.</returns>
     private static async Task<Tally.Mark?> CountAsync(GameClient client, long token)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -84,14 +86,16 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
 
     private async Task<string> AskAsync(string sql)
     {
-        // A connection of the pool may be one to the database before its restart.
+        // Bypass the pool, whose connections may predate the database's restart.
         await using var connection = new NpgsqlConnection($"{postgres.Database};Pooling=false");
         await connection.OpenAsync();
         await using var command = new NpgsqlCommand(sql, connection);
         return (string)(await command.ExecuteScalarAsync())!;
     }
 
-    /// <summary>Runs the guide's block that has a text, as the user who owns the database's files.</summary>
+    /// <summary>
+    /// Runs the guide's code block that contains the given text, as the user who owns the database's files.
+    /// </summary>
     private async Task RunGuideAsync(string with, string until = "")
     {
         var database = new NpgsqlConnectionStringBuilder(postgres.Database);

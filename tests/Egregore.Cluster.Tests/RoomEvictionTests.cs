@@ -7,7 +7,7 @@ namespace Egregore.Cluster.Tests;
 public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]
-    public async Task Idle_rooms_make_way_as_on_a_single_server()
+    public async Task Idle_rooms_are_evicted_as_on_a_single_server()
     {
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
@@ -33,14 +33,14 @@ public sealed class RoomEvictionTests(Postgres postgres) : IClassFixture<Postgre
             Assert.Equal("h5 h6 h7 kept own p-3 p-4 p-5 timed", await ListAsync("name", "world"));
             Assert.Equal("h5 h6 kept own timed", await ListAsync("world", "journal_group"));
 
-            // An abandoned room goes first, but not for an address at its limit.
+            // An abandoned room is evicted first, but not for an address at its limit.
             await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name = 'h6'");
             Assert.True(await MakeAsync("p-6", "attacker", perAddressMax: 3));
             Assert.True(await MakeAsync("h8", "h8"));
             Assert.Equal("h5 h7 h8 kept own p-4 p-5 p-6 timed", await ListAsync("name", "world"));
             Assert.Equal(9, await new NewRooms(data, TimeProvider.System).CountAsync(CancellationToken.None));
 
-            // Whoever has asked first for a name does not own its room.
+            // The first address to request a name does not own that room.
             Assert.False(await MakeAsync("p-7", "h5", perAddressMax: 1));
             await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name = 'h5'");
             Assert.True(await MakeAsync("p-7", "h5", perAddressMax: 1));

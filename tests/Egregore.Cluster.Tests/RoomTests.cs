@@ -56,7 +56,7 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     }
 
     [Fact]
-    public async Task Asking_where_a_room_is_costs_its_start_once_and_nothing_after_its_node_has_stopped()
+    public async Task A_lookup_starts_a_room_once_and_not_after_its_node_has_stopped()
     {
         var game = typeof(Parlour).Assembly.Location;
         using var first = await Node.StartAsync(postgres.Database, game);

@@ -63,7 +63,7 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
     }
 
     [Fact]
-    public async Task A_node_goes_on_beside_a_version_that_adds_a_table_and_stops_before_it_could_drop_a_field()
+    public async Task A_node_runs_alongside_a_version_that_adds_a_table_and_stops_before_it_could_drop_a_field()
     {
         var (node, ended) = (
             Node(new First()),

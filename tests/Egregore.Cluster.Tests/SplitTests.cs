@@ -11,11 +11,11 @@ using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>A zone splits and merges on real nodes, which are killed while its land is on the way.</summary>
+/// <summary>A zone splits and merges on real nodes, which are killed during the handoff.</summary>
 [Trait("Suite", "Full")]
 public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>, IAsyncLifetime
 {
-    // The zone from x = 256 to 768, and its quarter up to x = 512, in which players begin.
+    // The zone from x = 256 to 768, and its quadrant up to x = 512, in which players begin.
     private const string Parent = "z-1-0";
     private const string Quadrant = "z-2-1-1";
 
@@ -75,10 +75,12 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         output.WriteLine($"{_planters.Sum(planter => planter.Trees)} trees; zones: {string.Join(' ', names)}");
     }
 
-    /// <summary>Lets the database turn down a world's groups with a deed in them; its node tries them again.</summary>
+    /// <summary>
+    /// Makes the database reject a world's groups that contain an ownership record. The node retries them.
+    /// </summary>
     private void PrepareHold()
     {
-        // The journal names a table by the FNV-1a of its name.
+        // The journal identifies a table by the FNV-1a hash of its name.
         var table = "$deeds".Aggregate(2166136261u, (hash, letter) => unchecked((hash ^ letter) * 16777619));
         var ownerships = Convert.ToHexString(BitConverter.GetBytes(table));
         Ask(
@@ -100,7 +102,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     private void Hold(string taker) =>
         Ask($"SELECT setval('turned_down', 1, false); UPDATE held SET world = '{taker}'");
 
-    /// <summary>Kills the giver when the land has left its journal and is not yet in the taker's.</summary>
+    /// <summary>Kills the giving node once the region has left its journal, but is not yet in the receiver's.</summary>
     private async Task KillWhenHeldAsync(string giver)
     {
         await PlayUntilAsync(() => Ask("SELECT is_called FROM turned_down") is true);
@@ -160,7 +162,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
         public void ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
     }
 
-    /// <summary>Walks zigzag around its place, and plants a tree in every tenth frame.</summary>
+    /// <summary>Walks in a zigzag around its position, and plants a tree in every tenth frame.</summary>
     private sealed class Planter(GameClient client, int x)
     {
         private Task? _answer;

@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>
-/// Counts the calls of each player that ran. Its world has two zones, with the border at x = 256, and each counts for
-/// itself.
+/// Counts each player's executed calls. The world has two zones, with the border at x = 256, and each zone has its own
+/// counts.
 /// </summary>
 public sealed partial class Tally : Game
 {
@@ -21,7 +21,7 @@ public sealed partial class Tally : Game
             Height = 16,
         };
 
-    /// <summary>How many calls of a player ran, and the exclusive or of their tokens, which are random.</summary>
+    /// <summary>The number of a player's executed calls, and the XOR of their random tokens.</summary>
     [Table]
     public partial record Mark([Key] int Player, int Calls, long Tokens);
 

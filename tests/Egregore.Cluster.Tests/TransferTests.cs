@@ -57,7 +57,7 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Nor_on_three_nodes_that_die_or_hang_or_lose_their_database()
+    public async Task Nothing_is_lost_or_doubled_on_three_nodes_that_die_hang_or_lose_their_database()
     {
         for (var i = 0; i < 3; i++)
             await StartAsync(postgres.Database);
@@ -137,12 +137,12 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         for (var started = Stopwatch.GetTimestamp(); !isDone(); await Task.Delay(2))
         {
             if (Stopwatch.GetElapsedTime(started).TotalSeconds > 90)
-                Assert.Fail($"The players do not go on:\n{string.Join("\n", _nodes.Select(node => node.Log))}");
+                Assert.Fail($"The players are stuck:\n{string.Join("\n", _nodes.Select(node => node.Log))}");
             _traders.ForEach(trader => trader.Step(calls ? _random : null));
         }
     }
 
-    /// <summary>Exactly the acknowledged transfers have happened.</summary>
+    /// <summary>Checks that exactly the acknowledged transfers happened.</summary>
     private async Task<long> CheckAsync()
     {
         await PlayUntilAsync(() => _traders.TrueForAll(trader => trader.IsIdle), calls: false);
@@ -159,7 +159,9 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         return tokens;
     }
 
-    /// <summary>Wallets and pots have all coins, and the same transfers. Returns the sum of their tokens.</summary>
+    /// <summary>
+    /// Checks that wallets and pots hold all coins, and agree on the transfers. Returns the sum of their tokens.
+    /// </summary>
     private async Task<long> AuditAsync()
     {
         List<Market.Totals> rooms = [];

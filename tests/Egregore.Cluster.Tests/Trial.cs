@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>Three nodes and a database, all of them real programs, and players who never stop.</summary>
+/// <summary>Three nodes and a database as real processes, with players who call continuously.</summary>
 internal sealed class Trial : IAsyncDisposable
 {
     private const int NodesCount = 3;
@@ -27,11 +27,11 @@ internal sealed class Trial : IAsyncDisposable
     public List<Player> Players { get; } = [];
 
     /// <param name="postgres">The database.</param>
-    /// <param name="output">What happened, for people.</param>
-    /// <param name="worlds">Rooms, and null for the main world.</param>
-    /// <param name="playersPerWorld">Players in each.</param>
-    /// <param name="pauseMs">Between an answer and a player's next action.</param>
-    /// <param name="upgraded">So many nodes begin with the game's next version.</param>
+    /// <param name="output">Receives a readable log of the test.</param>
+    /// <param name="worlds">The room names; null stands for the main world.</param>
+    /// <param name="playersPerWorld">The number of players per world.</param>
+    /// <param name="pauseMs">The pause between a response and the player's next call.</param>
+    /// <param name="upgraded">The number of nodes that start with the game's next version.</param>
     public static async Task<Trial> StartAsync(
         Postgres postgres,
         ITestOutputHelper output,
@@ -81,7 +81,7 @@ internal sealed class Trial : IAsyncDisposable
             {
                 var waiting = Players.Where(player => player.Gap.TotalSeconds > 25);
                 var logs = Nodes.Select(node => $"{node.Address}:\n{node.Log}");
-                Assert.Fail($"players do not go on: {string.Join(", ", waiting)}\n{string.Join("\n", logs)}");
+                Assert.Fail($"players are stuck: {string.Join(", ", waiting)}\n{string.Join("\n", logs)}");
             }
 
             Players.ForEach(player => player.Step());
@@ -89,7 +89,7 @@ internal sealed class Trial : IAsyncDisposable
         }
     }
 
-    /// <summary>Plays until it has ended.</summary>
+    /// <summary>Plays until the task completes.</summary>
     public async Task PlayUntilAsync(Task task)
     {
         await PlayUntilAsync(() => task.IsCompleted);
@@ -97,9 +97,10 @@ internal sealed class Trial : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a node away, by default the one with the most worlds: their players go on, and no other world moves.
+    /// Fails a node, by default the one with the most worlds. Checks that its players resume, and that no other world
+    /// moves.
     /// </summary>
-    /// <returns>The node, and how long a player waited at most.</returns>
+    /// <returns>The node, and the longest wait of any player.</returns>
     public async Task<(Node Node, double Seconds)> LoseAsync(Action<Node> lose, Node? chosen = null)
     {
         var before = await OwnersAsync();
@@ -111,7 +112,7 @@ internal sealed class Trial : IAsyncDisposable
         await PlayUntilAsync(TakenOverAsync(node));
         var seconds = await GoOnAsync();
         _output.WriteLine(
-            $"{before.Count(world => world.Value.Node == node.Url)} worlds went on after {seconds:0.0} s"
+            $"{before.Count(world => world.Value.Node == node.Url)} worlds recovered after {seconds:0.0} s"
         );
         var after = await OwnersAsync();
         foreach (var (world, owner) in before)
@@ -122,14 +123,14 @@ internal sealed class Trial : IAsyncDisposable
                 Assert.Equal(owner, after[world]);
         }
 
-        // A node that has just joined takes some, too.
+        // A node that has just joined also gets some of the worlds.
         if (after.Count >= 30)
             Assert.Equal(NodesCount - 1, after.Values.DistinctBy(owner => owner.Node).Count());
         return (node, seconds);
     }
 
     /// <summary>One round: a node is lost, and started again as its supervisor would.</summary>
-    /// <returns>How long a player waited at most, seconds.</returns>
+    /// <returns>The longest wait of any player, in seconds.</returns>
     public async Task<double> ReplaceAsync(Action<Node> lose, Node? chosen = null)
     {
         var (node, seconds) = await LoseAsync(lose, chosen);
@@ -139,7 +140,7 @@ internal sealed class Trial : IAsyncDisposable
         return seconds;
     }
 
-    /// <summary>Lets a node go on that hung: it learns that it was declared dead, and ends.</summary>
+    /// <summary>Resumes a hung node, which learns that it was declared dead and exits.</summary>
     private async Task ResumeAsync(Node hung)
     {
         var before = await OwnersAsync();
@@ -148,8 +149,8 @@ internal sealed class Trial : IAsyncDisposable
         Assert.Equal(before, await OwnersAsync());
     }
 
-    /// <summary>Takes the database away for a second: players go on where they are.</summary>
-    /// <returns>How long a player waited at most.</returns>
+    /// <summary>Stops the database for a second. Checks that the players resume on the same nodes.</summary>
+    /// <returns>The longest wait of any player.</returns>
     public async Task<double> LoseDatabaseAsync(Action lose)
     {
         var before = await OwnersAsync();
@@ -168,7 +169,9 @@ internal sealed class Trial : IAsyncDisposable
         return seconds;
     }
 
-    /// <summary>Whatever was acknowledged is in its world, once, and nobody has lost their session.</summary>
+    /// <summary>
+    /// Checks that each acknowledged call was applied exactly once, and that no player lost its session.
+    /// </summary>
     public async Task CheckAsync()
     {
         await PlayUntilAsync(Task.WhenAll(Players.Select(player => player.StopAsync())));
@@ -176,7 +179,7 @@ internal sealed class Trial : IAsyncDisposable
         await CheckAsync(Nodes.First(node => !node.IsGone));
     }
 
-    /// <summary>Whatever was acknowledged is in the worlds to which a node leads, once.</summary>
+    /// <summary>Checks, through the given node, that each acknowledged call was applied exactly once.</summary>
     public async Task CheckAsync(Node node)
     {
         foreach (var world in Players.GroupBy(player => player.Client.Room))
@@ -193,10 +196,10 @@ internal sealed class Trial : IAsyncDisposable
             }
         }
 
-        _output.WriteLine($"{Players.Sum(player => player.Acknowledged.Calls)} acknowledged actions, each there once");
+        _output.WriteLine($"{Players.Sum(player => player.Acknowledged.Calls)} acknowledged calls, each applied once");
     }
 
-    /// <summary>What was counted on the other side of the border inside the main world.</summary>
+    /// <summary>The counts from the other side of the main world's zone border.</summary>
     private async Task<Tally.Mark[]> MarksBeyondAsync(GameClient witness)
     {
         var walker = new Player(witness, number: 0, pauseMs: 0);
@@ -211,7 +214,7 @@ internal sealed class Trial : IAsyncDisposable
         return await MarksAsync(witness);
     }
 
-    /// <summary>All rows are here when one is that was just made.</summary>
+    /// <summary>Reads all rows. They have all arrived once a newly written row has.</summary>
     private async Task<Tally.Mark[]> MarksAsync(GameClient witness)
     {
         var number = --_lastWitness;
@@ -235,7 +238,7 @@ internal sealed class Trial : IAsyncDisposable
             await player.Client.DisposeAsync();
     }
 
-    /// <summary>Nobody waits for a lost zone while all walkers are in the other one.</summary>
+    /// <summary>Waits for the failover. No player would wait for a lost zone while all are in the other one.</summary>
     private async Task TakenOverAsync(Node lost)
     {
         for (var i = 0; i < 80 && (await OwnersAsync()).Values.Any(owner => owner.Node == lost.Url); i++)
@@ -254,7 +257,7 @@ internal sealed class Trial : IAsyncDisposable
 
     private async Task<SortedDictionary<string, Owner>> OwnersAsync()
     {
-        // A connection of the pool may be one to a database that was killed.
+        // Bypass the pool, whose connections may lead to a database process that was killed.
         await using var connection = new NpgsqlConnection($"{_postgres.Database};Pooling=false");
         await connection.OpenAsync();
         await using var command = new NpgsqlCommand("SELECT name, node, epoch FROM world", connection);

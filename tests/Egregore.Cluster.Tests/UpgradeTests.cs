@@ -6,13 +6,13 @@ using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>What docs/guides/operations.md says of a cluster's new versions and of its backups.</summary>
+/// <summary>Tests the cluster upgrades and backups that docs/guides/operations.md describes.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
     [Fact]
-    public async Task A_new_column_comes_node_by_node_the_old_version_stays_out_and_a_backup_has_everything()
+    public async Task A_rolling_upgrade_adds_a_column_the_old_version_is_refused_and_a_backup_is_complete()
     {
         string?[] worlds = [null, .. Enumerable.Range(1, 14).Select(i => $"room-{i}")];
         await using var trial = await Trial.StartAsync(postgres, output, worlds, 1, pauseMs: 200, upgraded: 2);

@@ -9,7 +9,7 @@ public sealed class ZoneTests(Postgres postgres, ITestOutputHelper output) : ICl
 {
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Players_walk_from_one_node_to_another_also_when_one_is_killed()
+    public async Task Players_walk_from_one_node_to_another_even_when_one_is_killed()
     {
         await using var trial = await Trial.StartAsync(postgres, output, [null], playersPerWorld: 6, pauseMs: 100);
         await trial.PlayUntilAsync(() => trial.Players.TrueForAll(player => player.Crossings.Count > 0));

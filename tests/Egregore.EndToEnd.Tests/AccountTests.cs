@@ -47,7 +47,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await desktop.Page.ReloadAsync();
         await SeesAsync(desktop, "#state", "0 wins");
 
-        // The phone's key is not the one that gave the player its id, and the desktop's guest trusts it all the same.
+        // The phone's key is not the one that gave the player its id, but the desktop's guest still trusts it.
         await phone.Page.GotoAsync(server.Address);
         await WinAsync(phone, total: 3);
         await desktop.Page.EvaluateAsync("() => void world.onBroadcast(({ value }) => (globalThis.heard = value))");
@@ -57,7 +57,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await phone.Page.ClickAsync("#account");
         var download = await phone.Page.RunAndWaitForDownloadAsync(() => phone.Page.ClickAsync("#export"));
         Assert.Contains("\"provider\": \"passkey\"", await File.ReadAllTextAsync(await download.PathAsync()));
-        // The server answers so once a sign-in is ten minutes old.
+        // The server sends this response once a sign-in is ten minutes old.
         await phone.Page.RouteAsync(
             "**/api/account/delete",
             route =>
@@ -101,7 +101,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
 
         provider.Dispose();
         await eve.Page.ClickAsync("text=Sign in with Test");
-        await SeesAsync(eve, "#problem", "Test does not answer. Nothing has changed");
+        await SeesAsync(eve, "#problem", "Test is not responding. Nothing has changed");
         await second.Page.ClickAsync("#back");
         await WinAsync(second, total: 3);
         await SeesAsync(first, "#state", "replaced");

@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The arena's controls: keys that lie over one another, panels, touch; a browser that cannot draw.</summary>
+/// <summary>The arena's controls (overlapping keys, panels and touch), and a browser without WebGL.</summary>
 [Trait("Suite", "Full")]
 public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fixture)
     : IClassFixture<BrowserFixture>,
@@ -13,13 +13,13 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
     private readonly string _address = fixture.Server.Address;
 
     [Fact]
-    public async Task A_player_stops_when_the_last_key_of_a_direction_is_up_whatever_else_is_held()
+    public async Task A_player_stops_when_the_last_key_for_a_direction_is_released_even_if_others_are_held()
     {
         await using var ada = await browser.OpenAsync(_address, "Ada");
         var keyboard = ada.Page.Keyboard;
         foreach (var held in (string[])["Control", "Alt", "Meta", "Shift"])
         {
-            // To and fro, so that nothing comes to stand in the way.
+            // Walk back and forth, to stay clear of obstacles.
             foreach (var key in (string[])["KeyW", "KeyS"])
             {
                 await keyboard.DownAsync(key);
@@ -31,7 +31,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
             }
         }
 
-        // Two keys of one meaning.
+        // Two keys with the same binding.
         await keyboard.DownAsync("KeyS");
         await keyboard.DownAsync("ArrowDown");
         await keyboard.UpAsync("KeyS");
@@ -39,7 +39,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         await keyboard.UpAsync("ArrowDown");
         await RestsAsync(ada);
 
-        // Let go where the page does not hear of it: in a menu's list, in another window.
+        // Release the key where the page gets no event: in a menu's list, or in another window.
         await keyboard.DownAsync("KeyW");
         await WalksAsync(ada);
         await ada.Page.DispatchEventAsync("#open-menu", "click");
@@ -47,7 +47,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         await keyboard.UpAsync("KeyW");
         await ada.Page.ClickAsync("#menu button.main");
         await RestsAsync(ada);
-        // Until the pointer is locked again, its loss may still be told, and lets go of all keys.
+        // Until the pointer is locked again, a late unlock event could still release all keys.
         await ada.UntilAsync("document.pointerLockElement !== null");
         await keyboard.DownAsync("KeyS");
         await WalksAsync(ada);
@@ -66,8 +66,8 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         Assert.True(await ada.Page.IsVisibleAsync("#help"));
         await ada.Page.ClickAsync("#help button.main");
         Assert.False(await ada.Page.IsVisibleAsync("#help"));
-        // Back in the world the pointer is locked again; Escape takes the lock away in the browser itself, and that
-        // opens the menu.
+        // Back in the world, the pointer is locked again. On Escape the browser itself releases the lock, which opens
+        // the menu.
         await ada.UntilAsync("document.pointerLockElement !== null");
         await ada.Page.EvaluateAsync("() => document.exitPointerLock()");
         await ada.Page.WaitForSelectorAsync("#menu[open]");
@@ -76,7 +76,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
     }
 
     [Fact]
-    public async Task A_phone_has_buttons_and_nothing_lies_beside_its_screen()
+    public async Task A_phone_has_buttons_and_nothing_is_off_screen()
     {
         await using var ada = await browser.OpenOnPhoneAsync(_address, "Ada");
         Assert.True(await ada.Page.IsVisibleAsync("#touch-jump"));
@@ -88,7 +88,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
     }
 
     [Fact]
-    public async Task Whoever_is_quicker_than_the_script_keeps_the_name_and_walks_in_once_it_is_there()
+    public async Task A_name_entered_before_the_script_loads_is_kept_and_the_player_joins_once_it_has_loaded()
     {
         await using var ada = await browser.VisitAsync(_address + "/icon.svg");
         var typed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A server whose arena has its village, and how a player gets about in it.</summary>
+/// <summary>A server whose arena has the village, with methods that move a player around in it.</summary>
 internal sealed class ArenaVillage : IDisposable
 {
     private ArenaVillage(ServerProcess server)
@@ -44,7 +44,7 @@ internal sealed class ArenaVillage : IDisposable
         );
     }
 
-    /// <summary>Walks to an NPC, talks and takes these options. If there are any, it then closes the box.</summary>
+    /// <summary>Walks to an NPC, talks and chooses these options. If there are any, it then closes the box.</summary>
     public static async Task TalkAsync(Player player, string name, params string[] options)
     {
         var box = player.Page.Locator(".egregore-dialog");
@@ -66,7 +66,9 @@ internal sealed class ArenaVillage : IDisposable
             await box.GetByText("Close").DispatchEventAsync("click");
     }
 
-    /// <summary>Moves the time forward to an hour. A day lasts five minutes, which a busy machine can take.</summary>
+    /// <summary>
+    /// Moves the time forward to an hour. A day lasts five minutes, and a test can take that long on a busy machine.
+    /// </summary>
     public async Task SetHourAsync(int hour) =>
         (await Operator.PostAsJsonAsync("api/call/set_hour", new { hour })).EnsureSuccessStatusCode();
 

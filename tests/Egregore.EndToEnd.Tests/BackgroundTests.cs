@@ -1,11 +1,11 @@
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A page that nobody looks at, beside one that somebody does.</summary>
+/// <summary>A background page alongside a visible one.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))] // Pages that lag are drawn from the server's feed, not from the mesh.
 public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    // What a browser does to a tab in the background: it is hidden, and no frame is asked for until it is seen again.
+    // Emulates a background tab: the page is hidden, and gets no animation frames until it is visible again.
     private const string Hide = """
         () => {
           window.heldFrames = [];
@@ -26,7 +26,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         """;
 
     [Fact]
-    public async Task A_frozen_page_is_soon_gone_for_others_and_a_hidden_one_goes_on_and_both_are_there_again()
+    public async Task A_frozen_page_disappears_for_others_a_hidden_one_keeps_running_and_both_recover()
     {
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
@@ -38,7 +38,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         await using (await ada.FreezeAsync())
         {
             await bob.UntilAsync("window.egregore.others().some(o => o.name === 'Ada' && !o.direct)");
-            // Until the server has dropped Ada, there is time for a page that is only hidden.
+            // While waiting for the server to drop Ada, test a page that is only hidden.
             await AHiddenPageGoesOnAsync(eve, "Eve", bob, "Bob");
             await bob.UntilAsync("!window.egregore.others().some(o => o.name === 'Ada')");
         }
@@ -57,7 +57,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
         var tick = await hidden.EvaluateAsync<double>("window.egregore.stats().tick");
         var sent = await hidden.EvaluateAsync<int>("window.egregore.stats()['socket.messagesOut']");
         await MovesAsync(hidden, name, other);
-        // Two seconds of 20 ticks, and the connections with the server and neighbour stay.
+        // Two seconds at 20 Hz pass, and the connections to the server and the neighbour stay open.
         await hidden.UntilAsync($"window.egregore.stats().tick > {tick + 40}");
         await hidden.UntilAsync($"window.egregore.stats()['socket.messagesOut'] > {sent}");
         await other.UntilAsync(Sees(name));

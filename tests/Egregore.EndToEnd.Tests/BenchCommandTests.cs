@@ -22,7 +22,7 @@ public sealed class BenchCommandTests
     }
 
     [Fact]
-    public async Task A_peer_that_is_not_there_is_a_line_that_says_how_to_get_it()
+    public async Task A_missing_peer_is_reported_with_how_to_install_it()
     {
         (var exit, var output) = await RunAsync("bench", "rooms", "--json");
 
@@ -58,7 +58,7 @@ public sealed class BenchCommandTests
 
         var (egress, cpu, bill) = (lines[$"play.{game}_egress"], lines[$"play.{game}_cpu"], lines[$"play.{game}_bill"]);
         Assert.All(lines.Values, line => Assert.True(line is { Value: > 0, PeerValue: > 0 }, line.ToString()));
-        // A byte a second is 3.6 MB in 1,000 hours.
+        // One byte per second is 3.6 MB in 1,000 hours.
         Assert.Equal((egress.Value!.Value * 0.0036 * 0.09) + cpu.Value!.Value, bill.Value!.Value, tolerance: 0.01);
         Assert.Contains($"play.{game}_bill_unlinked", lines.Keys);
     }
@@ -71,7 +71,7 @@ public sealed class BenchCommandTests
         if (await RunInNamespacesAsync("play", "--part", part) is not { } lines)
             return;
 
-        // No kick is faster than the direct link, or than the way through the server.
+        // No kick is faster than the direct link, or than the route through the server.
         Assert.InRange(lines[name].Value!.Value, 20, double.MaxValue);
         Assert.InRange(lines[name].PeerValue!.Value, 60, double.MaxValue);
     }
@@ -122,7 +122,7 @@ public sealed class BenchCommandTests
             .ToDictionary(line => line.Name);
     }
 
-    /// <summary>Runs the command line on a machine without any other program.</summary>
+    /// <summary>Runs the command line as if no other program were installed.</summary>
     private static Task<(int Exit, string Output)> RunAsync(params string[] arguments) =>
         RunAsync(arguments, path: "", seconds: 60);
 

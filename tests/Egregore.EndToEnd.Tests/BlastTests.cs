@@ -7,12 +7,12 @@ using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What is measured has the machine to itself.</summary>
+/// <summary>Tests that measure time run alone.</summary>
 [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
 public sealed class Alone;
 
 /// <summary>
-/// A blast whose pieces helpers compute: a tab on /lend and a program, then helpers that die, lie, stall and flood.
+/// Helpers compute a blast's debris: first a tab on /lend and a program, then helpers that die, lie, stall and flood.
 /// </summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
@@ -22,7 +22,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
 {
     private const int StallMs = 5_000;
 
-    // New rubble has a higher one. Their number does not grow where the oldest make room.
+    // The highest body handle, which grows with new rubble. The body count may not, since old bodies are evicted.
     private const string LastHandle = "Math.max(0, ...window.egregore.bodies().map(body => body.handle))";
 
     private readonly HttpClient _http = new();
@@ -30,18 +30,18 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task Helpers_compute_a_blast_and_none_that_dies_lies_stalls_or_floods_is_felt()
+    public async Task Helpers_compute_a_blast_despite_others_that_die_lie_stall_or_flood()
     {
         using var server = await ServerProcess.StartAsync();
         _http.BaseAddress = new Uri(server.Address);
         _http.DefaultRequestHeaders.Authorization = new("Bearer", server.Key);
-        // Drawing by software would take the cores that are lent.
+        // Software rendering would use the cores that are being lent.
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var lend = await browser.LendAsync(server.Address);
         using var machine = CommandProcess.Lend(server.Address, "--cores", "1", "--busy", "100", "--name", "machine");
         await WaitAsync(work => Stat(work, "parked") >= 2, "two helpers to park");
 
-        // The server gets to know its helpers: the first answers of each are checked by doubling them.
+        // The server builds trust in its helpers: it checks their first answers by computing them twice.
         await RestAsync(await BlastAsync(ada, 5.0));
 
         // The share of answers and frames that come in time depends on the machine, so it is only printed.
@@ -59,7 +59,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
             "nobody was paid"
         );
 
-        // Now the others.
+        // Now add the faulty helpers.
         using var stop = new CancellationTokenSource();
         await using var liar = await LyingHelper.JoinAsync(new Uri(server.Address), "liar");
         await using var slow = await LyingHelper.JoinAsync(new Uri(server.Address), "slow");
@@ -110,15 +110,15 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
             end = await WorkAsync();
         }
 
-        PrintLateFrames(after, end, "with those that die, lie, stall and flood");
-        Assert.True(lateNow < StallMs / 2, $"a frame was {lateNow} ms late: it waited for one that stalls\n{end}");
+        PrintLateFrames(after, end, "with helpers that die, lie, stall and flood");
+        Assert.True(lateNow < StallMs / 2, $"a frame was {lateNow} ms late: it waited for a stalling helper\n{end}");
         Assert.True(IsBanned(end, "liar"), $"the liar is not banned\n{end}");
         Assert.Contains(Helpers(end, "refused").EnumerateArray(), refusal =>
             Text(refusal, "name") == "flood" && Text(refusal, "reason").Length > 0
         );
         await stop.CancelAsync();
         await Task.WhenAll(others);
-        // Each was told why, and nobody was paid for what was wrong, late or a repeat.
+        // Each helper was told the reason, and none was paid for wrong, late or repeated results.
         Assert.True(
             liar.Standing is { BannedMs: > 0, Reason.Length: > 0 },
             $"the liar was told '{liar.Standing.Reason}'"
@@ -129,7 +129,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
             Assert.True(receipt.Credits == 0 || receipt.Verdict == WorkVerdict.Accepted)
         );
 
-        // The server's bodies are the page's, and they lie still.
+        // The page has the same bodies as the server, and they are at rest.
         await ada.UntilAsync(
             "window.egregore.bodies().length > 100 && window.egregore.bodies().every(body => !body.awake && "
                 + "Number.isFinite(body.x) && body.y > 0)"
@@ -184,26 +184,26 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
                         or System.Net.WebSockets.WebSocketException
             )
         {
-            // It was turned out, or the test is over.
+            // The helper was disconnected, or the test is over.
         }
     }
 
     /// <summary>
-    /// Looks and blasts, and waits until the page has the rubble; a little further round, and further down, where there
-    /// is nothing left to blast. Gives the frames of physics before it.
+    /// Aims, blasts, and waits until the page has the rubble. If there is nothing left to blast, it aims a little
+    /// further round and down. Returns the number of physics frames before the blast.
     /// </summary>
     private async Task<long> BlastAsync(Player player, double yaw, bool wide = false)
     {
         var frames = Physics(await WorkAsync(), "frames");
         var before = await player.EvaluateAsync<int>(LastHandle);
-        // The key is down until the rubble is there, however long the tab's next frame takes.
+        // Hold the key until the rubble appears, however long the tab's next frame takes.
         if (wide)
             await player.Page.Keyboard.DownAsync("Shift");
         try
         {
             for (var i = 0; i < 12; i++)
             {
-                // One frame takes both.
+                // Both inputs take effect in the same frame.
                 var look = string.Create(CultureInfo.InvariantCulture, $"{yaw + (0.5 * i)}, {-0.2 - (0.1 * i)}");
                 await player.EvaluateAsync<JsonElement?>(
                     $"(window.egregore.look({look}), window.egregore.act('blast'))"
@@ -227,8 +227,8 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
     }
 
     /// <summary>
-    /// Waits until bodies have moved since a count of frames, and all sleep; gives how many were awake at one time, and
-    /// the longest that a frame was late.
+    /// Waits until bodies have moved since the given frame count, and all are asleep. Returns the peak number of awake
+    /// bodies, and the longest frame delay.
     /// </summary>
     private async Task<(long Awake, long LateMs)> RestAsync(long frames)
     {

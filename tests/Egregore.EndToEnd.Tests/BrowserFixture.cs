@@ -3,15 +3,15 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// One headless Chromium (Debian's) for all tests of a class, and one for helpers, which stand for other machines and
-/// so run below the rest; each page gets a context, and so an identity, of its own.
+/// One headless Chromium (Debian's) for all tests of a class, and a second one for helpers, which represent other
+/// machines and so run at a lower priority. Each page gets its own context, and so its own identity.
 /// </summary>
 public sealed class BrowserFixture : IAsyncLifetime
 {
     private static readonly string[] Flags =
     [
         "--no-sandbox",
-        // To a browser the machine itself is always secure; under this name it is another one.
+        // Browsers always treat localhost as a secure context. Under this name, it looks like another machine.
         "--host-resolver-rules=MAP another.test 127.0.0.1",
         "--disable-quic",
         "--no-first-run",
@@ -40,27 +40,28 @@ public sealed class BrowserFixture : IAsyncLifetime
         _browser = await LaunchAsync(Chromium);
     }
 
-    /// <param name="address">The server's.</param>
-    /// <param name="name">The player's.</param>
+    /// <param name="address">The server's address.</param>
+    /// <param name="name">The player's name.</param>
     /// <param name="script">Runs before the page's own scripts.</param>
     /// <param name="drawn">
-    /// Where the picture matters. The processor draws it here, and would have little time for anything else.
+    /// True if the test needs the rendered image. Rendering is in software here, and leaves little CPU for anything
+    /// else.
     /// </param>
     public async Task<Player> OpenAsync(string address, string name, string script = "", bool drawn = false) =>
         await Player.WalkInAsync(await NewContextAsync(script), drawn ? address : Undrawn(address), name);
 
-    /// <summary>As <see cref="OpenAsync"/>, for a player who may not be let in.</summary>
+    /// <summary>Like <see cref="OpenAsync"/>, for a player who may not be let in.</summary>
     public async Task<Player> ComeAsync(string address, string name) =>
         await Player.ComeAsync(await NewContextAsync(""), Undrawn(address), name);
 
-    /// <summary>The page of a game that lets players in by itself.</summary>
+    /// <summary>Opens the page of a game that joins automatically.</summary>
     public async Task<Player> PlayAsync(string address, string name) => await VisitAsync($"{address}/?name={name}");
 
-    /// <summary>Any page.</summary>
+    /// <summary>Opens any page.</summary>
     public async Task<Player> VisitAsync(string address, string script = "", bool isPhone = false) =>
         await Player.PlayAsync(await NewContextAsync(script, isPhone), address);
 
-    /// <summary>As <see cref="OpenAsync"/>, on a phone.</summary>
+    /// <summary>Like <see cref="OpenAsync"/>, on a phone.</summary>
     public async Task<Player> OpenOnPhoneAsync(string address, string name) =>
         await Player.WalkInAsync(await NewContextAsync("", isPhone: true), Undrawn(address), name);
 
@@ -76,7 +77,7 @@ public sealed class BrowserFixture : IAsyncLifetime
                     : new ViewportSize { Width = 480, Height = 300 },
                 HasTouch = isPhone,
                 IsMobile = isPhone,
-                // As a person does who accepts the certificate that a server made for its network.
+                // Accept the server's self-signed LAN certificate, as a player would.
                 IgnoreHTTPSErrors = true,
             }
         );
@@ -85,7 +86,7 @@ public sealed class BrowserFixture : IAsyncLifetime
         return context;
     }
 
-    /// <summary>A tab that lends its idle cores.</summary>
+    /// <summary>Opens a tab that lends its idle cores.</summary>
     public async Task<Player> LendAsync(string address)
     {
         _helpers ??= await LaunchAsync(
@@ -113,7 +114,7 @@ public sealed class BrowserFixture : IAsyncLifetime
     public Task<IBrowser> LaunchAsync(string path, params string[] arguments) =>
         _playwright!.Chromium.LaunchAsync(new() { ExecutablePath = path, Args = [.. Flags, .. arguments] });
 
-    /// <summary>The same with a temporary profile, whose windows are not private.</summary>
+    /// <summary>Starts another Chromium with a temporary profile, whose windows are not private.</summary>
     public Task<IBrowserContext> LaunchProfileAsync() =>
         _playwright!.Chromium.LaunchPersistentContextAsync("", new() { ExecutablePath = Chromium, Args = Flags });
 }

@@ -5,16 +5,16 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>Plays CoinRush with the arrow keys.</summary>
 internal static class CoinRushPlayer
 {
-    /// <summary>What the page has joined.</summary>
+    /// <summary>A JavaScript expression for the world that the page has joined.</summary>
     public const string World = "(await import('/egregore.js')).join()";
 
-    /// <summary>Whether the page has the server.</summary>
+    /// <summary>Whether the page is connected to the server.</summary>
     public const string IsLive = $"(async () => (await {World}).status === 'live')()";
 
-    /// <summary>Whether the page looks for the server.</summary>
+    /// <summary>Whether the page is trying to connect to the server.</summary>
     public const string IsConnecting = $"(async () => (await {World}).status === 'connecting')()";
 
-    /// <summary>Makes the page wait for .NET before it joins, as that of a game with queries does.</summary>
+    /// <summary>Makes the page wait for .NET before it joins, as in a game with queries.</summary>
     public static Task WaitForDotnetAsync(Player player) => player.Page.RouteAsync("**/main.js", async route =>
         {
             var script = await File.ReadAllTextAsync(
@@ -37,7 +37,9 @@ internal static class CoinRushPlayer
         await mover.Page.Keyboard.UpAsync(key);
     }
 
-    /// <summary>Walks for eight ticks; gives the speed in units per 20 ticks, which is a second of game time.</summary>
+    /// <summary>
+    /// Walks for eight ticks, and returns the speed in units per 20 ticks, which is a second of game time.
+    /// </summary>
     public static Task<double> SpeedAsync(Player player) =>
         player
             .EvaluateAsync<double>(
@@ -83,7 +85,7 @@ internal static class CoinRushPlayer
             );
             if (key != held && held.Length > 0)
                 await player.Page.Keyboard.UpAsync(held);
-            // Perhaps there was a coin on the way before this began.
+            // The player may already have collected a coin by chance.
             if (key.Length == 0)
                 return;
             if (key != held)

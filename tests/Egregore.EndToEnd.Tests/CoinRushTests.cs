@@ -19,7 +19,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
         foreach (var player in new[] { ada, bob })
             await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
 
-        // They talk, and what one writes is a text to the other.
+        // They chat, and the other page shows markup as plain text.
         const string Words = "<img src=x onerror=alert(1)> Grüße!";
         await bob.EvaluateAsync<string>(
             $"(async () => void (await {CoinRushPlayer.World}).onSay((said) => (window.said = said)))()"
@@ -27,7 +27,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
         Assert.True(await ada.EvaluateAsync<bool>($"(async () => (await {CoinRushPlayer.World}).say('{Words}'))()"));
         await bob.UntilAsync($"window.said?.name === 'Ada' && window.said.text === '{Words}'");
 
-        // The server is killed: both are told, and still see each other move.
+        // The server is killed: both are notified, and still see each other move.
         foreach (var player in new[] { ada, bob })
             await player.UntilAsync($"(await {CoinRushPlayer.World}).players.some((p) => p.way === 'direct')");
         await server.KillAsync();
@@ -39,7 +39,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
 
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
 
-        // It comes back: the pages go on by themselves, and who comes now sees the score as well.
+        // The server restarts: the pages reconnect automatically, and a new player also sees the score.
         await server.RestartAsync(game);
         foreach (var player in new[] { ada, bob })
             await player.UntilAsync(CoinRushPlayer.IsLive);
@@ -113,7 +113,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
             await route.AbortAsync();
         });
         await ada.Page.GotoAsync(server.Address + "/?name=Ada");
-        await ada.UntilAsync("/begins when it is back/.test(document.body.innerText)");
+        await ada.UntilAsync("/start when it is back/.test(document.body.innerText)");
 
         await ada.Page.UnrouteAllAsync();
         await server.RestartAsync(game);

@@ -2,14 +2,14 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Players who come and go on one server: goodbyes, a second tab, a clock that is wrong.</summary>
+/// <summary>Players joining and leaving one server: closed tabs, a second tab, and a wrong clock.</summary>
 [Trait("Suite", "Full")]
 public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture)
     : IClassFixture<BrowserFixture>,
         IClassFixture<ServerFixture>
 {
-    // Before the page's own scripts: a machine whose clock is five minutes fast, and no WebRTC, so that what peers say
-    // goes through the server.
+    // An init script that sets the clock five minutes ahead, and removes WebRTC so that peer messages go through the
+    // server.
     private const string FiveMinutesFast = """
         const origin = performance.timeOrigin, now = Date.now, fastMs = 5 * 60 * 1000;
         Object.defineProperty(performance, 'timeOrigin', { configurable: true, get: () => origin + fastMs });
@@ -42,7 +42,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
     }
 
     [Fact]
-    public async Task A_page_that_the_browser_kept_says_goodbye_and_comes_back()
+    public async Task A_page_in_the_back_forward_cache_leaves_and_rejoins()
     {
         await using var stays = await browser.OpenAsync(_address, "Stays");
         await using var kept = await browser.OpenAsync(_address, "Kept");
@@ -57,12 +57,12 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
     }
 
     [Fact]
-    public async Task The_newer_tab_of_an_identity_stays_and_the_older_one_rests_until_it_is_asked()
+    public async Task The_newer_tab_of_an_identity_stays_and_the_older_one_waits_until_the_player_resumes_it()
     {
         await using var older = await browser.OpenAsync(_address + "/?identity=shared", "Player");
         await using var newer = await Player.WalkInAsync(older.Page.Context, older.Page.Url, "Player");
-        await older.UntilAsync("/goes on in another tab/.test(document.getElementById('fatal').innerText)");
-        // An older tab that fought for its place would have it back within a second.
+        await older.UntilAsync("/is open in another tab/.test(document.getElementById('fatal').innerText)");
+        // If the older tab tried to reclaim the session, it would have it back within a second.
         var tick = await newer.EvaluateAsync<double>("window.egregore.stats().tick");
         await newer.UntilAsync($"window.egregore.stats().tick > {tick + 50}");
         Assert.Equal("online", await newer.EvaluateAsync<string>("window.egregore.connection()"));
@@ -79,7 +79,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
         await using var player = await browser.OpenAsync(_address, "Player");
         const string Identity = "sessionStorage.getItem('egregore.identity')";
         var identity = await player.EvaluateAsync<string>(Identity);
-        // Stands for the page before, on a machine so busy that it takes a second to close.
+        // Simulates the previous page on a machine so busy that it takes a second to close.
         var slow = await player.Page.Context.NewPageAsync();
         await slow.GotoAsync(fixture.Server.Address + "/icon.svg");
         await slow.EvaluateAsync(
@@ -102,7 +102,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
         await using var other = await browser.OpenAsync(_address, "Other");
         await using var player = await browser.OpenAsync(_address, "Fast", FiveMinutesFast);
         await player.UntilAsync("window.egregore.others().some(o => o.name === 'Other' && o.relay)");
-        // Both tell the other of themselves by gossip within a second.
+        // Each player gossips its state to the other within a second.
         var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");
         await player.UntilAsync($"window.egregore.stats().tick > {tick + 60}");
         var said = await player.EvaluateAsync<string[]>("window.said");

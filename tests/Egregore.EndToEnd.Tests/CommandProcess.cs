@@ -33,7 +33,7 @@ internal sealed class CommandProcess : IDisposable
     public static CommandProcess Lend(string address, params string[] arguments) =>
         new(["lend", address, "--json", .. arguments]);
 
-    /// <summary>A trusted host of NPCs' minds.</summary>
+    /// <summary>Starts a trusted host for NPC minds.</summary>
     public static CommandProcess Npcs(ServerProcess server, string name) =>
         new(["npcs", server.Address, "--name", name], server.Key);
 

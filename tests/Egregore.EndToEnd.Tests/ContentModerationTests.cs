@@ -18,7 +18,7 @@ public sealed class ContentModerationTests(BrowserFixture browser) : IClassFixtu
         await ShareAsync(ada, "Item", bob);
         var library = bob.Page.Locator("#library");
         await PressAsync(library, "Report");
-        await library.GetByLabel("Why do you report it?").FillAsync("<b>Stolen</b>");
+        await library.GetByLabel("Why are you reporting it?").FillAsync("<b>Stolen</b>");
         await PressAsync(library, "Send the report");
 
         await using var host = await browser.VisitAsync($"{server.Address}/dashboard#key={server.Key.Trim()}");

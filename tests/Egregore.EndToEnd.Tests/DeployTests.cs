@@ -10,7 +10,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The files in the folder deploy work together, and with the server.</summary>
+/// <summary>The files in the <c>deploy</c> folder work together, and with the server.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class DeployTests(BrowserFixture browser, ITestOutputHelper output) : IClassFixture<BrowserFixture>
@@ -78,7 +78,10 @@ public sealed class DeployTests(BrowserFixture browser, ITestOutputHelper output
         Assert.Equal(HttpStatusCode.OK, rotated.StatusCode);
     }
 
-    /// <summary>One address uses up its wrong room codes, whatever it claims to be. Another keeps its own.</summary>
+    /// <summary>
+    /// One address uses up its quota of wrong room codes, whatever address it claims. Another address keeps its own
+    /// quota.
+    /// </summary>
     private static async Task CheckQuotasAsync(Deployment deployment)
     {
         using var attacker = deployment.ClientAt("127.0.0.2");

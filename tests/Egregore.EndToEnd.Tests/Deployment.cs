@@ -9,8 +9,9 @@ using YamlDotNet.Serialization;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// Two nodes of Eights and a round-robin proxy, as a file in the folder deploy describes them. No container runs: each
-/// node is a process with the file's arguments, environment and mounts. Only addresses and folders are changed.
+/// Two nodes of Eights and a round-robin proxy, as a file in the <c>deploy</c> folder describes them. No container
+/// runs: each node is a process with the file's arguments, environment and mounts. Only addresses and folders are
+/// changed.
 /// </summary>
 internal sealed partial class Deployment : IDisposable
 {
@@ -217,7 +218,7 @@ internal sealed partial class Deployment : IDisposable
                     ("--cluster", _) => $"{word};{_postgres.Database}",
                     _ => word,
                 });
-        // The guide has the game's appsettings.json say this.
+        // The guide puts this setting in the game's appsettings.json.
         environment["Egregore__Accounts__SignInPages"] = $"{Address}/";
         _processes.Add(new(_folder, _folder, [ServerProcess.Cli, "serve", .. arguments], variables: environment));
         await _processes[^1].SaysAsync("Open it in two windows");

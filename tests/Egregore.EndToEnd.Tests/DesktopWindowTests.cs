@@ -42,7 +42,7 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     }
 
     [Fact]
-    public async Task Where_no_server_is_the_window_says_so_in_one_line()
+    public async Task Without_a_server_the_window_prints_a_one_line_error()
     {
         using var window = Start("http://127.0.0.1:9", "");
         var said = await window.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(30));

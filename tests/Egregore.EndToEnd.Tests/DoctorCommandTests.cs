@@ -7,7 +7,7 @@ using Egregore.Cli.Commands;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// <c>egregore doctor</c> on a machine whose programs are the ones in a folder of the test's own: scripts, so not on
+/// Runs <c>egregore doctor</c> with only the programs in a test folder. Those are scripts, so the tests do not run on
 /// Windows.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
@@ -18,7 +18,7 @@ public sealed class DoctorCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task What_is_missing_is_named_with_its_use_and_how_to_get_it()
+    public async Task A_missing_program_is_listed_with_its_purpose_and_how_to_install_it()
     {
         Install("bwrap", "bubblewrap 0.8.0");
         var checks = await RunAsync();
@@ -34,7 +34,7 @@ public sealed class DoctorCommandTests : IDisposable
             (false, "", false),
             (checks["bubblewrap"].Ok, checks["bubblewrap"].Found, checks["bubblewrap"].Required)
         );
-        Assert.Contains("WebAssembly is the only wall", checks["bubblewrap"].For, StringComparison.Ordinal);
+        Assert.Contains("WebAssembly is their only isolation", checks["bubblewrap"].For, StringComparison.Ordinal);
         Assert.Equal("apt-get install bubblewrap", checks["bubblewrap"].GetIt);
     }
 
@@ -45,7 +45,9 @@ public sealed class DoctorCommandTests : IDisposable
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
-    /// <summary>The checks by their names; the exit code must be that of a machine without .NET and Node.</summary>
+    /// <summary>
+    /// Returns the checks by name. The exit code must be the one for a machine without .NET and Node.
+    /// </summary>
     private async Task<Dictionary<string, DoctorCommand.Check>> RunAsync()
     {
         var dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));

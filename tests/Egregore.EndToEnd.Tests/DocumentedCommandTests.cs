@@ -19,7 +19,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     private const string Accounts = "Eights";
     private const string Player = "0123456789abcdef0123456789abcdef";
 
-    /// <summary>By the first words of the command line. The longest match counts.</summary>
+    /// <summary>The short runs, keyed by the first words of the command line. The longest match wins.</summary>
     private static readonly Dictionary<string, ShortRun> Runs = new()
     {
         ["accounts grant"] = new("--url URL --data DATA", Game: Accounts, Says: "has no account"),
@@ -56,7 +56,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         ["wasm meter"] = new(Bare: "in.wasm -o out.wasm"),
         ["wasm run"] = new(),
 
-        // These need what is not here, so they must only get past the parser.
+        // These need resources that the test lacks, so they only have to parse.
         ["bench preferences"] = new(OnlyParses: true), // MovieLens' data.
         ["call"] = new("--url URL --data DATA", Bare: "grant", OnlyParses: true), // Reducers of the guides' games.
         ["load"] = new("--url URL --data DATA", OnlyParses: true), // A saved room.
@@ -168,7 +168,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}";
     }
 
-    /// <summary>What a placeholder, an example's address or an example's file stands for here.</summary>
+    /// <summary>Returns the test's replacement for a placeholder, or for an example's address or file.</summary>
     private async Task<string> StandInAsync(string word, ShortRun run, string name) =>
         word switch
         {
@@ -198,7 +198,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
         return "file";
     }
 
-    /// <param name="Options">They are added, or replace those of the same name.</param>
+    /// <param name="Options">Options to add. They replace options of the same name.</param>
     /// <param name="Bare">The arguments for a line that only names the command.</param>
     /// <param name="Says">A pattern of what it must print; null: it must exit with success.</param>
     /// <param name="Game">The command's game, and that of the server that it uses.</param>

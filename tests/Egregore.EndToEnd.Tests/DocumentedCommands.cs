@@ -5,7 +5,7 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>The <c>egregore</c> command lines in the documentation's code blocks and running text.</summary>
 internal static partial class DocumentedCommands
 {
-    /// <summary>Their arguments, without comments. Each occurs once.</summary>
+    /// <summary>The distinct argument lists, without comments.</summary>
     public static IEnumerable<string> All()
     {
         var root = Guide.Root();
@@ -43,13 +43,15 @@ internal static partial class DocumentedCommands
     private static partial Regex CommandLine();
 
     /// <summary>
-    /// Decision records describe their own time, and another test compares the reference with the program. The two
+    /// Decision records are historical, and another test compares the reference with the program. The two
     /// guides run programs of their own.
     /// </summary>
     [GeneratedRegex(@"/(decisions/.*|reference/commands|guides/(aspnet|write-a-module))\.md$")]
     private static partial Regex Exempt();
 
-    /// <summary>What only resembles a command line: a synopsis, or a text that the protocol signs.</summary>
+    /// <summary>
+    /// Matches text that only resembles a command line: a synopsis, or a string that the protocol signs.
+    /// </summary>
     [GeneratedRegex(@"\b(OPTIONS|AREA)\b|…|\\n")]
     private static partial Regex Pattern();
 }

@@ -231,7 +231,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.UntilAsync(hasMoved);
             return null;
 
-            // The page moves the focus by itself. The corner of a card is what its neighbour leaves free.
+            // The page moves the focus by itself. Only a card's corner is not covered by its neighbour.
             async Task PressAsync(string selector)
             {
                 if (isPhone)

@@ -1,8 +1,8 @@
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// Games that a maker builds from the packages and exports, each at most once: CoinRush from the template, for .NET 8,
-/// Football from its template, and tests/engines/Pantry.cs.
+/// Games that a developer builds from the packages and exports, each at most once: CoinRush from the template, for .NET
+/// 8, Football from its template, and tests/engines/Pantry.cs.
 /// </summary>
 public sealed class ExportedGames : IAsyncLifetime, IDisposable
 {

@@ -4,9 +4,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>
-/// docs/start/first-game.md, step by step, as somebody does it who has the packages and nothing else of this project.
-/// </summary>
+/// <summary>Follows docs/start/first-game.md step by step, as a developer who has only the packages.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHelper output)
@@ -44,15 +42,15 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         // The speed is measured with .NET, and only a reload would repeat a download that the kill has cut off.
         await ada.UntilAsync($"(await {CoinRushPlayer.World}).hasRuntime");
 
-        // Killed, and started again: both go on, and the score is there.
+        // After a kill and a restart, both players resume, and the score is still there.
         first.Kill();
         using var second = maker.Start("watch", "--non-interactive", "run", "--", "--url", maker.Address);
         await second.SaysAsync("Open it in two windows");
         await bob.UntilAsync(CoinRushPlayer.IsLive);
         await bob.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
 
-        // A rule is changed: the pages load themselves anew, and go on with it and with their rows. Bob's calls are on
-        // their way at any moment, as of somebody who plays on.
+        // A rule changes: the pages reload, and continue with the new rule and their rows. Bob always has calls in
+        // flight, like an active player.
         Assert.InRange(await CoinRushPlayer.SpeedAsync(ada), 5, 11);
         await ada.EvaluateAsync<bool>("window.isOld = true");
         await bob.EvaluateAsync<bool>(
@@ -73,7 +71,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
 
         Assert.InRange(await CoinRushPlayer.SpeedAsync(ada), 12, 20);
 
-        // They talk: first the rule, then the page.
+        // Add chat: first the rule, then the page.
         await AddAsync(snippets[0], starts: 3);
         await maker.ChangeAsync("wwwroot/main.js", text => text + "\n" + snippets[1] + "\n");
         foreach (var player in new[] { ada, bob })
@@ -95,13 +93,13 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await using (var kate = await browser.VisitAsync(maker.Address + "/studio"))
             await kate.UntilAsync("document.querySelector('main:not([hidden])') !== null");
 
-        // For .NET 8, where Godot is, the same rules are also in a native program. There is no studio for it.
+        // The same rules also run in a native program on .NET 8, which Godot uses. The studio is not available for it.
         second.Kill();
         await maker.ChangeAsync("MyGame.cs", text => text.Replace(Studio, "", StringComparison.Ordinal));
         await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));
         await maker.BuildDesktopAsync();
 
-        // Published, it runs without the project and the packages, and both go on.
+        // The published game runs without the project and the packages, and both players resume.
         await maker.PublishAsync("server");
         await maker.BundleAsync();
         using var server = maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", maker.Address);
@@ -121,7 +119,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await using var max = await browser.VisitAsync(maker.Address + "/bundled/index.html");
         await max.UntilAsync("/Eve.*Kim|Kim.*Eve/.test(document.body.innerText)");
 
-        // Adds to the game's class, and waits until both pages have loaded themselves anew.
+        // Adds to the game's class, and waits until both pages have reloaded.
         async Task AddAsync(string member, int starts)
         {
             foreach (var player in new[] { ada, bob })
@@ -136,7 +134,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         }
     }
 
-    /// <summary>What is to be written into a file.</summary>
+    /// <summary>Matches a snippet that the reader adds to a file.</summary>
     [GeneratedRegex(@"```(?:csharp|js)\n(.+?)```", RegexOptions.Singleline)]
     private static partial Regex Snippet();
 }

@@ -6,7 +6,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class FloatingPointTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task What_rules_may_use_gives_the_same_bits_in_a_browser()
+    public async Task The_operations_allowed_in_rules_give_the_same_bits_in_a_browser()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
         await using var ada = await browser.VisitAsync(server.Address + "/health");

@@ -11,7 +11,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
     : IClassFixture<BrowserFixture>,
         IClassFixture<FirefoxFixture>
 {
-    // A page logs an error when its checksum has differed.
+    // A page logs an error when its checksum differs.
     private const string Watch = """
         async (room) => {
           window.errors = [];
@@ -119,7 +119,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
             )
         );
 
-        // A live replay plays on beyond the file that it began with.
+        // A live replay continues beyond the file that it began with.
         var endMs = await bob.EvaluateAsync<double>(
             "world.replay({ live: true }).then((one) => (window.live = one).endMs)"
         );
@@ -150,7 +150,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
         await ada.UntilAsync("location.search.includes('room=')");
         await ada.Page.EvaluateAsync<string>(Watch, "");
 
-        // On an upright screen, the pitch's y axis points to the right.
+        // In portrait orientation, the pitch's y axis points to the right.
         await ada.Page.Mouse.MoveAsync(150, 400);
         await ada.Page.Mouse.DownAsync();
         await ada.Page.Mouse.MoveAsync(220, 400);

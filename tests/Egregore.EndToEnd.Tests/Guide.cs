@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What docs/guides/operations.md shows, word for word but for ports and folders.</summary>
+/// <summary>The configurations in docs/guides/operations.md, verbatim except for ports and folders.</summary>
 internal static class Guide
 {
-    /// <summary>The first block of a language that holds a text.</summary>
+    /// <summary>The first code block in the given language that contains the given text.</summary>
     public static string Block(string language, string with = "", string guide = "operations") =>
         Regex
             .Matches(
@@ -16,12 +16,12 @@ internal static class Guide
             .Select(match => match.Groups[1].Value)
             .First(block => block.Contains(with, StringComparison.Ordinal));
 
-    /// <summary>A file in the folder deploy.</summary>
+    /// <summary>A file in the <c>deploy</c> folder.</summary>
     public static string Deployed(string file) => File.ReadAllText(Path.Combine(Root(), "deploy", file));
 
     /// <summary>nginx with deploy/nginx.conf in front of a server.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="without">A line that somebody forgot.</param>
+    /// <param name="without">A line to omit, to simulate a configuration mistake.</param>
     /// <param name="prefix">The path under which it serves the game.</param>
     /// <param name="client">The variable with the client's address.</param>
     public static Task<ServiceProcess> StartNginxAsync(
@@ -37,7 +37,7 @@ internal static class Guide
                 .Replace("$remote_addr", client, StringComparison.Ordinal)
         );
 
-    /// <summary>The same in front of nodes, each given as <c>HOST:PORT</c>.</summary>
+    /// <summary>Starts nginx in front of several nodes, each given as <c>HOST:PORT</c>.</summary>
     public static Task<ServiceProcess> StartNginxAsync(string[] nodes, Func<string, string>? change = null) =>
         ServiceProcess.StartAsync("/usr/sbin/nginx", (folder, port) =>
         {
@@ -90,7 +90,7 @@ internal static class Guide
         return caddy;
     }
 
-    /// <summary>The guide's TURN server, which may relay on this machine alone.</summary>
+    /// <summary>The guide's TURN server, which may only relay within this machine.</summary>
     public static Task<ServiceProcess> StartTurnAsync(string secret) =>
         ServiceProcess.StartAsync("/usr/bin/turnserver", (folder, port) =>
         {

@@ -3,7 +3,9 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Helpers that run behind a page: a player's, and the four of the dashboard's demonstration.</summary>
+/// <summary>
+/// Helpers that run in a page's background: a player's, and the four of the dashboard's demonstration.
+/// </summary>
 [Trait("Suite", "Full")]
 public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

@@ -117,7 +117,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     [InlineData(@"/dotnet\.runtime.*\.js", 404, "load-failed")]
     [InlineData(@"/Egregore\.Mesh", 200, "load-failed")]
     [InlineData(@"/CoinRush\.dll", 200, "load-failed")]
-    public async Task A_wrong_answer_rejects_and_is_shown(string path, int status, string code)
+    public async Task A_bad_response_rejects_the_join_and_is_shown(string path, int status, string code)
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
         await using var ada = await browser.VisitAsync(

@@ -23,7 +23,7 @@ public sealed class IceServerTests(BrowserFixture browser) : IClassFixture<Brows
         using var server = await ServerProcess.StartAsync(
             "--turn",
             $"turn:127.0.0.1:{turn.Port}",
-            // One that does not answer is in nobody's way.
+            // An unresponsive server does no harm.
             "--ice",
             "stun:127.0.0.1:9",
             "--turn-secret",
@@ -46,7 +46,7 @@ public sealed class IceServerTests(BrowserFixture browser) : IClassFixture<Brows
     [Theory]
     [InlineData("127.0.0.1:3478", "stun:HOST[:PORT]")]
     [InlineData("turn:127.0.0.1:3478", "--turn-user NAME:PASSWORD")]
-    public async Task An_address_that_cannot_work_ends_the_start_with_what_to_write(string ice, string hint)
+    public async Task An_invalid_address_fails_startup_with_a_hint(string ice, string hint)
     {
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
             ServerProcess.StartAsync("--ice", "stun:127.0.0.1:3478", "--ice", ice)

@@ -11,7 +11,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
 {
     private const string Incidents = "section:has(#incidents)";
 
-    /// <summary>What speed hacks do to a program: the page and its rules are as they were.</summary>
+    /// <summary>Speeds up the clock as a speed hack does, and leaves the page and its rules unchanged.</summary>
     internal const string SpeedHack = """
         const clock = performance.now.bind(performance);
         let last = clock(), told = last;
@@ -90,7 +90,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         var steps = await UntilAsync(http, "Removed");
         Assert.StartsWith("removed: inputs faster than the tick rate", steps.Find(step => step.Type == "Removed").Text);
 
-        // The others play on, and Dora reads why she had to go.
+        // The others play on, and Dora reads why she was removed.
         await dora.UntilAsync("/You were removed/.test(document.body.innerText)");
         foreach (var player in honest)
         {
@@ -147,7 +147,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await player.Page.GetByLabel("What happened?").FillAsync(Words);
         await player.PictureAsync("immunity-5-appeal", "main");
         await player.Page.GetByRole(AriaRole.Button, new() { Name = "Send the appeal" }).ClickAsync();
-        await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("waits for the operator");
+        await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("has not reviewed");
 
         await host.Page.GetByRole(AriaRole.Button, new() { Name = "Show appeals" }).ClickAsync();
         await Assertions.Expect(host.Page.Locator("#appeals blockquote")).ToHaveTextAsync(Words);
@@ -159,7 +159,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Empty(host.Errors);
     }
 
-    /// <summary>Turns to the cheater, for a picture.</summary>
+    /// <summary>Turns to the cheater, for a screenshot.</summary>
     private static async Task ShowAsync(Player player, string step)
     {
         await player.EvaluateAsync<JsonElement?>(
@@ -173,7 +173,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await player.PictureAsync($"immunity-{step}");
     }
 
-    /// <summary>Turns to somebody and presses the key.</summary>
+    /// <summary>Turns to a player, and presses the report key.</summary>
     private static async Task ReportAsync(Player player, string name)
     {
         await player.EvaluateAsync<JsonElement?>(
@@ -184,7 +184,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
                 const [me, other] = [e.position(), e.others().find((o) => o.name === '{{name}}')];
                 return [me.x - other.x, me.z - other.z];
               };
-              // Players begin at one place: overlapping players do not see each other.
+              // Players spawn at the same position, and overlapping players do not see each other.
               while (Math.hypot(...away()) < 1.5) {
                 e.press(['forward'], 100);
                 await new Promise((walked) => setTimeout(walked, 100));
@@ -214,7 +214,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Equal("Bot 1", Assert.Single(await IncidentsAsync(http)).GetProperty("name").GetString());
     }
 
-    /// <summary>In circles, so that the others can read her name.</summary>
+    /// <summary>Runs in circles, so that the others can read her name.</summary>
     private static async Task RunAsync(Player player) =>
         await player.EvaluateAsync<JsonElement?>(
             """

@@ -4,12 +4,12 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The maker of a game looks into it, with clicks and keys alone.</summary>
+/// <summary>A developer inspects a running game, using only clicks and keys.</summary>
 [Trait("Suite", "Full")]
 public sealed class InspectTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task A_maker_watches_a_match_and_plays_in_it_by_calling_a_reducer()
+    public async Task A_developer_watches_a_match_and_plays_in_it_by_calling_a_reducer()
     {
         using var server = await ServerProcess.StartAsync(typeof(Parlour).Assembly.Location);
         var link = server.Address + "/inspect" + server.KeyFragment;
@@ -17,7 +17,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
         await using var maker = await browser.VisitAsync(link);
         var page = maker.Page;
 
-        // A player from far away, who waits for another one.
+        // A remote player, who waits for an opponent.
         var ada = await page.RunAndWaitForPopupAsync(() =>
             page.GetByRole(AriaRole.Link, new() { Name = "Another continent" }).ClickAsync()
         );
@@ -32,7 +32,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
             .Expect(page.Locator("#players td").Last)
             .ToHaveTextAsync(new Regex(@"^(1[5-9]\d|[2-9]\d\d) ms$"));
 
-        // The first call makes the maker the second player.
+        // The first call makes the developer the second player.
         await GoAsync(page, "3");
         var history = page.Locator("#history li").First;
         await Assertions.Expect(history).ToContainTextAsync("go(3) done in");
@@ -43,7 +43,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
         await GoAsync(third.Page, "3");
         await Assertions.Expect(third.Page.Locator("#history")).ToHaveTextAsync("go(3) The room is full.");
 
-        // A row of Ada's shows up, and the maker's next call reaches her page.
+        // A row of Ada's shows up, and the developer's next call reaches her page.
         await page.GetByRole(AriaRole.Link, new() { Name = "notes" }).ClickAsync();
         await Assertions.Expect(page.Locator("#rows-note")).ToHaveTextAsync("2 rows");
         await ada.EvaluateAsync("world.cheer()");

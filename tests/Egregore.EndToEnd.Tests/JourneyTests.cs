@@ -21,7 +21,7 @@ public sealed class JourneyTests(BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_maker_creates_a_game_from_the_packages_and_two_players_play_it()
+    public async Task A_developer_creates_a_game_from_the_packages_and_two_players_play_it()
     {
         using var maker = new Maker();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
@@ -62,7 +62,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         await using var bob = await browser.OpenAsync(server.Address, "Bob", drawn: true);
         await bob.UntilAsync($"{Ada}?.direct && window.egregore.stats().triangles > 0");
 
-        // Onto the floor of the plaza, a few blocks ahead. Spawn points are random, so she turns her back on Bob.
+        // Build on the floor of the plaza, a few blocks ahead. Spawn points are random, so she turns her back on Bob.
         var z = await ada.EvaluateAsync<int>("Math.floor(window.egregore.position().z)");
         var back = await bob.EvaluateAsync<bool>($"window.egregore.position().z >= {z}") ? 1 : -1;
         await ada.EvaluateAsync<JsonElement?>($"window.egregore.look({back} > 0 ? 0 : Math.PI, -0.5)");

@@ -3,7 +3,7 @@ using System.Reflection.PortableExecutable;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A maker's game with a kernel of its own, from the packages alone.</summary>
+/// <summary>A game with its own kernel, built only from the packages.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
 public sealed class KernelTemplateTests

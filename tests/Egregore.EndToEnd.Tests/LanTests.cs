@@ -7,7 +7,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed partial class LanTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task Another_device_walks_in_over_https()
+    public async Task Another_device_joins_over_https()
     {
         using var server = await ServerProcess.StartAsync("--lan");
         await server.SaysAsync("Proceed");

@@ -58,7 +58,7 @@ public sealed class LlmTextTests
     }
 }
 
-/// <summary>Speaks OpenAI's chat completions.</summary>
+/// <summary>Implements OpenAI's chat completions API.</summary>
 internal sealed class FakeModel : IDisposable
 {
     private readonly HttpListener _listener = new();
@@ -80,7 +80,7 @@ internal sealed class FakeModel : IDisposable
 
     public string Answer { get; set; } = "";
 
-    /// <summary>In place of an answer as the protocol has it.</summary>
+    /// <summary>A raw body to send instead of a well-formed response.</summary>
     public string? Raw { get; set; }
 
     public int Status { get; set; } = 200;

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// A person with a folder, the SDK and the packages: nothing of this checkout, and no cache. What the SDK itself
-/// gets from NuGet comes from where this checkout's build has put it.
+/// Simulates a game developer with a folder, the SDK and the packages, but without this checkout or a cache. The SDK's
+/// own NuGet dependencies come from the folder that this checkout's build restored them to.
 /// </summary>
 internal sealed class Maker : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class Maker : IDisposable
         Address = $"http://127.0.0.1:{((IPEndPoint)socket.LocalEndpoint).Port}";
     }
 
-    /// <summary>Where the game is played.</summary>
+    /// <summary>The address at which the game is served.</summary>
     public string Address { get; }
 
     /// <summary>Environment variables for the commands that <see cref="Start"/> runs.</summary>
@@ -64,7 +64,7 @@ internal sealed class Maker : IDisposable
             ? package
             : throw new InvalidOperationException("there are no packages: run ./pack first");
 
-    /// <summary>The lines of the game, without its tests.</summary>
+    /// <summary>The game's line count, excluding its tests.</summary>
     public int Lines() => LinesIn(Game) - LinesIn(Path.Combine(Game, "tests"));
 
     /// <summary>Creates the game from the template, and adds packages to it.</summary>
@@ -113,7 +113,7 @@ internal sealed class Maker : IDisposable
 
     public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments, variables: Variables);
 
-    /// <summary>Publishes the game, and leaves nothing else of it.</summary>
+    /// <summary>Publishes the game, and deletes its project.</summary>
     public async Task PublishAsync(string folder, params string[] options)
     {
         using (var publish = Start(["publish", "-o", folder, .. options]))
@@ -130,7 +130,7 @@ internal sealed class Maker : IDisposable
     public MakerCommand StartPublished(params string[] arguments) => new(_folder, Published, arguments);
 
     /// <summary>
-    /// Builds a program for .NET 8 that plays the game. It runs on a newer .NET where there is no .NET 8.
+    /// Builds a program for .NET 8 that plays the game. It runs on a newer .NET if .NET 8 is not installed.
     /// </summary>
     public async Task BuildDesktopAsync()
     {
@@ -197,7 +197,7 @@ internal sealed class Maker : IDisposable
         return vite;
     }
 
-    /// <summary>A page on which Max joins and sees the players' names; gives its folder.</summary>
+    /// <summary>Creates a page on which Max joins and sees the players' names, and returns its folder.</summary>
     private async Task<string> CreatePageAsync()
     {
         var page = Directory.CreateDirectory(Path.Combine(_folder, "page")).FullName;

@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A command, most often <c>dotnet</c>, with a home of its own.</summary>
+/// <summary>A command, most often <c>dotnet</c>, with its own home folder.</summary>
 internal sealed class MakerCommand : IDisposable
 {
-    // Half a minute on an idle machine.
+    // The timeout. A command takes about half a minute on an idle machine.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(400);
 
     private readonly Process _process;
@@ -46,7 +46,7 @@ internal sealed class MakerCommand : IDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>What it has printed so far.</summary>
+    /// <summary>The output so far.</summary>
     public string Output
     {
         get
@@ -65,7 +65,7 @@ internal sealed class MakerCommand : IDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Waits until it has said something, so many times.</summary>
+    /// <summary>Waits until the command has printed a text the given number of times.</summary>
     public Task SaysAsync(string text, int times = 1) => SaysAsync(new Regex(Regex.Escape(text)), times);
 
     public async Task SaysAsync(Regex text, int times = 1)
@@ -78,7 +78,7 @@ internal sealed class MakerCommand : IDisposable
             {
                 if (text.Count(_said.ToString()) >= times)
                     return;
-                Assert.True(_openStreams > 0, $"it ended before it said '{text}' {times} times:\n{_said}");
+                Assert.True(_openStreams > 0, $"it exited before printing '{text}' {times} times:\n{_said}");
                 more = _more.Task;
             }
 
@@ -88,12 +88,12 @@ internal sealed class MakerCommand : IDisposable
             }
             catch (OperationCanceledException)
             {
-                Assert.Fail($"it did not say '{text}' {times} times:\n{_said}");
+                Assert.Fail($"it did not print '{text}' {times} times:\n{_said}");
             }
         }
     }
 
-    /// <summary>SIGKILL to it and all that it started.</summary>
+    /// <summary>Sends SIGKILL to the command and all its children.</summary>
     public void Kill()
     {
         _process.Kill(entireProcessTree: true);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Forwards TCP on loopback, and can lose its WebSockets without a sign to either end.</summary>
+/// <summary>Forwards TCP on loopback, and can drop its WebSockets without either end noticing.</summary>
 internal sealed class MobileNetwork : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -19,7 +19,9 @@ internal sealed class MobileNetwork : IDisposable
 
     public string Address => $"http://{_listener.LocalEndpoint}";
 
-    /// <summary>As from Wi-Fi to a mobile network: open WebSockets carry nothing more, and new ones work.</summary>
+    /// <summary>
+    /// Simulates a switch from Wi-Fi to a mobile network: open WebSockets go silent, and new ones work.
+    /// </summary>
     public void Change() => Interlocked.Increment(ref _changes);
 
     public void Dispose()

@@ -24,7 +24,7 @@ internal sealed class NatNetwork : IDisposable
     public string[] OnPublicHost =>
         ["nsenter", $"--target={_processes[0].Id}", "--user", "--preserve-credentials", "--mount", "--net", "--wd"];
 
-    /// <summary>The same for home 1 or 2.</summary>
+    /// <summary>The start of a command line that runs a program in home 1 or 2.</summary>
     public string[] AtHome(int home) => [.. OnPublicHost, "nsenter", $"--net=/run/netns/home{home}"];
 
     /// <summary>Runs a program until the network ends.</summary>

@@ -50,7 +50,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
             rest = string.Join(", ", links[false]);
         }
 
-        // The browser's own figures say the same: eleven open links each, none over a relay, and bytes on all of them.
+        // The browser's own statistics agree: eleven open links each, none over a relay, and bytes on all of them.
         foreach (var page in (Player[])[ada, bob])
         {
             await page.UntilAsync(

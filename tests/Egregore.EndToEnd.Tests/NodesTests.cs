@@ -4,18 +4,18 @@ using Egregore.Cluster.Tests;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Pages of one world, each from another node.</summary>
+/// <summary>Pages in one world, each loaded from a different node.</summary>
 [Trait("Suite", "Full")]
 public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task Pages_go_on_at_another_node_also_the_one_whose_own_server_is_gone()
+    public async Task Pages_resume_on_another_node_even_if_the_node_that_served_them_is_gone()
     {
         using var postgres = new Postgres();
         var game = ServerProcess.Game("CoinRush");
         using var first = await Node.StartAsync(postgres.Database, game);
         using var second = await Node.StartAsync(postgres.Database, game);
-        // One of them is at the world's node, and the other one comes from elsewhere.
+        // One page comes from the world's node, and the other from a different node.
         await using var ada = await browser.PlayAsync(first.Url, "Ada");
         await using var bob = await browser.PlayAsync(second.Url, "Bob");
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");

@@ -9,7 +9,7 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_player_walks_over_a_border_and_only_sees_the_land_go_on(bool hasDotnet)
+    public async Task A_player_crosses_a_zone_border_without_noticing(bool hasDotnet)
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Orchard"));
         await using var ada = await browser.VisitAsync(server.Address + "/icon.svg");
@@ -23,7 +23,7 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
             (async () => {
               window.told = [];
               (await {{World}}).onStatus(({ text }) => window.told.push(text));
-              // Notes of each socket whether the one in use was still open when it was made.
+              // Record for each new socket whether the current one was still open when it was created.
               const { send } = WebSocket.prototype;
               WebSocket.prototype.send = function (bytes) {
                 window.used = this;
@@ -42,7 +42,7 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
         await WalkAsync(ada, 275);
         await ada.Page.Keyboard.PressAsync(" ");
         await ada.UntilAsync($"(async () => (await {World}).trees.size === 1)()");
-        // A step beyond the border the next zone wakes up, which may take longer than her way there.
+        // The next zone wakes up one step beyond the border, which may take longer than her walk there.
         await WalkAsync(ada, 255);
         await ada.UntilAsync("window.used.hasNext");
         await WalkAsync(ada, 235);

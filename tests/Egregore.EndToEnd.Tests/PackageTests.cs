@@ -54,7 +54,7 @@ public sealed class PackageTests
     }
 
     [Fact]
-    public void The_notices_name_every_library_of_others_that_is_packed()
+    public void The_notices_name_every_packed_third_party_library()
     {
         var notices = File.ReadAllText(Path.Combine(ServerProcess.Root(), "THIRD-PARTY-NOTICES.md"));
         var named = Regex.Matches(notices, "`([^`\n]+)`").Select(match => Regex.Escape(match.Groups[1].Value));

@@ -1,6 +1,8 @@
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>One Debug build from the packages, of a game that has what makers have stumbled over.</summary>
+/// <summary>
+/// One Debug build, from the packages, of a game with the constructs that developers have tripped over.
+/// </summary>
 public sealed class PackagedGame : IAsyncLifetime, IDisposable
 {
     // It has no using directives: the package brings them, also the one for ImmutableArray.

@@ -4,7 +4,7 @@ using System.Runtime.Loader;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What a maker's build gives, and what a page gets from that game.</summary>
+/// <summary>Tests the output of a developer's build, and how a page sees that game.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
 public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)

@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The server as the package has it, which differs from the one that a clone builds.</summary>
+/// <summary>The packaged server, which differs from the one that a clone builds.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
 public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
@@ -109,7 +109,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [Fact]
-    public async Task An_application_of_ones_own_runs_the_game_calls_a_reducer_and_reads_rows()
+    public async Task A_custom_application_runs_the_game_calls_a_reducer_and_reads_rows()
     {
         await _maker.ChangeAsync("MyGame.cs", text =>
             text[..text.LastIndexOf('}')]

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The sample Labyrinth on a server of its own process, against the fake Stripe.</summary>
+/// <summary>The sample Labyrinth on a server in a separate process, against the fake Stripe.</summary>
 [Trait("Suite", "Full")]
 public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -335,7 +335,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Contains("\"problems\":[]", await ReadAsync(server, "payments/verify"));
     }
 
-    /// <summary>A stopped server, whose address the fake Stripe can be told before it restarts.</summary>
+    /// <summary>Returns a stopped server, so that the fake Stripe can learn its address before it restarts.</summary>
     private static async Task<ServerProcess> ReservePortAsync()
     {
         var server = await ServerProcess.StartAsync(Labyrinth);

@@ -6,7 +6,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]
-    public async Task The_template_goes_on_after_a_network_change_and_after_a_locked_screen()
+    public async Task The_template_resumes_after_a_network_change_and_after_a_locked_screen()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
         using var network = new MobileNetwork(new Uri(server.Address));

@@ -3,11 +3,15 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Photo mode: a page asks, a second page that lends its cores traces, on a real server.</summary>
+/// <summary>
+/// Photo mode on a real server: one page requests a photo, and a second page lends its cores to trace it.
+/// </summary>
 [Trait("Suite", "Full")]
 public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    /// <summary>Mean colours of the parts of a picture, from a page's screenshot or from its canvas.</summary>
+    /// <summary>
+    /// Computes the mean colour of each grid cell of an image, from a screenshot or the page's canvas.
+    /// </summary>
     private const string Grid = """
         async (base64) => {
           const [across, down] = [16, 10];
@@ -33,7 +37,7 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
         """;
 
     [Fact]
-    public async Task A_page_gets_a_whole_picture_of_what_it_sees_from_a_tab_that_lends_its_cores()
+    public async Task A_page_gets_a_complete_photo_of_its_view_from_a_tab_that_lends_its_cores()
     {
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: true);
@@ -50,7 +54,7 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
         await lender.Locator("#start").ClickAsync();
         await ada.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked > 0)");
 
-        // What the game itself draws, without what lies over it, once all that it knows is drawn.
+        // Capture the game's own rendering, without overlays, once all known chunks are drawn.
         await ada.UntilAsync("window.egregore.stats().chunksPending === 0");
         await ada.EvaluateAsync<object?>("void (document.querySelector('#hud').style.visibility = 'hidden')");
         var drawn = await GridAsync(
@@ -59,7 +63,7 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
                 await ada.Page.ScreenshotAsync(new PageScreenshotOptions { Type = ScreenshotType.Png })
             )
         );
-        // Not a wait for something to happen: a player may start a photo every five seconds.
+        // This fixed wait is for the rate limit: a player may start one photo every five seconds.
         await ada.Page.WaitForTimeoutAsync(5_000);
         await ada.Page.Keyboard.PressAsync("p");
         await ada.UntilAsync("window.egregore.photo().end !== 'none'");
@@ -70,13 +74,12 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
         Assert.Equal(0, traced.Holes);
         Assert.True(traced.Width > 400 && traced.Height > 250, $"{traced.Width} by {traced.Height}");
 
-        // The same view: where the game is warm the picture is warm, and where it is dark it is dark. A tile at
-        // another's place would not be.
+        // The photo must correlate with the game's view in warmth and brightness. A misplaced tile would not.
         var same = Correlation(drawn.Colours, traced.Colours, colour => colour[0] - colour[2]);
-        Assert.True(same > 0.85, $"the picture is not what the game shows: correlation {same:F3}");
+        Assert.True(same > 0.85, $"the photo differs from the game's view: correlation {same:F3}");
         Assert.True(
             traced.Colours.Select(colour => colour[0]).Max() - traced.Colours.Select(colour => colour[0]).Min() > 40,
-            "one colour all over"
+            "the photo has only one colour"
         );
 
         // Back in the game.

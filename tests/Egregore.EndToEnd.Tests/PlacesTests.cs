@@ -2,14 +2,14 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The server knows where players are when it judges what they do, with or without direct links.</summary>
+/// <summary>The server knows where players are when it validates their calls, with or without direct links.</summary>
 [Trait("Suite", "Full")]
 public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
-    /// <summary>The ground of the plaza, on which players come in.</summary>
+    /// <summary>The height of the plaza's ground, where players spawn.</summary>
     private const int Ground = 20;
 
-    // For who walks and builds without a person's eyes.
+    // Script functions with which a test walks and builds, without looking at the screen.
     private const string Hands = """
         () => {
           const e = window.egregore, wait = (ms) => new Promise((r) => setTimeout(r, ms));
@@ -19,7 +19,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
                 throw new Error(`never true: ${is} ${JSON.stringify([e.position(), e.target(), e.stats()])}`);
             }
           };
-          // The server is told where a player stands four ticks after the last move.
+          // The server learns a player's position four ticks after the last move.
           const rest = () => {
             let place, tick;
             return until(() => {
@@ -40,7 +40,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
               e.look(Math.atan2(-dx, -dz), 0);
               e.press(['forward'], 60);
             }
-            throw new Error(`no way to ${x}, ${z}`);
+            throw new Error(`no path to ${x}, ${z}`);
           };
           const aim = (x, y, z) => {
             const p = e.position(), dx = x + 0.5 - p.x, dz = z + 0.5 - p.z;
@@ -54,7 +54,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             const tick = e.stats().tick;
             await until(() => e.stats().tick > tick + 2 && e.stats().pendingActions === 0);
           };
-          // Puts a block onto the ground there, and gives whether the server left it.
+          // Places a block, and returns whether the server accepted it.
           window.put = async (x, y, z) => {
             aim(x, y, z);
             await sees(x, y - 1, z);
@@ -62,7 +62,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             await answered();
             return e.block(x, y, z) !== 0;
           };
-          // Takes a block away, and gives whether the server agreed.
+          // Removes a block, and returns whether the server accepted that.
           window.dig = async (x, y, z) => {
             aim(x, y + 0.5, z);
             await sees(x, y, z);
@@ -70,7 +70,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             await answered();
             return e.block(x, y, z) === 0;
           };
-          // Jumps and puts blocks under itself; gives the block that it stands on.
+          // Jumps and places blocks underneath, and returns the block that the player ends up on.
           window.pillar = async (height) => {
             e.look(0, -1.56);
             const top = Math.round(e.position().y) + height;
@@ -89,9 +89,9 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Players_build_where_nobody_stands_come_back_onto_it_and_run_away_and_build_there(bool directLinks)
+    public async Task Players_build_on_free_ground_return_onto_it_and_build_again_after_running_away(bool directLinks)
     {
-        // On the land of this seed nothing stops a runner for thirty blocks.
+        // With this seed, the terrain has no obstacle for thirty blocks.
         using var server = await ServerProcess.StartAsync([
             "--seed",
             "562",
@@ -118,9 +118,9 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
 
     private static async Task NoBlockIsPutIntoSomebodyAsync(Player builder, Player other)
     {
-        Assert.False(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "built into somebody");
+        Assert.False(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "built inside a player");
         await other.Page.EvaluateAsync("() => window.go(3.5, 13.5)");
-        Assert.True(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "nobody stands there");
+        Assert.True(await builder.EvaluateAsync<bool>($"window.put(0, {Ground + 1}, 10)"), "the position is free");
     }
 
     private static async Task WhatWasBuiltCarriesWhoeverComesBackAsync(Player owner, Player helper)
@@ -131,7 +131,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         var stood = await owner.EvaluateAsync<string>(Feet);
         Assert.Contains($" {Ground + 3} ", stood, StringComparison.Ordinal);
 
-        // Rows come a fifth of a second after the welcome.
+        // Rows arrive 200 ms after the welcome.
         var protocol = await owner.Page.Context.NewCDPSessionAsync(owner.Page);
         await protocol.SendAsync("Network.enable");
         await protocol.SendAsync(
@@ -161,7 +161,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
     {
         await runner.Page.EvaluateAsync("() => window.egregore.look(Math.PI, 0)");
         var (keys, mouse) = (runner.Page.Keyboard, runner.Page.Mouse);
-        // To the feet, and up again to the ground a step ahead.
+        // Look down at the feet, and then up to the ground one step ahead.
         await mouse.MoveAsync(240, 1500);
         await mouse.MoveAsync(240, 1150);
         var start = await runner.EvaluateAsync<double[]>("(p => [p.x, p.z])(window.egregore.position())");
@@ -177,7 +177,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {Place}))({Place})"
         );
 
-        // Onto what the runner sees, then away with it, and with what is under it.
+        // Build on the block that the runner aims at, and then remove the new block and the one below it.
         var built = await runner.EvaluateAsync<int[]>(
             """
             (({ x, y, z, face }) => {
@@ -187,26 +187,26 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             """
         );
         await ClickAsync(MouseButton.Right, built, "!==");
-        // The first click also asks for the pointer. Until the page has it, the left button turns the view.
+        // The first click also requests pointer lock. Until the page has it, the left button turns the view.
         await runner.UntilAsync("document.pointerLockElement !== null");
         await ClickAsync(MouseButton.Left, built, "===");
         var under = await runner.EvaluateAsync<int[]>("(t => [t.x, t.y, t.z])(window.egregore.target())");
         await ClickAsync(MouseButton.Left, under, "===");
 
-        // The page shows it at once, and the server leaves it so.
+        // The page predicts the change immediately, and the server confirms it.
         async Task ClickAsync(MouseButton button, int[] at, string isAir)
         {
             var changed = $"window.egregore.block({string.Join(", ", at)}) {isAir} 0";
-            // Both at once: a button that a busy machine holds for a quarter of a second acts twice.
+            // Press and release together: a button that a busy machine holds for 250 ms acts twice.
             await Task.WhenAll(mouse.DownAsync(new() { Button = button }), mouse.UpAsync(new() { Button = button }));
             await runner.UntilAsync(changed);
             await runner.UntilAsync("window.egregore.stats().pendingActions === 0");
             await StepsAsync(runner);
-            Assert.True(await runner.EvaluateAsync<bool>(changed), $"the server took back: {changed}");
+            Assert.True(await runner.EvaluateAsync<bool>(changed), $"the server reverted: {changed}");
         }
     }
 
-    /// <summary>A player with <see cref="Hands"/>, who has walked to a place on the plaza.</summary>
+    /// <summary>A player with <see cref="Hands"/>, who has walked to a position on the plaza.</summary>
     private async Task<Player> ComeToAsync(ServerProcess server, string name, double x)
     {
         var player = await browser.OpenAsync(server.Address, name);
@@ -215,9 +215,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         return player;
     }
 
-    /// <summary>
-    /// Until a few steps later: the player has stopped, and the page shows what came from the server.
-    /// </summary>
+    /// <summary>Waits a few ticks, until the player has stopped and the page shows the server's updates.</summary>
     private static async Task StepsAsync(Player player)
     {
         var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");

@@ -5,7 +5,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// A person in a page of their own, through the page's own buttons and its documented test handle (docs/guides/web.md).
+/// Drives one player's page, through its buttons and its documented test handle (docs/guides/web.md).
 /// </summary>
 public sealed class Player : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ public sealed class Player : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>What the page's console called an error, and exceptions nobody caught.</summary>
+    /// <summary>The page's console errors and uncaught exceptions.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
     public static async Task<Player> WalkInAsync(IBrowserContext context, string address, string name)
@@ -37,7 +37,7 @@ public sealed class Player : IAsyncDisposable
         return player;
     }
 
-    /// <summary>Opens the page and asks to be let in, whatever comes of it.</summary>
+    /// <summary>Opens the page and tries to join, without checking the outcome.</summary>
     public static async Task<Player> ComeAsync(IBrowserContext context, string address, string name)
     {
         var player = await PlayAsync(context, address);
@@ -45,7 +45,7 @@ public sealed class Player : IAsyncDisposable
         return player;
     }
 
-    /// <summary>Opens a page that needs nothing more.</summary>
+    /// <summary>Opens a page that joins without further input.</summary>
     public static async Task<Player> PlayAsync(IBrowserContext context, string address)
     {
         var page = await context.NewPageAsync();
@@ -55,7 +55,7 @@ public sealed class Player : IAsyncDisposable
         return player;
     }
 
-    /// <summary>Walks in from the start screen that the page shows.</summary>
+    /// <summary>Joins from the page's start screen.</summary>
     public async Task EnterAsync(string name)
     {
         await AskAsync(name);
@@ -68,7 +68,7 @@ public sealed class Player : IAsyncDisposable
         await Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Walk in" }).ClickAsync();
     }
 
-    /// <summary>Opens /lend and agrees to lend two cores, also while the machine is busy, as it is in tests.</summary>
+    /// <summary>Opens /lend and agrees to lend two cores, even while the machine is busy, as it is in tests.</summary>
     public static async Task<Player> LendAsync(IBrowserContext context, string address)
     {
         var page = await context.NewPageAsync();
@@ -82,8 +82,8 @@ public sealed class Player : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until a JavaScript expression is true in the page, or what it promises. (Playwright's own
-    /// <c>WaitForFunctionAsync</c> takes every promise for true.)
+    /// Waits until a JavaScript expression is true in the page, or resolves to true. (Playwright's own
+    /// <c>WaitForFunctionAsync</c> treats every promise as true.)
     /// </summary>
     public async Task UntilAsync(string expression)
     {
@@ -91,7 +91,7 @@ public sealed class Player : IAsyncDisposable
         {
             if (since.ElapsedMilliseconds < WaitMs)
                 continue;
-            // As text: figures that are not known yet are no numbers that JSON has.
+            // Return text, because metrics that are not known yet are numbers that JSON cannot represent.
             var state = await Page.EvaluateAsync<string>(
                 "async () => JSON.stringify({ stats: window.egregore?.stats(), at: window.egregore?.position(), "
                     + "links: await window.egregore?.rtc?.(), "
@@ -102,8 +102,8 @@ public sealed class Player : IAsyncDisposable
     }
 
     /// <summary>
-    /// Holds a key until a JavaScript expression is true. The page lets go of it itself: from here that comes late on a
-    /// busy machine, and the player would walk too far.
+    /// Holds a key until a JavaScript expression is true. The page releases the key itself, because a release from the
+    /// test would arrive late on a busy machine, and the player would walk too far.
     /// </summary>
     public async Task HoldAsync(string key, string until)
     {
@@ -135,14 +135,13 @@ public sealed class Player : IAsyncDisposable
         }
         catch (PlaywrightException e) when (e.Message.Contains("context was destroyed", StringComparison.Ordinal))
         {
-            // The page loads itself anew.
+            // The page is reloading.
             return false;
         }
     }
 
     /// <summary>
-    /// Stops everything that the page runs, as a browser does to a tab that was not looked at for long, or a machine
-    /// that sleeps. Disposing the result lets it go on.
+    /// Freezes the page, as happens to a long-hidden tab or on a sleeping machine. Disposing the result resumes it.
     /// </summary>
     public async Task<IAsyncDisposable> FreezeAsync()
     {
@@ -155,7 +154,7 @@ public sealed class Player : IAsyncDisposable
         return new Thaw(protocol);
     }
 
-    /// <summary>Keeps a picture of the page, or of a part of it, where <c>EGREGORE_PICTURES</c> says.</summary>
+    /// <summary>Saves a screenshot of the page, or of one element, to the folder in <c>EGREGORE_PICTURES</c>.</summary>
     public async Task PictureAsync(string name, string? selector = null)
     {
         if (PictureFolder is null)
@@ -173,7 +172,7 @@ public sealed class Player : IAsyncDisposable
 
     private sealed class Thaw(ICDPSession protocol) : IAsyncDisposable
     {
-        // Turned off, the debugger lets the page go on and stops it nowhere else.
+        // Disabling the debugger resumes the page, and prevents further pauses.
         public async ValueTask DisposeAsync()
         {
             await protocol.SendAsync("Debugger.disable");

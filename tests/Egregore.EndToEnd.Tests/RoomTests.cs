@@ -55,7 +55,7 @@ public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFix
     }
 
     [Fact]
-    public async Task A_match_brings_two_together_and_goes_on_after_a_reload_and_a_kill()
+    public async Task A_match_pairs_two_players_and_survives_a_reload_and_a_kill()
     {
         using var server = await ServerProcess.StartAsync(Game);
         await using var ada = await browser.VisitAsync(server.Address + "/health");
@@ -68,7 +68,7 @@ public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFix
 
         await bob.Page.ReloadAsync();
         Assert.Equal(room, await JoinAsync(bob, "match: true"));
-        // A download that the kill cuts off would be an error of the page.
+        // A download that the kill cuts off would cause an error in the page.
         foreach (var player in new[] { ada, bob, eve })
             await player.Page.EvaluateAsync("world.loadRuntime()");
         await server.KillAsync();

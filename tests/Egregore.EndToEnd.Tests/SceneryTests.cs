@@ -19,7 +19,7 @@ public sealed class SceneryTests(BrowserFixture browser) : IClassFixture<Browser
         await ada.PictureAsync("panorama");
 
         await ada.EvaluateAsync<object?>("window.egregore.press(['forward', 'jump'], 60_000)");
-        // She weaves, or a tree in line with her random spawn point would stop her.
+        // She zigzags, because otherwise a tree in line with her random spawn point would stop her.
         await ada.UntilAsync(
             $"(egregore.look(Math.sin(performance.now() / 900), 0), {Stats}.chunksHelped > 0 && {Stats}.panoramas > 1)"
         );

@@ -6,7 +6,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class SchemaCommandTests
 {
     [Fact]
-    public async Task It_prints_the_schema_of_a_game_and_says_what_is_no_game()
+    public async Task It_prints_the_schema_of_a_game_and_rejects_other_files()
     {
         Assert.Equal((0, CoinRush.Schema, ""), await RunAsync(typeof(CoinRush).Assembly.Location));
         var (code, output, error) = await RunAsync(typeof(PeerId).Assembly.Location);
@@ -15,7 +15,7 @@ public sealed class SchemaCommandTests
     }
 
     [Fact]
-    public async Task It_prints_what_typescript_knows_of_a_game()
+    public async Task It_prints_the_TypeScript_types_of_a_game()
     {
         var (code, output, _) = await RunAsync(typeof(CoinRush).Assembly.Location, "types");
         Assert.Equal(0, code);

@@ -84,9 +84,9 @@ public sealed class ServeOptionsTests : IDisposable
     [Theory]
     [Trait("Suite", "Full")]
     [InlineData("backup copy", "there is no world in saves")]
-    [InlineData("restore old", "saves is there already")]
+    [InlineData("restore old", "saves already exists")]
     [InlineData("replay", "no journal at saves")]
-    [InlineData("bots", "the url is")]
+    [InlineData("bots", "the URL must be")]
     [InlineData("lend", "http://HOST")]
     [InlineData("doctor", "Url (--url) is 'nonsense'")]
     public async Task A_command_uses_the_games_configuration(string line, string expected)

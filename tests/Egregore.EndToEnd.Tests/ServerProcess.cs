@@ -4,9 +4,7 @@ using System.Text;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>
-/// A real <c>egregore serve</c> in a process of its own, on a loopback port, with a data folder of its own.
-/// </summary>
+/// <summary>A real <c>egregore serve</c> process on a loopback port, with its own data folder.</summary>
 internal sealed class ServerProcess : IDisposable
 {
     private readonly StringBuilder _log = new();
@@ -21,7 +19,9 @@ internal sealed class ServerProcess : IDisposable
         DataPath = dataPath;
     }
 
-    /// <summary>The printed address, as <c>http://127.0.0.1:PORT</c>; with accounts, of <c>localhost</c>.</summary>
+    /// <summary>
+    /// The printed address, as <c>http://127.0.0.1:PORT</c>; with accounts, the host is <c>localhost</c>.
+    /// </summary>
     public string Address { get; private set; } = "";
 
     public string DataPath { get; }
@@ -29,7 +29,7 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>The operator's API key.</summary>
     public string Key => File.ReadAllText(Path.Combine(DataPath, "operator.key"));
 
-    /// <summary>What follows a page's address in the link that the server prints for its operator.</summary>
+    /// <summary>The URL fragment of the link that the server prints for its operator.</summary>
     public string KeyFragment => "#key=" + Key;
 
     /// <summary>A JavaScript expression: the promise of the helpers' report.</summary>
@@ -88,7 +88,7 @@ internal sealed class ServerProcess : IDisposable
         return said.Task.WaitAsync(TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>SIGKILL: no handler runs, nothing is flushed.</summary>
+    /// <summary>Sends SIGKILL, so no handler runs and nothing is flushed.</summary>
     public async Task KillAsync()
     {
         _process.Kill();
@@ -141,7 +141,7 @@ internal sealed class ServerProcess : IDisposable
         {
             if (address.Task.IsCompleted)
                 return;
-            // Until what it said last has been read.
+            // Wait until its last output has been read.
             process.WaitForExit();
             address.TrySetException(
                 new InvalidOperationException("the server ended before it printed its address:\n" + Log)
@@ -184,15 +184,15 @@ internal sealed class ServerProcess : IDisposable
     private const string Configuration = "Release";
 #endif
 
-    /// <summary>The command line, built.</summary>
+    /// <summary>The path of the built CLI.</summary>
     public static string Cli =>
         Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net10.0/Egregore.Tools.dll");
 
-    /// <summary>A game of <c>samples/</c>, built.</summary>
+    /// <summary>The path of a built game in <c>samples/</c>.</summary>
     public static string Game(string name, string folder = "samples") =>
         Path.Combine(Root(), folder, name, "bin", Configuration, "net10.0", name + ".dll");
 
-    /// <summary>The checkout.</summary>
+    /// <summary>The root folder of the checkout.</summary>
     public static string Root([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../.."));
 }

@@ -4,7 +4,7 @@ using Egregore.Server.Tests.Support;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A maker's game with a server side, from the packages: in <c>dotnet run</c>, and published.</summary>
+/// <summary>A game with server-side code, built from the packages: in <c>dotnet run</c>, and published.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
 public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<BrowserFixture>

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Another project's server (nginx, coturn) on a loopback port, in a folder of its own.</summary>
+/// <summary>A third-party server (nginx, coturn) on a loopback port, with its own folder.</summary>
 internal sealed class ServiceProcess : IDisposable
 {
     private readonly Process _process;
@@ -21,8 +21,8 @@ internal sealed class ServiceProcess : IDisposable
     public int Port { get; }
 
     /// <summary>Starts it and waits until it listens.</summary>
-    /// <param name="program">Its path.</param>
-    /// <param name="arguments">From its folder and port.</param>
+    /// <param name="program">The program's path.</param>
+    /// <param name="arguments">Builds the arguments from the folder and the port.</param>
     public static async Task<ServiceProcess> StartAsync(string program, Func<string, int, string> arguments)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-service-").FullName;
@@ -60,7 +60,7 @@ internal sealed class ServiceProcess : IDisposable
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!_errors.Any(line => line.Contains(text, StringComparison.Ordinal)))
         {
-            Assert.False(patience.IsCancellationRequested, $"it did not say {text}:\n{string.Join('\n', _errors)}");
+            Assert.False(patience.IsCancellationRequested, $"it did not print {text}:\n{string.Join('\n', _errors)}");
             await Task.Delay(50);
         }
     }

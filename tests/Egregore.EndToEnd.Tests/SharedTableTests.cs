@@ -8,7 +8,7 @@ public sealed class SharedTableTests(BrowserFixture browser) : IClassFixture<Bro
     private const string Top = "board.top.map((one) => `${one.rank} ${one.name} ${one.score}`).join()";
 
     [Fact]
-    public async Task A_page_sees_its_wallet_and_a_leaderboard_change_in_another_room_also_after_a_kill()
+    public async Task A_page_sees_its_wallet_and_a_leaderboard_change_in_another_room_even_after_a_kill()
     {
         var game = typeof(Market).Assembly.Location;
         using var server = await ServerProcess.StartAsync(game);

@@ -10,7 +10,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
     private const string World = $"(await {CoinRushPlayer.World})";
 
     [Fact]
-    public async Task A_maker_creates_a_shooter_and_players_fight_in_it_and_paint_a_map_for_it()
+    public async Task A_developer_creates_a_shooter_and_players_fight_in_it_and_paint_a_map_for_it()
     {
         using var maker = new Maker();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The fake over HTTP, with a checkout page and an onboarding page.</summary>
+/// <summary>Serves the fake Stripe over HTTP, with a checkout page and an onboarding page.</summary>
 internal sealed class StripeSite(TimeProvider time) : IAsyncDisposable
 {
     private readonly FakeStripe _stripe = new(time);

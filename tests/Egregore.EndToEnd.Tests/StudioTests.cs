@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Players make, vote on and share assets in the studio, also while no server is there.</summary>
+/// <summary>Players make, vote on and share assets in the studio, even without a server.</summary>
 [Trait("Suite", "Full")]
 public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -17,10 +17,10 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     private const string First = "document.querySelector('#library li h3')?.textContent";
 
     [Fact]
-    public async Task Players_make_share_rate_and_decide_without_a_server_and_who_comes_later_gets_it_from_them()
+    public async Task Players_create_share_rate_and_vote_without_a_server_and_a_latecomer_syncs_from_them()
     {
         using var server = await ServerProcess.StartAsync();
-        // Somebody who has been here before, and whose browser has kept the page.
+        // A returning player, whose browser has cached the page.
         await using var late = await OpenAsync(server);
         await late.UntilAsync("caches.match('/studio')");
         await late.Page.GotoAsync("about:blank");
@@ -39,7 +39,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await bob.Page.Locator("#library li").First.GetByLabel("4 stars").ClickAsync();
         }
 
-        // Eve's finger is on a star while Bob changes his mind. Her click counts all the same.
+        // Eve's finger is on a star while Bob changes his mind. Her click still counts.
         await eve.Page.Locator("#library li").First.GetByLabel("1 star", new() { Exact = true }).HoverAsync();
         await eve.Page.Mouse.DownAsync();
         await bob.Page.Locator("#library li").First.GetByLabel("5 stars").ClickAsync();
@@ -47,7 +47,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await eve.Page.Mouse.UpAsync();
         await ada.UntilAsync("/3.0 of 5 stars by 2/.test(document.querySelector('#library li .state').textContent)");
 
-        // After five ratings, Bob hears what he may like.
+        // After five ratings, Bob gets recommendations.
         await ShareAsync(ada, "Character", bob, eve);
         await bob.Page.Locator("#order").SelectOptionAsync("For you");
         await bob.UntilAsync("document.querySelectorAll('#library li').length === 1");
@@ -70,7 +70,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await Expect(ada.Page.Locator("#appeals .state")).ToContainTextAsync("Players have removed your asset");
 
-        // What any game's page has for this: a map that all share, and words for all other pages.
+        // The features that every game's page has: a shared map, and broadcasts to all other pages.
         const string World = "(await import('/egregore.js')).join()";
         await eve.Page.EvaluateAsync(
             $"async () => {{ (await {World}).onBroadcast(({{ value }}) => (window.told = value)); }}"
@@ -82,7 +82,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ada.Page.EvaluateAsync($"async () => {{ window.world = await {World}; }}");
         await ada.UntilAsync("window.world.shared.get('theme')?.[0] === 'sea'");
 
-        // The server is still gone. Eve lets the late one in, who then finds the others.
+        // The server is still gone. Eve invites the latecomer, who then finds the others.
         await late.Page.GotoAsync(server.Address + "/studio");
         await MeetAsync(late, eve);
         await late.UntilAsync("window.studio.direct() === 5");
@@ -93,11 +93,11 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
-    public async Task Whoever_breaks_the_rules_or_has_a_full_or_damaged_disk_reads_why_and_goes_on()
+    public async Task A_broken_rule_or_a_full_or_damaged_disk_shows_a_reason_and_the_player_can_continue()
     {
         using var server = await ServerProcess.StartAsync();
         await using var ada = await OpenAsync(server);
-        // There is no room on Bob's disk. He reads that, and goes on.
+        // Bob's disk is full. He sees a notice, and can continue.
         await using var bob = await browser.VisitAsync("about:blank", isPhone: true);
         var disk = await bob.Page.Context.NewCDPSessionAsync(bob.Page);
         await disk.SendAsync(
@@ -111,7 +111,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ada.Page.GetByText("Make four").ClickAsync();
         var draft = ada.Page.Locator("#drafts li").First;
 
-        // Markup is text, and no name.
+        // Markup is shown as plain text, and is not a valid name.
         await draft.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
         await Field(ada, "name").FillAsync("<img src=x onerror=alert(1)>");
         await PressAsync(ada.Page.Locator("#editor"), "Done");
@@ -121,7 +121,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await EditsOnASmallScreenAsync(ada, bob);
         await SendsWhatIsTooStrongAsync(bob);
 
-        // Sixty clicks as quickly as the page takes them, since three seconds are worth one asset.
+        // Click sixty times as fast as the page allows, since the quota refills by one asset every three seconds.
         await ada.Page.EvaluateAsync(
             """
             () => {
@@ -134,11 +134,11 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             }
             """
         );
-        await Expect(draft.Locator(".state")).ToHaveTextAsync("You share too much at once. Wait a little.");
+        await Expect(draft.Locator(".state")).ToHaveTextAsync("You are sharing too quickly. Wait a moment.");
 
-        // A damaged library is lost alone.
+        // A damaged library does not affect the other stored data.
         var self = await ada.Page.EvaluateAsync<string>(Self);
-        // From another page: the studio could write a healthy one over it.
+        // Damage it from another page, because the studio could overwrite it with a healthy copy.
         await ada.Page.GotoAsync(server.Address + "/icon.svg");
         await ada.Page.EvaluateAsync(
             """
@@ -190,7 +190,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     }
 
     [Fact]
-    public async Task Two_tabs_keep_their_own_stars_and_whoever_comes_back_is_the_first_player_again()
+    public async Task Two_tabs_keep_their_own_ratings_and_a_returning_visitor_is_the_first_player_again()
     {
         using var server = await ServerProcess.StartAsync();
         await using var first = await OpenAsync(server);
@@ -198,7 +198,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var second = await Player.PlayAsync(context, first.Page.Url);
         foreach (var tab in (Player[])[first, second])
             await tab.UntilAsync("window.studio?.direct() === 1");
-        await Expect(second.Page.Locator("#notice")).ToContainTextAsync("another player than the first tab");
+        await Expect(second.Page.Locator("#notice")).ToContainTextAsync("is a different player from");
         var self = await first.Page.EvaluateAsync<string>(Self);
         await ShareAsync(first, "Item", second);
         foreach (var (tab, stars) in new[] { (first, 5), (second, 2) })
@@ -277,7 +277,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         Task AddAsync(byte[] bytes) => UploadAsync(otherDevice, "Add from a file", bytes);
     }
 
-    /// <summary>By keys alone, from the first draft's first button on. The other player finds it by a word.</summary>
+    /// <summary>
+    /// Uses only the keyboard, starting at the first draft's first button. The other player finds the asset by a word.
+    /// </summary>
     private static async Task EditsOnASmallScreenAsync(Player maker, Player other)
     {
         var (page, problems) = (maker.Page, maker.Page.Locator("#problems"));
@@ -332,7 +334,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             Array.ConvertAll(question, unit => (int)unit)
         );
         Assert.Contains("9000", answers[0], StringComparison.Ordinal);
-        Assert.Contains("Wait a little.", answers[^1], StringComparison.Ordinal);
+        Assert.Contains("Wait a moment.", answers[^1], StringComparison.Ordinal);
     }
 
     private static async Task MakesAsync(Player player)
@@ -361,12 +363,12 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(drafts).ToHaveCountAsync(6);
         await Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
 
-        // This server has a language model. What it writes is no more than a draft.
+        // This server has a language model. Its output is only a draft.
         await ada.Page.Locator("#kinds").GetByText("Character").ClickAsync();
         await ada.Page.GetByText("Make four").ClickAsync();
         await drafts.First.GetByText("Rewrite the text").ClickAsync();
         await Expect(drafts.First.Locator("h3")).ToHaveTextAsync("Somebody Else");
-        // As a form on somebody else's page could send it.
+        // Send the request as a form on another site could.
         await ada.UntilAsync("fetch('/api/prose', { method: 'POST', body: 'x' }).then(({ status }) => status === 415)");
 
         // The game's kernel applies when she shares. Her own rule hides drafts from her alone.
@@ -385,7 +387,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await AddAsync("Add a validator", "short-names.wasm");
         await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
 
-        // The next visit finds no server, and all the rest.
+        // On the next visit there is no server, but everything else works.
         await ada.UntilAsync("caches.match('/studio')");
         await server.KillAsync();
         await ada.Page.ReloadAsync();
@@ -395,7 +397,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ada.Page.GetByText("Make four").ClickAsync();
         await Expect(drafts).ToHaveCountAsync(6);
 
-        // As soon as there is a server, the page is its own, whatever was kept.
+        // Once the server is back, the page comes from the server and not from the cache.
         await server.RestartAsync();
         await ada.UntilAsync("document.documentElement.dataset.state === 'live'");
         await ada.Page.EvaluateAsync(
@@ -500,7 +502,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await PressAsync(bob.Page.Locator("#editor"), "Share");
         await Expect(library).ToContainTextAsync("Remix of Long hall");
         await PressAsync(library, "Report");
-        await library.GetByLabel("Why do you report it?").FillAsync("It is a copy.");
+        await library.GetByLabel("Why are you reporting it?").FillAsync("It is a copy.");
         await PressAsync(library, "Send the report");
         await bob.UntilAsync(
             $"fetch('/api/content/queue', {{ headers: {{ authorization: 'Bearer {server.Key.Trim()}' }} }})"
@@ -567,7 +569,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         }
     }
 
-    /// <summary>A kernel that ignores its fuel. It loops forever, or answers one byte, which is a refusal.</summary>
+    /// <summary>
+    /// A kernel that ignores its fuel. It loops forever, or returns one byte, which means a rejection.
+    /// </summary>
     private static byte[] Kernel(bool isEndless) =>
         [
             // The header, types, functions, memory and fuel; then the exports; then the code.
@@ -578,7 +582,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             .. Convert.FromHexString($"0a1002040041000b09000340{(isEndless ? "0c00" : "0101")}0b42010b"),
         ];
 
-    /// <summary>Gives the players a vote, and waits until all know it and have direct links to each other.</summary>
+    /// <summary>
+    /// Gives the players voting rights, and waits until all know that and have direct links to each other.
+    /// </summary>
     internal static Task EstablishAsync(ServerProcess server, params Player[] players) =>
         EstablishAsync(server.Address, server.Key, players);
 

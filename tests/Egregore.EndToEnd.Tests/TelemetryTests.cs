@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What the server measures reaches a collector that speaks OTLP.</summary>
+/// <summary>The server's metrics and traces reach an OTLP collector.</summary>
 [Trait("Suite", "Full")]
 public sealed class TelemetryTests
 {
@@ -35,7 +35,7 @@ public sealed class TelemetryTests
             using var body = new MemoryStream();
             await request.Request.InputStream.CopyToAsync(body, patience.Token);
             var text = Encoding.Latin1.GetString(body.ToArray());
-            // Protobuf, in which names stand as they are.
+            // The body is Protobuf, in which names appear as plain text.
             metrics |=
                 request.Request.Url!.AbsolutePath == "/v1/metrics"
                 && text.Contains("Egregore.Server")

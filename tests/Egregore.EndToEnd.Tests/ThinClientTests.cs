@@ -84,7 +84,7 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
     [InlineData(@"/assets/runtime-")]
     [InlineData(@"/dotnet\.native.*\.wasm")]
     [InlineData(@"/CoinRush\.dll")]
-    public async Task The_game_goes_on_if_dotnet_fails_to_load_also_through_a_crash_of_the_server(string broken)
+    public async Task The_game_continues_if_dotnet_fails_to_load_even_through_a_server_crash(string broken)
     {
         var game = ServerProcess.Game("CoinRush");
         using var server = await ServerProcess.StartAsync(game);

@@ -2,19 +2,19 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What players make in their studio is in the arena: by keys, clicks and links alone.</summary>
+/// <summary>Players bring their studio assets into the arena, using only keys, clicks and links.</summary>
 [Trait("Suite", "Full")]
 public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string HasBag = "document.querySelector('#open-bag:not([hidden])') !== null";
 
     [Fact]
-    public async Task Players_put_things_into_the_world_take_them_and_speak_with_whom_they_made()
+    public async Task Players_place_assets_in_the_world_pick_up_items_and_talk_to_their_own_characters()
     {
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
-        // They come in on a ring around the middle.
+        // Players spawn on a ring around the centre.
         foreach (var player in (Player[])[ada, bob])
         {
             await WalkAsync(player, "x", "d", "a");
@@ -47,7 +47,7 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ArenaVillage.TalkAsync(bob, name, "Do you have work?", "I will do it.");
         await Assertions.Expect(bob.Page.Locator("#goal")).ToContainTextAsync("the light");
 
-        // Its maker sends it away in the library.
+        // Its creator removes it from the world, through the library.
         await ada.Page.Keyboard.PressAsync("l");
         await ada.Page.GetByRole(AriaRole.Button, new() { Name = $"Send {name} away" }).ClickAsync();
         await bob.UntilAsync("egregore.npcs().length === 0");
@@ -68,7 +68,7 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.HoldAsync(from < 0 ? ahead : back, $"{place} * {Math.Sign(from)} < 1");
     }
 
-    /// <summary>To the studio and back, in the same tab: the player stands where they stood.</summary>
+    /// <summary>Goes to the studio and back in the same tab. The player keeps their position.</summary>
     private static async Task PutAsync(Player player, params string[] kinds)
     {
         // The mouse belongs to the game while it is locked.

@@ -5,14 +5,14 @@ using VoxelArena;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What a player reads, and an operator too, when the server gives no session.</summary>
+/// <summary>The messages that players and operators see when the server refuses a session.</summary>
 [Trait("Suite", "Full")]
 public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Fatal = "document.getElementById('fatal').innerText";
 
     [Fact]
-    public async Task A_new_version_of_the_game_is_told_as_such_with_what_is_lost()
+    public async Task A_new_game_version_is_reported_with_the_changes_that_were_lost()
     {
         using var server = await ServerProcess.StartAsync();
         await using var player = await browser.OpenAsync(server.Address, "Player");
@@ -50,12 +50,12 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
         );
         var address = $"http://127.0.0.1:{proxy.Port}";
         await using var player = await browser.ComeAsync(address, "Player");
-        await player.UntilAsync($"/takes no players from/.test({Fatal})");
+        await player.UntilAsync($"/does not accept players from/.test({Fatal})");
         Assert.Contains($"--origin {address}", await player.EvaluateAsync<string>(Fatal), StringComparison.Ordinal);
         Assert.DoesNotContain("unreachable", await player.EvaluateAsync<string>("document.body.innerText"));
         Assert.Contains($"--origin {address}", server.Log, StringComparison.Ordinal);
 
-        // What it says helps.
+        // The advice in the message fixes the problem.
         await server.KillAsync();
         await server.RestartAsync("--origin", address);
         await player.Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Try again" }).ClickAsync();
@@ -63,7 +63,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
     }
 
     [Fact]
-    public async Task A_full_server_says_so_and_lets_in_whoever_waits()
+    public async Task A_full_server_says_so_and_admits_a_waiting_player_later()
     {
         using var server = await ServerProcess.StartAsync("--sessions", "1");
         var first = await browser.OpenAsync(server.Address, "First");

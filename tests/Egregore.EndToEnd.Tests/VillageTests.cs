@@ -33,7 +33,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         host.Kill();
         await UntilSmithThinksAsync(village, "server");
         Assert.InRange(sinceKill.ElapsedMilliseconds, 0, 2_000);
-        // She works at x = -6.5 and x = -3.5 by turns, and each walk takes a new thought. The page has one Mira.
+        // She works at x = -6.5 and x = -3.5 alternately, and each walk takes a new thought. The page has one Mira.
         var mira = ArenaVillage.Npc("Mira");
         foreach (var end in (string[])["< -5.5", "> -4.5", "< -5.5"])
             await ada.UntilAsync($"{mira}.x {end}");
@@ -141,7 +141,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
             Assert.Empty(await ada.EvaluateAsync<string[]>(Overlaps));
         }
 
-        // On a low screen, the menu and the help begin at their tops.
+        // On a short screen, the menu and the help open scrolled to the top.
         await ada.Page.SetViewportSizeAsync(740, 360);
         await ada.Page.TapAsync("#open-menu");
         await Expect(ada.Page.Locator("#menu-title")).ToBeInViewportAsync();

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>A screen in memory (Xvfb) with a person at its keyboard (xdotool).</summary>
+/// <summary>A virtual screen (Xvfb) with simulated keyboard input (xdotool).</summary>
 internal sealed class VirtualScreen : IDisposable
 {
     private readonly string _folder;
@@ -11,7 +11,7 @@ internal sealed class VirtualScreen : IDisposable
 
     private VirtualScreen(string folder, Process server) => (_folder, _server) = (folder, server);
 
-    /// <summary>What programs on it find in the variable <c>DISPLAY</c>.</summary>
+    /// <summary>The value of <c>DISPLAY</c> for programs on this screen.</summary>
     public string Display { get; private set; } = "";
 
     public static async Task<VirtualScreen> StartAsync()
@@ -20,13 +20,13 @@ internal sealed class VirtualScreen : IDisposable
         string[] arguments = ["-displayfd", "1", "-screen", "0", "1024x900x24", "-nolisten", "tcp", "-fbdir", folder];
         var server = Process.Start(new ProcessStartInfo("Xvfb", arguments) { RedirectStandardOutput = true })!;
         var screen = new VirtualScreen(folder, server);
-        // It says its number when it is ready.
+        // Xvfb prints its display number when it is ready.
         var number = await server.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(30));
         screen.Display = $":{number}";
         return screen;
     }
 
-    /// <summary>Runs xdotool and waits until it has done what it is told.</summary>
+    /// <summary>Runs xdotool and waits until it finishes.</summary>
     public async Task DoAsync(params string[] arguments)
     {
         var start = new ProcessStartInfo("xdotool", arguments);

@@ -1,8 +1,6 @@
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>
-/// Two real pages in a real browser on a real server: what a stranger does in the first five minutes.
-/// </summary>
+/// <summary>A new player's first five minutes, with two pages in a real browser on a real server.</summary>
 [Trait("Suite", "Full")]
 public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -39,11 +37,11 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         await MovesAsync(bob, ada, "Bob");
         await ada.UntilAsync("/unreachable/i.test(document.body.innerText)");
 
-        // It comes back: the pages reconnect by themselves, and the block is still there.
+        // The server restarts: the pages reconnect automatically, and the block is still there.
         await server.RestartAsync();
         await ada.UntilAsync("!window.egregore.serverGone()");
         await bob.UntilAsync("!window.egregore.serverGone()");
-        // What the server tells anew may be on its way.
+        // The rows that the server resends may still be in flight.
         await bob.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");
         await using var eve = await browser.OpenAsync(server.Address, "Eve", drawn: true);
         await eve.UntilAsync($"window.egregore.block({x}, {y}, {z}) === {placed}");
@@ -55,13 +53,13 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static Task SeesAsync(Player viewer, string name) =>
         viewer.UntilAsync($"window.egregore.others().some(o => o.name === '{name}' && o.direct)");
 
-    /// <summary>One walks towards the middle of the plaza; the other sees a different place than before.</summary>
+    /// <summary>One player walks towards the middle of the plaza, and the other sees the position change.</summary>
     private static async Task MovesAsync(Player walker, Player viewer, string name)
     {
         const string seen =
             "(name => { const o = window.egregore.others().find(o => o.name === name); return o ? [o.x, o.z] : "
             + "null; })";
-        // To appear is not to move.
+        // Wait for the player to appear first, so that this does not count as movement.
         await viewer.UntilAsync($"{seen}('{name}') !== null");
         var before = await viewer.EvaluateAsync<double[]?>($"{seen}('{name}')");
         Assert.NotNull(before);
@@ -75,7 +73,9 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         );
     }
 
-    /// <summary>Places a block towards the edge of the plaza, where nobody stands or walks; gives where.</summary>
+    /// <summary>
+    /// Places a block towards the edge of the plaza, where nobody stands or walks, and returns its position.
+    /// </summary>
     private static async Task<(int X, int Y, int Z)> PlaceAsync(Player player)
     {
         await LookAsync(player, "-p.x, -p.z", pitch: -0.5);

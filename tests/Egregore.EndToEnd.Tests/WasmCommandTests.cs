@@ -90,7 +90,7 @@ public sealed class WasmCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Fuel_says_what_was_used_and_stops_what_does_not_end()
+    public async Task Fuel_use_is_reported_and_stops_an_endless_loop()
     {
         Assert.Equal(
             (0, "3\n", "fuel used: 14\n"),
@@ -123,7 +123,7 @@ public sealed class WasmCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Validate_names_the_byte_and_inspect_lists_what_there_is()
+    public async Task Validate_reports_the_byte_offset_and_inspect_lists_the_contents()
     {
         Assert.Equal(0, (await RunAsync("validate", _file)).Code);
         // The division becomes an addition of 64 bits.

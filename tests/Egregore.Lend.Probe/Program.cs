@@ -1,5 +1,5 @@
-// What a task that broke out of WebAssembly would try, from inside a worker's container: one line for each
-// attempt, "name: what came of it", where "no" is a refusal.
+// Tries what a task that escaped WebAssembly would try from inside a worker's container. Prints one line for each
+// attempt, "name: outcome", where "no" means that the attempt was denied.
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;

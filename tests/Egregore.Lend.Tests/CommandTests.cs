@@ -6,19 +6,17 @@ using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>
-/// The command as a person or a service starts it: the real program, from its arguments to its exit code.
-/// </summary>
+/// <summary>Runs the real program as a user or a service would, from its arguments to its exit code.</summary>
 public sealed class CommandTests
 {
     private const string ApiKey = "key-that-is-never-printed";
 
     [Theory]
-    [InlineData("not-a-url", "the url is")]
+    [InlineData("not-a-url", "the URL must be")]
     [InlineData("http://127.0.0.1:1 --cores 4 --memory 64", "too little for 4 workers")]
     [InlineData("http://127.0.0.1:1 --share 5", "--share is 10 to 100")]
     [InlineData("http://127.0.0.1:1 --tier cloud", "EGREGORE_API_KEY")]
-    public async Task Wrong_arguments_are_said_with_what_is_right(string arguments, string expected)
+    public async Task Invalid_arguments_are_reported_with_the_correct_usage(string arguments, string expected)
     {
         var (exit, _, error) = await RunAsync(arguments.Split(' '), apiKey: null);
         Assert.Equal(2, exit);
@@ -26,7 +24,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task It_lends_until_it_is_stopped_says_so_in_json_and_never_prints_the_key()
+    public async Task It_lends_until_stopped_reports_in_json_and_never_prints_the_key()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         using var stop = new CancellationTokenSource();

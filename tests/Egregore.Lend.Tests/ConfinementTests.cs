@@ -7,7 +7,7 @@ using Egregore.Wire;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// What a task that broke out of WebAssembly could still do: a hostile program in the worker's place.
+/// Runs a hostile program instead of the worker, to test what a task that escaped WebAssembly could do.
 /// </summary>
 public sealed class ConfinementTests
 {
@@ -26,7 +26,7 @@ public sealed class ConfinementTests
             var within = await ProbeAsync(Isolation.FindBubblewrap(), port, secret);
             Assert.Equal(11, within.Count);
             Assert.All(within, line => Assert.StartsWith("no", line.Value, StringComparison.Ordinal));
-            // The same program without bubblewrap gets through: the probe works.
+            // Without bubblewrap the same attempts succeed, which shows that the probe works.
             var without = await ProbeAsync(null, port, secret);
             foreach (
                 var name in (string[])["secret file", "password file", "loopback", "shell", "write beside the program"]
@@ -34,7 +34,7 @@ public sealed class ConfinementTests
             {
                 Assert.StartsWith("YES", without[name], StringComparison.Ordinal);
             }
-            // Even then the helper's environment stays outside.
+            // Even without it, the helper's environment variables are not inherited.
             Assert.StartsWith("no", without["environment"], StringComparison.Ordinal);
         }
         finally
@@ -57,7 +57,7 @@ public sealed class ConfinementTests
         Assert.Equal(1UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         await coordinator.ParkedAsync(1);
         var outer = Assert.Single(helper.Lender.ProcessIds);
-        Assert.True(ProcessTree.Of(outer).ResidentBytes > 20 << 20, "the worker's memory is seen through bubblewrap");
+        Assert.True(ProcessTree.Of(outer).ResidentBytes > 20 << 20, "the worker's memory is not visible from here");
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 300, fuel: long.MaxValue);
         Assert.Equal(WorkFault.TooLate, (await coordinator.ExpectAsync<WorkFailure>(Kind.WorkFailure)).Code);
         await coordinator.ParkedAsync(1);
@@ -81,7 +81,7 @@ public sealed class ConfinementTests
     }
 }
 
-/// <summary>A fact that needs bubblewrap, and user namespaces that it may make.</summary>
+/// <summary>A fact that needs bubblewrap and permission to create user namespaces.</summary>
 internal sealed class BubblewrapFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(Look);

@@ -4,11 +4,11 @@ using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>The helper of the command line, over a real socket, with real worker processes.</summary>
+/// <summary>The command-line helper, over a real socket, with real worker processes.</summary>
 public sealed class LenderTests
 {
     [Fact]
-    public async Task It_says_hello_parks_what_is_free_computes_and_shows_a_signed_receipt()
+    public async Task It_says_hello_offers_its_free_slots_computes_and_shows_a_signed_receipt()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, cores: 2);
@@ -64,7 +64,7 @@ public sealed class LenderTests
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         using var stranger = EcdsaP256.Create();
         await coordinator.SendAsync(Kind.WorkReceipt, coordinator.Receipt(1, WorkVerdict.Accepted, 1, 5_000, stranger));
-        // Signed by the server, but about more than it says here.
+        // The server's signature is real, but does not match this receipt's contents.
         await coordinator.SendAsync(
             Kind.WorkReceipt,
             coordinator.Receipt(1, WorkVerdict.Accepted, 1, 5_000) with
@@ -87,7 +87,7 @@ public sealed class LenderTests
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public async Task A_task_that_does_not_end_well_is_a_failure_with_its_code(string what, WorkFault expected)
+    public async Task A_failed_task_is_reported_with_its_code(string what, WorkFault expected)
     {
         var input = what switch
         {
@@ -109,7 +109,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task A_kernel_that_cannot_be_had_or_has_other_bytes_is_missing()
+    public async Task A_kernel_that_is_unavailable_or_has_the_wrong_hash_is_reported_as_missing()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         coordinator.Kernels[ProbeKernel.Hash.ToString()] = [.. ProbeKernel.Module, 0];
@@ -131,7 +131,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task A_shared_block_is_kept_and_said_to_be_held()
+    public async Task A_shared_block_is_cached_and_reported_as_held()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
@@ -155,7 +155,7 @@ public sealed class LenderTests
             BitConverter.GetBytes(35u),
             (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Output.ToArray()
         );
-        // The slot is parked again behind the result, or ahead of it.
+        // The slot is offered again either before or after the result.
         await coordinator.ParkedAsync(2);
         Assert.Equal([.. ProbeKernel.Hash.ToArray(), .. hash], coordinator.LastPark!.Held.ToArray());
         await coordinator.SendAsync(Kind.WorkAssign, assign with { Lease = 2, SharedBytes = default });
@@ -185,13 +185,13 @@ public sealed class LenderTests
         await coordinator.SendAsync(Kind.WorkCancel, new WorkCancel { Lease = 1 });
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(2, ProbeKernel.Sum());
-        // What comes first is the answer to the second one.
+        // The first answer is for the second task.
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         Assert.Equal(1, (await helper.View.UntilAsync(status => status.Done == 1)).Cancelled);
     }
 
     [Fact]
-    public async Task More_than_was_parked_is_declined()
+    public async Task Tasks_beyond_the_offered_slots_are_declined()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
@@ -203,7 +203,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task Workers_that_never_rest_have_the_next_task_at_hand()
+    public async Task Workers_that_never_rest_queue_their_next_task()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, share: 1);
@@ -211,7 +211,7 @@ public sealed class LenderTests
         await coordinator.ParkedAsync(2);
         await coordinator.AssignAsync(1, ProbeKernel.Forever, runMs: 600, fuel: long.MaxValue);
         await coordinator.AssignAsync(2, ProbeKernel.Sum(4), runMs: 10_000);
-        // One runs and one waits; a third one has no place.
+        // One task runs and one waits. There is no slot for a third.
         await coordinator.AssignAsync(3, ProbeKernel.Sum());
         Assert.Equal((3UL, WorkFault.Declined), await FailureAsync(coordinator));
         Assert.Equal((1UL, WorkFault.TooLate), await FailureAsync(coordinator));
@@ -220,7 +220,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task What_waits_for_a_worker_may_be_cancelled_or_run_out_of_time()
+    public async Task A_queued_task_can_be_cancelled_or_time_out()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, cores: 2, share: 1);
@@ -248,7 +248,7 @@ public sealed class LenderTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task It_comes_back_after_a_cut_and_after_the_server_was_away()
+    public async Task It_reconnects_after_a_dropped_connection_and_after_a_server_outage()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         coordinator.Away = true;
@@ -272,7 +272,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task A_refusal_is_shown_with_its_reason_and_one_that_no_attempt_will_change_ends_it()
+    public async Task A_refusal_is_shown_with_its_reason_and_a_permanent_one_stops_the_helper()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var banned = new Helper(coordinator);
@@ -292,7 +292,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task Bytes_that_are_no_message_end_the_connection_and_nothing_else()
+    public async Task A_malformed_message_only_closes_the_connection()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
@@ -308,7 +308,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task It_leaves_with_its_slots_taken_back_what_runs_finished_and_the_socket_closed()
+    public async Task On_exit_it_withdraws_its_slots_finishes_running_tasks_and_closes_the_socket()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, cores: 2);
@@ -346,7 +346,7 @@ public sealed class LenderTests
     }
 
     [Fact]
-    public async Task On_battery_it_pauses_declines_what_comes_and_goes_on_with_mains()
+    public async Task On_battery_it_pauses_and_declines_tasks_and_on_mains_power_it_resumes()
     {
         var power = Directory.CreateTempSubdirectory("lend-power");
         try

@@ -4,7 +4,7 @@ using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>When to pause, how long to rest, which key.</summary>
+/// <summary>The helper's policies: when it pauses, how long it rests, and which key it uses.</summary>
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class PolicyTests : IDisposable
 {
@@ -13,7 +13,7 @@ public sealed class PolicyTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void It_pauses_while_others_are_busy_and_goes_on_when_they_are_clearly_not()
+    public void It_pauses_while_other_programs_are_busy_and_resumes_when_they_are_clearly_idle()
     {
         var detection = new IdleDetection(_folder.FullName, "/none", 0.5, onBattery: true);
         Assert.Null(Look(busy: 0, idle: 0, own: 0));
@@ -21,11 +21,11 @@ public sealed class PolicyTests : IDisposable
         Assert.Null(Look(busy: 100, idle: 0, own: 100));
         Assert.Equal(0, detection.OthersShare);
         Assert.Contains("60 %", Look(busy: 160, idle: 40, own: 100)!, StringComparison.Ordinal);
-        // Between the two marks it stays as it was.
+        // Between the two thresholds, the state does not change.
         Assert.NotNull(Look(busy: 200, idle: 100, own: 100));
         Assert.Null(Look(busy: 230, idle: 170, own: 100));
         Assert.Null(Look(busy: 270, idle: 230, own: 100));
-        // A machine without such a file is not held against lending.
+        // A machine without this file can still lend.
         File.Delete(Path.Combine(_folder.FullName, "stat"));
         Assert.Null(detection.PauseReason(0));
 
@@ -44,7 +44,7 @@ public sealed class PolicyTests : IDisposable
     [InlineData("Battery", "System", "Charging", false)]
     [InlineData("Battery", "Device", "Discharging", false)]
     [InlineData("Mains", "System", "Discharging", false)]
-    public void A_battery_of_the_machine_that_empties_is_a_reason(string type, string scope, string status, bool pauses)
+    public void A_discharging_system_battery_pauses_the_helper(string type, string scope, string status, bool pauses)
     {
         var supply = _folder.CreateSubdirectory("BAT1").FullName;
         File.WriteAllText(Path.Combine(supply, "type"), type + "\n");
@@ -70,7 +70,7 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
-    public void A_key_is_made_once_kept_for_its_owner_alone_and_refused_when_others_may_read_it()
+    public void A_key_is_created_once_with_owner_only_access_and_refused_if_others_can_read_it()
     {
         var path = Path.Combine(_folder.FullName, "keys", "helper.pem");
         using var made = HelperIdentity.Load(path);
@@ -107,7 +107,7 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
-    public void Blocks_are_bounded_by_number_and_bytes_and_held_against_their_hash()
+    public void Blocks_are_bounded_by_count_and_bytes_and_verified_against_their_hash()
     {
         var cache = new BlobCache(2, 10);
         byte[] a = [1, 2, 3],

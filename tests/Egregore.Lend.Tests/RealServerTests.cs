@@ -4,8 +4,8 @@ using Egregore.Wire;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// The helper against the real server: a kernel is uploaded, tasks are submitted, the helper computes them, the server
-/// checks and pays; and a helper that lies.
+/// Runs the helper against the real server: a kernel is uploaded, tasks are submitted, the helper computes them, and
+/// the server verifies and pays. Also covers a helper that lies.
 /// </summary>
 public sealed class RealServerTests
 {
@@ -22,7 +22,7 @@ public sealed class RealServerTests
             Assert.True(i < 200, "three accepted answers in two hundred tasks");
             var answer = await server.SubmitAsync(ProbeKernel.Loop(100_000u + i));
             Assert.Equal(BitConverter.GetBytes(100_000u + i), answer.GetProperty("output").GetBytesFromBase64());
-            // What is checked is accepted within a second.
+            // A verified result is accepted within a second.
             await Task.Delay(50);
         }
 
@@ -33,7 +33,7 @@ public sealed class RealServerTests
     }
 
     [Fact]
-    public async Task A_helper_that_lies_is_found_out_banned_and_not_let_in_again()
+    public async Task A_helper_that_lies_is_detected_banned_and_refused_afterwards()
     {
         await using var server = await RealServer.StartAsync();
         using var key = EcdsaP256.Create();

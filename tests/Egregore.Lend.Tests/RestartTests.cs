@@ -10,7 +10,7 @@ namespace Egregore.Lend.Tests;
 
 /// <summary>
 /// A real server process, killed and started again: trusted helpers stay trusted, banned ones stay banned, and
-/// nobody's credits are gone or made of nothing.
+/// no credits are lost or created.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class RestartTests
@@ -46,7 +46,7 @@ public sealed class RestartTests
         }
 
         var honest = await LyingHelper.JoinAsync(new Uri(server.Address), "honest", honestKey);
-        // Trusted, and then on until what is kept has been written twice: the second time holds all of this.
+        // Runs until the helper is trusted and the state has then been saved twice. The second save includes all of it.
         var kept = Path.Combine(server.DataPath, "work.db-wal");
         var (written, times) = (DateTime.MinValue, 0);
         var deadline = DateTime.UtcNow + Patience;
@@ -54,7 +54,7 @@ public sealed class RestartTests
         {
             Assert.True(
                 DateTime.UtcNow < deadline,
-                $"trusted and kept in time; sampled {honest.Standing.Kernels.FirstOrDefault()?.Sampled}, written "
+                $"not trusted and saved in time; sampled {honest.Standing.Kernels.FirstOrDefault()?.Sampled}, written "
                     + $"{times} times"
             );
             await ComputeAsync(honest, http, kernel, 5_000 + i);
@@ -67,7 +67,7 @@ public sealed class RestartTests
         await server.KillAsync();
         await honest.DisposeAsync();
 
-        // What lies there adds up.
+        // The stored balances add up.
         byte[] bytes;
         using (var store = new SqliteValueStore(Path.Combine(server.DataPath, "work.db")))
             bytes = store.Read()!;

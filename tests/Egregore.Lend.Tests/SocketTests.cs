@@ -6,7 +6,7 @@ namespace Egregore.Lend.Tests;
 public sealed class SocketTests
 {
     [Fact]
-    public async Task It_can_be_thrown_away_while_messages_wait()
+    public async Task It_can_be_disposed_while_messages_are_queued()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         using var http = new HttpClient { BaseAddress = coordinator.Url };

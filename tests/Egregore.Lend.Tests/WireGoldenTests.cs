@@ -7,12 +7,12 @@ namespace Egregore.Lend.Tests;
 
 /// <summary>
 /// The bytes that this codec writes, pinned for the page's codec (<c>web/test/lend-wire.test.ts</c>).
-/// <c>EGREGORE_UPDATE_GOLDEN=1</c> writes them anew.
+/// <c>EGREGORE_UPDATE_GOLDEN=1</c> regenerates them.
 /// </summary>
 public sealed class WireGoldenTests
 {
     [Fact]
-    public void Tables_of_a_helper_are_the_pinned_bytes()
+    public void A_helpers_messages_match_the_pinned_bytes()
     {
         var cancel = new WorkCancel { Lease = 77 }.ToArray();
         var envelope = Envelope(Kind.WorkCancel, cancel);
@@ -161,11 +161,11 @@ public sealed class WireGoldenTests
     }
 
     [Fact]
-    public void Messages_of_the_page_pass_the_verifier_and_have_its_values()
+    public void The_pages_messages_pass_the_verifier_and_have_the_expected_values()
     {
         var page = Golden("page-wire.json");
         var own = Golden("work-wire.json");
-        // Both codecs pin the same values; this one's bytes of them are canonical.
+        // Both codecs pin the same values; the bytes that this codec writes are canonical.
         Assert.Equal(own["Ping"], Read<Ping>(Kind.Ping).ToArray());
         Assert.Equal(own["WorkPark"], Read<WorkPark>(Kind.WorkPark).ToArray());
         Assert.Equal(own["WorkResult"], Read<WorkResult>(Kind.WorkResult).ToArray());
@@ -194,7 +194,7 @@ public sealed class WireGoldenTests
     public void The_probe_kernel_of_the_pages_tests_is_the_metered_one() => Pinned("probe.wasm", ProbeKernel.Module);
 
     [Fact]
-    public void What_the_probe_kernel_answers_is_pinned_for_the_page()
+    public void The_probe_kernels_results_are_pinned_for_the_page()
     {
         using var sandbox = new KernelSandbox(new SandboxOptions { MemoryPagesMax = 1_024 }, TimeProvider.System);
         sandbox.Load(ProbeKernel.Hash, ProbeKernel.Module);

@@ -8,7 +8,7 @@ using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>Worker processes: real ones, that hang, are killed, and ask for more than there is.</summary>
+/// <summary>Real worker processes that hang, are killed, or ask for more memory than is available.</summary>
 public sealed class WorkerTests
 {
     [Fact]
@@ -34,13 +34,13 @@ public sealed class WorkerTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_task_over_its_time_is_given_up_and_its_worker_made_anew()
+    public async Task A_task_that_times_out_is_abandoned_and_its_worker_is_restarted()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator);
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
-        // Once, so that the kernel is there and only the run is measured.
+        // A warm-up task loads the kernel, so that only the run is measured.
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         await coordinator.ParkedAsync(1);
@@ -58,7 +58,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task A_kernel_that_takes_all_memory_gets_its_bound_and_no_more()
+    public async Task A_kernel_that_allocates_without_end_stops_at_its_memory_limit()
     {
         const int Pages = 512;
         using var worker = await StartAsync(Pages);
@@ -78,7 +78,7 @@ public sealed class WorkerTests
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Greedy);
-        // The kernel is told that there is no more, or the process ends and another one is made.
+        // Either the kernel's allocation fails, or the process ends and is replaced.
         var (kind, code) = await coordinator.NextAnswerAsync();
         Assert.True(kind == Kind.WorkResult || code == WorkFault.Internal, $"{kind} {code}");
         await coordinator.ParkedAsync(1);
@@ -87,7 +87,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task A_run_sees_nothing_of_the_one_before()
+    public async Task A_run_sees_no_state_from_the_previous_run()
     {
         using var worker = await StartAsync(64);
         Assert.Null(await LoadAsync(worker, ProbeKernel.Module));
@@ -99,7 +99,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task What_a_worker_compiled_serves_the_next_if_no_kernel_had_run_in_it()
+    public async Task A_workers_compiled_code_is_reused_only_if_no_kernel_had_run_in_it()
     {
         var kept = new KeptKernels();
         var probe = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Kernels", "probe.wasm"));
@@ -125,7 +125,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task A_worker_ends_with_its_input_even_while_a_kernel_runs()
+    public async Task A_worker_exits_when_its_input_closes_even_while_a_kernel_runs()
     {
         using var process = Process.Start(Isolation.Worker(null, 128 << 20, 64))!;
         var output = process.StandardOutput.BaseStream;
@@ -140,7 +140,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task A_worker_that_says_something_else_is_not_believed()
+    public async Task A_worker_that_sends_malformed_output_is_not_trusted()
     {
         var start = new ProcessStartInfo("/bin/sh")
         {
@@ -161,7 +161,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public async Task A_worker_that_does_not_start_is_tried_again_and_said()
+    public async Task A_worker_that_fails_to_start_is_retried_and_reported()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, worker: () => new ProcessStartInfo("/no/such/program")
@@ -173,7 +173,7 @@ public sealed class WorkerTests
         await coordinator.WelcomeAsync();
         var shown = await helper.View.UntilAsync(status => status.Restarts >= 2);
         Assert.Equal((0, 0), (shown.FreeWorkers, shown.BusyWorkers));
-        Assert.Contains("does not start", shown.Problem, StringComparison.Ordinal);
+        Assert.Contains("cannot start", shown.Problem, StringComparison.Ordinal);
     }
 
     private static Task<WorkerProcess> StartAsync(int pages) =>

@@ -2,7 +2,7 @@ namespace Egregore.Markets;
 
 /// <summary>
 /// Moves coins between players' wallets and rooms' pots. Each transfer has a random token, which both sides add up, so
-/// a transfer that is lost or doubled on either side shows.
+/// a transfer that is lost or duplicated on either side is detected.
 /// </summary>
 public sealed partial class Market : Game
 {
@@ -20,7 +20,7 @@ public sealed partial class Market : Game
             Wallets.Insert(new Wallet(ctx.Sender, StartCoins, 0));
     }
 
-    /// <summary>From a wallet into the pot, or back if the amount is negative.</summary>
+    /// <summary>Moves coins from a wallet into the pot, or back if the amount is negative.</summary>
     [Reducer]
     private void Move(ReducerContext ctx, PeerId player, int coins, long token)
     {

@@ -118,7 +118,7 @@ public sealed class LedgerTests : IAsyncLifetime
         );
 
     [Theory]
-    [InlineData("UPDATE ledger_account SET balance = 2 * balance", "but its transfers give")]
+    [InlineData("UPDATE ledger_account SET balance = 2 * balance", "but its transfers add up")]
     [InlineData("UPDATE ledger_transfer SET number = 2", "the entry before it is missing")]
     [InlineData("UPDATE ledger_transfer SET debit = 'Provider'", "mixes money and free credit")]
     [InlineData("UPDATE ledger_transfer SET debit = credit, credit = debit", "out of its bounds")]

@@ -117,7 +117,7 @@ public class ProviderTests : PaymentTest
         var answers = 0;
         Rig.Meanwhile = async () =>
         {
-            // The charge, with the first refund only, is on its way.
+            // The response in flight shows the charge with only the first refund.
             if (++answers != 2)
                 return;
             Stripe.Refund(payment, 200);

@@ -6,17 +6,17 @@ namespace Egregore.Payments.Tests;
 public sealed class SimulationTests
 {
     [Fact]
-    public Task A_few_kills_lose_double_and_mint_nothing() => PassesAsync(runs: 12, killsMax: 1, months: 2);
+    public Task The_books_stay_balanced_after_a_few_kills() => PassesAsync(runs: 12, killsMax: 1, months: 2);
 
     [Theory]
     [Trait("Suite", "Full")]
     [InlineData(300, 1, 6)]
     [InlineData(600, int.MaxValue, 2)]
-    public Task Neither_do_many_long_scenarios_nor_a_kill_at_every_step(int runs, int killsMax, int months) =>
+    public Task The_books_stay_balanced_in_long_runs_and_with_kills_at_any_step(int runs, int killsMax, int months) =>
         PassesAsync(runs, killsMax, months);
 
     [SchemaFact]
-    public async Task Its_requests_pass_the_schema_of_Stripe_which_refuses_wrong_ones()
+    public async Task Its_requests_pass_Stripes_schema_which_refuses_invalid_ones()
     {
         using var rig = new MoneyRig { Sign = StripeJudge.Sign };
         Assert.Null((await new MoneyRun(rig, seed: 1).RunAsync()).Failure);

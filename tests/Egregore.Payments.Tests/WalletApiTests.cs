@@ -236,7 +236,7 @@ public sealed class WalletApiTests : IDisposable
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task So_do_purchases_on_two_nodes_of_a_cluster()
+    public async Task Purchases_on_two_nodes_of_a_cluster_spend_one_balance_once()
     {
         using var postgres = new Postgres();
         await using var one = await StartAsync("one");

@@ -6,7 +6,7 @@ namespace Egregore.Server.Tests;
 public sealed class ActionTests
 {
     [Fact]
-    public async Task What_was_answered_is_there_after_a_restart()
+    public async Task Acknowledged_calls_survive_a_restart()
     {
         using var folder = new TestFolder();
         await using (var server = await TestServer.StartAsync(folder: folder.Path))

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Nobody fills the server from one address.</summary>
+/// <summary>A single address cannot fill the server.</summary>
 public sealed class AddressTests
 {
     [Fact]
@@ -33,7 +33,7 @@ public sealed class AddressTests
     }
 
     [Fact]
-    public async Task Sessions_that_were_left_do_not_keep_their_address_out()
+    public async Task Abandoned_sessions_do_not_lock_their_address_out()
     {
         await using var server = await TestServer.StartAsync(o => o with { SessionsMax = 20 });
         for (var i = 0; i < 25; i++)
@@ -42,7 +42,7 @@ public sealed class AddressTests
     }
 
     [Fact]
-    public async Task Helpers_take_no_players_place()
+    public async Task Helpers_do_not_use_player_slots()
     {
         await using var server = await TestServer.StartAsync(
             o => o with { SessionsMax = 4, HelloTimeoutMs = 60_000 },
@@ -75,7 +75,7 @@ public sealed class AddressTests
                 await socket.ConnectAsync(IPAddress.Loopback, server.Server.Address.Port);
             }
 
-            // The first ones were ended for the last ones.
+            // The oldest connections were closed to make room for the newest.
             Assert.Equal(0, await EndAsync(idle[0]));
             await using var player = await TestClient.JoinAsync(server);
             var answer = await server.RawAsync("GET /health/live", from: from);

@@ -5,7 +5,7 @@ using Egregore.Server.Tests.Support;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Who may do more than players: roles, new keys while the server runs, and what is written down.</summary>
+/// <summary>API keys: roles, key rotation while the server runs, and the audit log.</summary>
 public sealed class ApiKeyTests
 {
     private const string Module = "/api/kernels/0000000000000000000000000000000000000000000000000000000000000000";
@@ -49,7 +49,7 @@ public sealed class ApiKeyTests
         Write(file, $"ada={Secret(1)}\n");
         Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(server, "/api/ledger.csv", Secret(0)));
 
-        // A slip of the pen locks nobody out.
+        // A typo in the file locks nobody out.
         Write(file, $"ada:king={Secret(1)}\n");
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/api/ledger.csv", Secret(1)));
     }
@@ -60,11 +60,11 @@ public sealed class ApiKeyTests
     [InlineData("ada=short", "24 to 256")]
     [InlineData(
         "ada:king=a-secret-of-24-characters",
-        "role; there are host, auditor, publisher, worker, caller and webhook"
+        "role; the roles are host, auditor, publisher, worker, caller and webhook"
     )]
     [InlineData("a-secret-in-base64-on-its-own==", "24 to 256")]
     [InlineData("bob:host a-secret-in-base64-here=", "unknown role")]
-    public void A_wrong_key_is_an_error_that_does_not_say_the_secret(string text, string says)
+    public void An_invalid_key_is_an_error_that_does_not_reveal_the_secret(string text, string says)
     {
         var error = Assert.Throws<EgregoreEnvironmentException>(() => ApiKey.Parse(text));
         Assert.Contains(says, error.Message, StringComparison.Ordinal);

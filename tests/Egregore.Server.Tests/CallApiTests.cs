@@ -28,7 +28,7 @@ public sealed class CallApiTests
         string[] bodies =
         [
             $$"""{"player":"{{Player}}","at":{"x":1.5,"y":2},"metal":"silver","tags":["a"],"x":null}""",
-            // As the command line sends them.
+            // The arguments in the form that the command line sends.
             $$"""{"player":"{{Player}}","at":"{\"x\":1.5,\"y\":2}","metal":"1","tags":"[\"a\"]","x":"null"}""",
         ];
         foreach (var body in bodies)
@@ -82,7 +82,7 @@ public sealed class CallApiTests
     }
 
     [Fact]
-    public async Task A_repeated_call_runs_once_also_after_a_restart_and_a_replay_agrees()
+    public async Task A_repeated_call_runs_once_even_after_a_restart_and_a_replay_agrees()
     {
         using var folder = new TestFolder();
         const string Body = """{"name":"ada"}""";
@@ -154,7 +154,7 @@ public sealed class CallApiTests
     }
 
     [Fact]
-    public async Task An_effect_of_an_empty_room_goes_on_over_a_restart_until_the_service_answers()
+    public async Task An_effect_of_an_empty_room_is_retried_across_a_restart_until_the_service_responds()
     {
         using var folder = new TestFolder();
         using var service = new Receiver();
@@ -210,7 +210,7 @@ public sealed class CallApiTests
             while (rooms.FindWorld("mine") is { } world)
             {
                 var sweep = rooms.NextSweepAsync();
-                // Time must not pass while the answer is under way, or the attempt would time out.
+                // Time must not pass while the response is in flight, or the attempt would time out.
                 if (!world.Effects!.HasPending)
                     server.Time.Advance(TimeSpan.FromSeconds(60));
                 await sweep.WaitAsync(patience.Token);
@@ -242,7 +242,7 @@ public sealed class CallApiTests
         );
     }
 
-    /// <summary>The status, and then the body or, of an error, its code and detail.</summary>
+    /// <summary>Returns the status, followed by the body or, for an error, its code and detail.</summary>
     private static async Task<string> PostAsync(
         TestServer server,
         string path,

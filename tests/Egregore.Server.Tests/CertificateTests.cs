@@ -34,10 +34,10 @@ public sealed class CertificateTests
 
     [Theory]
     [InlineData(null, "Could not find file")]
-    [InlineData("", "holds no certificate with its key")]
-    [InlineData("certificate", "holds no certificate with its key")]
+    [InlineData("", "has no certificate with its key")]
+    [InlineData("certificate", "has no certificate with its key")]
     [InlineData("old", "expired on")]
-    public async Task A_wrong_one_ends_the_start_with_the_reason(string? what, string reason)
+    public async Task An_invalid_certificate_fails_startup_with_the_reason(string? what, string reason)
     {
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "play.pem");

@@ -8,7 +8,7 @@ namespace Egregore.Server.Tests;
 
 /// <summary>
 /// Rows as C# writes them, pinned for the page (<c>web/test/client.test.ts</c>), and calls as the page writes them.
-/// <c>EGREGORE_UPDATE_GOLDEN=1</c> writes the rows anew.
+/// <c>EGREGORE_UPDATE_GOLDEN=1</c> regenerates the rows.
 /// </summary>
 public sealed class ClientGoldenTests
 {
@@ -74,7 +74,7 @@ public sealed class ClientGoldenTests
     }
 
     [Fact]
-    public void Calls_of_the_page_do_in_C_sharp_what_it_said()
+    public void Calls_encoded_by_the_page_have_the_expected_effect_in_C_sharp()
     {
         var json = File.ReadAllText(Golden("client-calls.json"));
         var calls = JsonSerializer.Deserialize<Dictionary<string, string>>(json)!;
@@ -101,7 +101,7 @@ public sealed class ClientGoldenTests
         Assert.Equal(Text(Plain), Text(things.Find(Plain.Id)));
     }
 
-    /// <summary>As bytes: lists are equal where their elements are.</summary>
+    /// <summary>Compare as bytes, so that lists with equal elements are equal.</summary>
     private static string Text(EveryKindGame.Thing? thing) =>
         thing is null ? "there is none" : Convert.ToHexString(thing.ToArray());
 

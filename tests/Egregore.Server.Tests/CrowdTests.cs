@@ -37,7 +37,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public async Task What_others_send_a_player_does_not_blind_it()
+    public async Task A_flood_from_other_players_does_not_block_a_players_snapshots()
     {
         await using var server = await TestServer.StartAsync(o =>
             o with

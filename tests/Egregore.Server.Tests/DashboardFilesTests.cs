@@ -5,13 +5,15 @@ using Egregore.EndToEnd.Tests;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>The alerts and the Grafana dashboard of the folder deploy ask for figures that the server sends.</summary>
+/// <summary>
+/// The alerts and the Grafana dashboard in the <c>deploy</c> folder query only metrics that the server exports.
+/// </summary>
 public sealed partial class DashboardFilesTests
 {
     [Theory]
     [InlineData("alerts.yaml")]
     [InlineData("grafana.json")]
-    public void Figures_have_the_names_that_prometheus_gives_them(string file)
+    public void Metrics_have_the_names_that_prometheus_gives_them(string file)
     {
         var sent = new HashSet<string>();
         using var listener = new MeterListener
@@ -31,7 +33,7 @@ public sealed partial class DashboardFilesTests
         Assert.All(asked, match => Assert.Contains(match.Value, sent));
     }
 
-    /// <summary>As Prometheus translates OpenTelemetry's names and units.</summary>
+    /// <summary>Translates OpenTelemetry's names and units as Prometheus does.</summary>
     private static IEnumerable<string> NamesOf(Instrument instrument)
     {
         var unit = Annotation().Replace(instrument.Unit ?? "", "");

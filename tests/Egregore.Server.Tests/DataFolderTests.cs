@@ -9,7 +9,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>What a start, a full disk and other users of the machine can do to the stored data.</summary>
+/// <summary>Protects the stored data from failed starts, full disks and other users of the machine.</summary>
 public sealed class DataFolderTests
 {
     [Fact]

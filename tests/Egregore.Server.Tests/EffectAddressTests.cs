@@ -43,7 +43,7 @@ public sealed partial class EffectAddressTests
     [InlineData(false, "10.1.2.3 172.31.0.1 192.168.0.1 169.254.169.254 100.100.100.200 255.255.255.255")]
     [InlineData(false, ":: fd00:ec2::254 fe80::1 ff02::1 ::ffff:10.0.0.1 64:ff9b::a00:1 2002:a00:1:: ::10.0.0.1")]
     [InlineData(true, "1.1.1.1 172.32.0.1 2606:4700::1111 ::ffff:1.1.1.1 64:ff9b::101:101")]
-    public void Public_addresses_are_told_from_others(bool isPublic, string addresses) =>
+    public void Public_addresses_are_distinguished_from_others(bool isPublic, string addresses) =>
         Assert.All(addresses.Split(' '), one =>
             Assert.Equal(isPublic, EffectConnections.IsPublic(IPAddress.Parse(one)))
         );

@@ -53,7 +53,7 @@ public sealed class EnvironmentTests
         var started = await Record.ExceptionAsync(async () =>
             await (await TestServer.StartAsync(folder: folder.Path)).DisposeAsync()
         );
-        // Where not even the first snapshot can be read it says so; it never starts empty without a word.
+        // If even the first snapshot is unreadable, the server reports that. It never silently starts empty.
         if (started is not null)
         {
             Assert.Contains(
@@ -69,7 +69,7 @@ public sealed class EnvironmentTests
     }
 
     [Fact]
-    public async Task A_full_journal_refuses_actions_and_the_world_goes_on()
+    public async Task A_full_journal_refuses_calls_and_the_world_keeps_running()
     {
         await using var server = await TestServer.StartAsync(o =>
             o with

@@ -8,7 +8,7 @@ using Egregore.World;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>What the server tells a page of a game that is one class.</summary>
+/// <summary>The description and files that the server gives a page for a single-class game.</summary>
 public sealed class GameFilesTests
 {
     [Fact]

@@ -11,13 +11,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-// Idle rooms make way for new ones, and no address takes what the others need.
+// Idle rooms are evicted for new ones, and no address can starve the others.
 public sealed partial class GameRoomTests
 {
     private const string Attacker = "203.0.113.66";
 
     [Fact]
-    public async Task The_longest_idle_room_makes_way_unless_it_is_kept_or_has_a_scheduled_call()
+    public async Task The_longest_idle_room_is_evicted_unless_it_is_kept_or_has_a_scheduled_call()
     {
         using var folder = new TestFolder();
         await using (var server = await StartShedAsync(folder, roomsMax: 5))
@@ -32,7 +32,7 @@ public sealed partial class GameRoomTests
             Assert.Equal(["kept", "new", "own", "timed", "young"], RoomFolders(folder));
         }
 
-        // The marks outlast a restart, and a full table of such rooms refuses.
+        // The marks survive a restart, and a table full of such rooms refuses new ones.
         await using (var server = await StartShedAsync(folder, roomsMax: 5))
         {
             await PlayAsync(server, "a", Address(6), "keep");
@@ -50,7 +50,7 @@ public sealed partial class GameRoomTests
         for (var i = 1; i <= 6; i++)
             await PlayAsync(server, $"h{i}", Address(i));
 
-        // Its rooms run, so none of them can make way.
+        // Its rooms are running, so none of them can be evicted.
         for (var i = 1; i <= 4; i++)
             await (await TestClient.JoinAsync(server, address: Attacker, path: $"/ws/x{i}")).DisposeAsync();
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));

@@ -29,7 +29,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_spectator_creates_no_room_and_a_restart_does_not_make_one_of_its_journal()
+    public async Task A_spectator_creates_no_room_even_after_a_restart()
     {
         using var folder = new TestFolder();
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))

@@ -92,7 +92,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_room_cannot_have_the_name_of_a_device_of_Windows()
+    public async Task A_room_cannot_have_a_Windows_device_name()
     {
         await using var server = await StartAsync();
         foreach (var name in "con PRN aux nul com1 lpt9".Split(' '))

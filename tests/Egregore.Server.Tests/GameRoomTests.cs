@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Rooms: each a world of its own, asleep while nobody is in it.</summary>
+/// <summary>Each room is a separate world, which sleeps while it is empty.</summary>
 public sealed partial class GameRoomTests
 {
     [Fact]
@@ -147,7 +147,7 @@ public sealed partial class GameRoomTests
             await SleepAsync(server, "blue");
         }
 
-        // The next run of the server knows from the journal's files when somebody was there.
+        // After a restart, the server reads the time of the last visit from the journal's files.
         await using (var server = await StartAsync(folder.Path))
         {
             await PassAsync(server, TimeSpan.FromDays(89));
@@ -158,7 +158,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task Asking_and_knocking_leave_nothing()
+    public async Task Lookups_and_connection_attempts_create_no_room()
     {
         using var folder = new TestFolder();
         await using var server = await StartAsync(folder.Path);
@@ -192,7 +192,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task There_is_a_bound_and_what_nobody_entered_makes_room()
+    public async Task The_room_count_is_limited_and_rooms_that_nobody_entered_are_evicted()
     {
         await using var server = await StartAsync(change: options => options with { RoomsMax = 2 });
         await AskAsync(server, new RoomRequest("one"));
@@ -287,12 +287,12 @@ public sealed partial class GameRoomTests
         }
     }
 
-    /// <summary>Lets time pass, and waits until the server has looked after its rooms.</summary>
+    /// <summary>Lets time pass, and waits until the server has run its room maintenance.</summary>
     private static async Task PassAsync(TestServer server, TimeSpan time)
     {
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
         server.Time.Advance(time);
-        // The first may have begun before the clock was moved.
+        // The first pass may have begun before the clock was moved.
         for (var i = 0; i < 2; i++)
         {
             var sweep = rooms.NextSweepAsync();

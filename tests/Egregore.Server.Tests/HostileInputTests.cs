@@ -96,7 +96,7 @@ public sealed class HostileInputTests
     [InlineData("897E00FF00000000")]
     [InlineData("82FFFFFFFFFFFFFFFFFF00000000")]
     [InlineData("808000000000")]
-    public async Task What_is_no_frame_of_a_client_ends_the_connection(string hex)
+    public async Task An_invalid_client_frame_ends_the_connection(string hex)
     {
         await using var server = await TestServer.StartAsync();
         await using var good = await TestClient.JoinAsync(server);
@@ -126,7 +126,7 @@ public sealed class HostileInputTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_flood_is_refused_and_cut_off_while_others_go_on(bool pipes)
+    public async Task A_flood_is_refused_and_cut_off_without_affecting_others(bool pipes)
     {
         await using var server = await TestServer.StartAsync(pipes: pipes);
         await using var good = await TestClient.JoinAsync(server);
@@ -176,7 +176,7 @@ public sealed class HostileInputTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Suite", "Full")]
-    public async Task A_client_that_does_not_read_is_cut_off_and_the_others_go_on(bool pipes)
+    public async Task A_client_that_does_not_read_is_cut_off_without_affecting_others(bool pipes)
     {
         await using var server = await TestServer.StartAsync(
             o =>
@@ -194,7 +194,7 @@ public sealed class HostileInputTests
         await slow.PingAsync(1);
         await using var actor = await TestClient.JoinAsync(server);
         await actor.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        // Twenty megabytes: more than the queue and the kernel's buffers take. Writes to one row within a tick are
+        // Twenty megabytes: more than the queue and the kernel's buffers hold. Writes to one row within a tick are
         // merged, so each round waits until its rows were published.
         for (uint round = 0, request = 1; round < 20; round++)
         {
@@ -215,7 +215,7 @@ public sealed class HostileInputTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Suite", "Full")]
-    public async Task A_flood_of_messages_for_another_player_closes_the_one_who_sends_it(bool pipes)
+    public async Task A_flood_of_messages_for_another_player_disconnects_the_sender(bool pipes)
     {
         await using var server = await TestServer.StartAsync(
             o =>
@@ -235,7 +235,7 @@ public sealed class HostileInputTests
         var gossip = new byte[30_000];
         try
         {
-            // The victim reads nothing meanwhile: its queue and the kernel's buffers are full at some time.
+            // The victim reads nothing meanwhile, so its queue and the kernel's buffers eventually fill up.
             for (var i = 0; i < 10_000 && !closed.IsCompleted; i++)
                 await flood.SendAsync(Kind.Gossip, gossip, victim.Key.Id);
         }
@@ -245,7 +245,7 @@ public sealed class HostileInputTests
         }
 
         Assert.Contains("too many refused messages", (await closed).Text, StringComparison.Ordinal);
-        // Who loses one is not to blame, and is told.
+        // Another sender whose message is dropped is not penalized, and is notified.
         Refusal? refusal = null;
         for (var i = 1u; refusal is null; i++)
         {

@@ -51,7 +51,7 @@ public sealed class HttpTests
     [InlineData("null")]
     [InlineData("http://127.0.0.1:1")]
     [InlineData("garbage")]
-    public async Task An_origin_that_is_none_or_on_another_port_is_wrong(string origin)
+    public async Task An_invalid_origin_or_one_on_another_port_is_refused(string origin)
     {
         await using var server = await TestServer.StartAsync();
         await using var client = new TestClient();
@@ -103,7 +103,7 @@ public sealed class HttpTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_stream_gives_a_report_a_second(bool pipes)
+    public async Task The_stream_sends_one_report_per_second(bool pipes)
     {
         await using var server = await TestServer.StartAsync(pipes: pipes);
         using var response = await server.Operator.GetAsync("/api/stream", HttpCompletionOption.ResponseHeadersRead);
@@ -148,7 +148,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task Every_answer_carries_the_security_headers()
+    public async Task Every_response_carries_the_security_headers()
     {
         await using var server = await TestServer.StartAsync();
         foreach (var path in new[] { "/", "/api/world", "/nowhere", "/ws", "/health" })
@@ -182,7 +182,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task An_address_has_so_many_connections()
+    public async Task Connections_per_address_are_limited()
     {
         await using var server = await TestServer.StartAsync(o => o with { ConnectionsPerAddressMax = 2 });
         await using var first = await TestClient.JoinAsync(server);
@@ -198,7 +198,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task Pages_are_served_in_the_form_the_client_takes_and_cached_when_their_name_says_so()
+    public async Task Pages_are_served_in_an_accepted_encoding_and_cached_according_to_their_name()
     {
         using var folder = new TestFolder();
         Directory.CreateDirectory(Path.Combine(folder.Path, "pages", "assets"));
@@ -238,7 +238,7 @@ public sealed class HttpTests
         await using (var brotli = new BrotliStream(file, CompressionMode.Compress))
             brotli.Write("unpacked"u8);
         Assert.Equal("unpacked", await server.Http.GetStringAsync("/_egregore/Only.wasm"));
-        // Dozens of them make up a page's start: they have the headers that mean something for data.
+        // A page loads dozens of these files at startup, so they get only the headers that matter for data.
         Assert.Equal("nosniff", Assert.Single(compressed.Headers.GetValues("X-Content-Type-Options")));
         Assert.Equal("same-origin", Assert.Single(compressed.Headers.GetValues("Cross-Origin-Resource-Policy")));
         Assert.False(compressed.Headers.Contains("Content-Security-Policy"));
@@ -246,7 +246,7 @@ public sealed class HttpTests
         using var loader = await server.Http.GetAsync("/_egregore/dotnet.js");
         Assert.Equal("text/javascript", loader.Content.Headers.ContentType!.MediaType);
         Assert.True(loader.Headers.CacheControl!.NoCache);
-        Assert.True(loader.Headers.Contains("Content-Security-Policy"), "a script can be a worker's");
+        Assert.True(loader.Headers.Contains("Content-Security-Policy"), "a script may run as a worker");
         Assert.False(loader.Headers.Contains("X-Frame-Options"));
         using var again = new HttpRequestMessage(HttpMethod.Get, "/_egregore/dotnet.js");
         again.Headers.IfNoneMatch.Add(loader.Headers.ETag!);
@@ -266,7 +266,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task A_file_beside_the_pages_is_served_under_no_spelling_of_its_path()
+    public async Task A_file_outside_the_pages_folder_is_not_served_under_any_spelling_of_its_path()
     {
         using var folder = new TestFolder();
         var secret = Path.Combine(folder.Path, "secret.txt");
@@ -285,7 +285,7 @@ public sealed class HttpTests
                 BrowserFolder = Path.Combine(folder.Path, "browser"),
             }
         );
-        // HttpClient would tidy these paths up before it sends them.
+        // HttpClient would normalize these paths before it sends them.
         Assert.Contains("a page", await server.RawAsync("GET /assets/page.txt"), StringComparison.Ordinal);
         Assert.Contains("a page", await server.RawAsync("GET /_egregore/assets/page.txt"), StringComparison.Ordinal);
         string[] up = ["..", "%2e%2e", "%2E.", "%252e%252e", "..;", "%c0%ae%c0%ae", "%u002e%u002e"];
@@ -315,9 +315,9 @@ public sealed class HttpTests
         }
     }
 
-    /// <summary>Kestrel waits for half a minute for connections that it cannot forget.</summary>
+    /// <summary>Kestrel waits for half a minute for connections that it still tracks.</summary>
     [Fact]
-    public async Task Whoever_goes_before_the_answer_does_not_hold_up_the_end_of_the_server()
+    public async Task A_client_that_disconnects_before_the_response_does_not_delay_shutdown()
     {
         var server = await TestServer.StartAsync();
         for (var i = 0; i < 50; i++)
@@ -331,7 +331,7 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task Pages_that_are_not_built_are_said_to_be()
+    public async Task The_response_says_when_the_pages_are_not_built()
     {
         await using var server = await TestServer.StartAsync();
         using var response = await server.Http.GetAsync("/");

@@ -9,7 +9,7 @@ public sealed class IceAddressTests
     [InlineData("turn:example.org:3478")]
     [InlineData("turn:[2001:db8::1]:3478?transport=udp")]
     [InlineData("turns:turn.example.org?transport=tcp")]
-    public void Addresses_that_browsers_take_are_good(string address) =>
+    public void Addresses_that_browsers_accept_are_valid(string address) =>
         Assert.Null(
             new ServerOptions
             {
@@ -34,7 +34,7 @@ public sealed class IceAddressTests
     [InlineData("turn:ada:secret@example.org:3478")]
     [InlineData("turn:2001:db8::1")]
     [InlineData("https://example.org")]
-    public void Other_addresses_end_the_start(string address)
+    public void Other_addresses_fail_startup(string address)
     {
         var options = new ServerOptions
         {
@@ -46,7 +46,7 @@ public sealed class IceAddressTests
     }
 
     [Fact]
-    public void A_secret_does_for_a_user()
+    public void A_secret_can_replace_the_user()
     {
         var options = new ServerOptions { IceServers = ["turn:example.org"], TurnSecret = "north" };
         Assert.Null(options.Problem());

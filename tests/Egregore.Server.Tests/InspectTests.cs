@@ -11,13 +11,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>All rows of a game, for its makers and nobody else.</summary>
+/// <summary>Only a game's developers can inspect all of its rows.</summary>
 public sealed partial class InspectTests
 {
     private const string Secret = "a-secret-of-24-characters";
 
     [Fact]
-    public async Task Makers_see_players_and_all_rows_of_a_world_or_a_room()
+    public async Task Developers_see_players_and_all_rows_of_a_world_or_a_room()
     {
         await using var server = await StartAsync();
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
@@ -49,10 +49,10 @@ public sealed partial class InspectTests
     [InlineData("Accept", "*/*")]
     [InlineData("Host", "localhost")]
     [InlineData("Cookie", "egregore-key=" + Secret)]
-    // A player who comes through a proxy on the server's machine; one that the server believes, or not.
+    // A player behind a proxy on the server's machine, which the server may or may not trust.
     [InlineData("X-Forwarded-For", "203.0.113.5")]
     [InlineData("Forwarded", "for=203.0.113.5")]
-    // Somebody in the proxies' own network, whose word is believed, says that it comes from the server's machine.
+    // A trusted sender in the proxies' own network claims to be on the server's machine.
     [InlineData("X-Forwarded-For", "127.0.0.1")]
     [InlineData("Authorization", "Bearer another-secret-of-24-chars")]
     public async Task Others_need_an_api_key(string header, string value)
@@ -104,7 +104,7 @@ public sealed partial class InspectTests
     }
 
     [Fact]
-    public async Task Makers_see_the_world_as_a_player_does()
+    public async Task Developers_see_the_world_as_a_player_does()
     {
         await using var server = await TestServer.StartAsync(
             options => options with { ApiKeys = [new ApiKey("maker", Secret)] },

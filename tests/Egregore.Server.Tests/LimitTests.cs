@@ -19,14 +19,14 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData(31, HttpStatusCode.OK)]
     [InlineData(32, HttpStatusCode.OK)]
     [InlineData(33, HttpStatusCode.BadRequest)]
-    public async Task Letters_of_a_rooms_name(int letters, HttpStatusCode status)
+    public async Task The_length_of_a_room_name_is_limited(int letters, HttpStatusCode status)
     {
         using var answer = await _server.Http.PostAsJsonAsync("/api/rooms", new RoomRequest(new string('a', letters)));
         Assert.Equal(status, answer.StatusCode);
     }
 
     [Fact]
-    public async Task Rooms_of_an_address()
+    public async Task Rooms_per_address_are_limited()
     {
         for (var i = 1; i <= 251; i++)
         {
@@ -42,7 +42,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData(16_383, HttpStatusCode.OK)]
     [InlineData(16_384, HttpStatusCode.OK)]
     [InlineData(16_385, HttpStatusCode.RequestEntityTooLarge)]
-    public async Task Bytes_of_a_request(int bytes, HttpStatusCode status)
+    public async Task The_size_of_a_request_is_limited(int bytes, HttpStatusCode status)
     {
         using var body = new StringContent("""{"room":"blue"}""".PadLeft(bytes), null, "application/json");
         using var answer = await _server.Http.PostAsync("/api/rooms", body);
@@ -53,7 +53,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData(65_535, true)]
     [InlineData(65_536, true)]
     [InlineData(65_537, false)]
-    public async Task Bytes_of_a_message(int bytes, bool fits)
+    public async Task The_size_of_a_message_is_limited(int bytes, bool fits)
     {
         await using var client = await TestClient.JoinAsync(_server);
         var message = new byte[bytes];
@@ -65,7 +65,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
             return;
         }
 
-        Assert.Equal("a message may have 65536 bytes", (await client.ReceiveUntilClosedAsync()).Text);
+        Assert.Equal("the message limit is 65536 bytes", (await client.ReceiveUntilClosedAsync()).Text);
         Assert.Equal(WebSocketCloseStatus.MessageTooBig, client.CloseStatus);
     }
 
@@ -75,7 +75,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData(65_280, true)]
     [InlineData(65_281, false)]
     [InlineData(65_468, false)]
-    public async Task Bytes_that_are_relayed(int bytes, bool fits)
+    public async Task The_size_of_a_relayed_message_is_limited(int bytes, bool fits)
     {
         await using var ada = await TestClient.JoinAsync(_server);
         await using var bob = await TestClient.JoinAsync(_server);
@@ -112,7 +112,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("OffencesMax", 1, 1_000_000)]
     [InlineData("RemovalMinutes", 1, 10_000)]
     [InlineData("SendQueueBytesMax", 65_536, 1_073_741_824)]
-    public void Range_of_an_option(string option, int min, int max)
+    public void An_option_must_be_in_its_range(string option, int min, int max)
     {
         foreach (var value in new[] { min - 1, min, min + 1, max - 1, max, max + 1 })
         {
@@ -138,7 +138,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("StateBytes", 64, null)]
     [InlineData("StateBytes", 65, "its motion's state and input take 65 bytes; the limit is 64")]
     [InlineData("Modules", 1, "Game.Modules[0] is null: create the module, or remove the entry")]
-    public void Range_of_a_games_setting(string setting, int value, string? problem)
+    public void A_game_setting_must_be_in_its_range(string setting, int value, string? problem)
     {
         var game = new TunedGame(setting, value);
         var error = Record.Exception(() => GameBounds.Define(game, new AuthorityOptions()));
@@ -146,7 +146,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     }
 
     [Fact]
-    public Task A_setting_out_of_its_range_ends_the_start() =>
+    public Task A_setting_out_of_its_range_fails_startup() =>
         Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
             TestServer.StartAsync(game: new TunedGame("PlayersMax", 1_001))
         );
@@ -155,7 +155,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     {
         internal TestServer Server { get; private set; } = null!;
 
-        // No room is forgotten while a test counts them.
+        // No room expires while a test counts them.
         public async Task InitializeAsync() =>
             Server = await TestServer.StartAsync(o => o with { RoomSleepSeconds = 3_600 }, game: new MarkGame());
 

@@ -7,11 +7,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Runs while no other test does: it looks at the whole process.</summary>
+/// <summary>These tests run alone, because they measure the whole process.</summary>
 [CollectionDefinition(nameof(ManyRoomsTests), DisableParallelization = true)]
 public sealed class ManyRoomsCollection;
 
-/// <summary>1,000 rooms in one process, in 100 of which somebody plays.</summary>
+/// <summary>1,000 rooms in one process, 100 of which have a player.</summary>
 [Collection(nameof(ManyRoomsTests))]
 [Trait("Suite", "Full")]
 public sealed class ManyRoomsTests
@@ -22,7 +22,7 @@ public sealed class ManyRoomsTests
 
     private sealed record Use(long Bytes, int Threads, int Files)
     {
-        /// <summary>Of this process now: managed memory that is in use, threads, open files and sockets.</summary>
+        /// <summary>The process's current managed memory, threads, open files and sockets.</summary>
         public static Use Now()
         {
             using var process = Process.GetCurrentProcess();
@@ -31,7 +31,7 @@ public sealed class ManyRoomsTests
     }
 
     [Fact]
-    public async Task Those_that_sleep_cost_next_to_nothing_and_wake_as_they_were()
+    public async Task Sleeping_rooms_cost_almost_nothing_and_wake_with_their_state()
     {
         await using var server = await TestServer.StartAsync(
             options =>
@@ -44,7 +44,7 @@ public sealed class ManyRoomsTests
                 },
             game: new MarkGame()
         );
-        // What the first room brings stays for all.
+        // The first room causes one-time costs, which the measurement excludes.
         await MarkAsync(server, 0);
         await SleepAsync(server);
         var before = Use.Now();

@@ -87,7 +87,7 @@ public sealed class OptionsTests
     [InlineData("Helpers:Coordinator:LocalRunsMax=65", "Helpers:Coordinator:LocalRunsMax is 65; it must be 0 to 64")]
     [InlineData("Helpers:Sandbox:RunTimeMax=60", "Helpers:Sandbox:RunTimeMax is 60.00:00:00; it must be 00:00:00.001")]
     [InlineData($"TurnSecrets={Secret}", "TurnSecrets is not an option; the nearest name is TurnSecret")]
-    [InlineData($"ApiKeys:0={Secret}", "ApiKeys: an API key is NAME=SECRET")]
+    [InlineData($"ApiKeys:0={Secret}", "ApiKeys: an API key has no name")]
     public void A_mistake_is_named_with_its_source_and_without_secrets(string setting, string start)
     {
         var error = Assert.Throws<EgregoreEnvironmentException>(() => Read(setting));

@@ -42,7 +42,7 @@ public sealed class OriginTests
     [InlineData("https://portal.example")]
     [InlineData("capacitor://localhost")]
     [InlineData("null")]
-    public async Task A_named_origin_may_play_but_not_read_what_operators_do(string origin)
+    public async Task An_allowed_origin_may_play_but_not_read_operator_data(string origin)
     {
         await using var server = await TestServer.StartAsync(o => o with { AllowedOrigins = [origin] });
         using var where = await AskAsync(server, HttpMethod.Get, "/where", origin);

@@ -7,7 +7,7 @@ using Egregore.World;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>What the TypeScript compiler says of pages of a game with fields of every kind.</summary>
+/// <summary>Runs the TypeScript compiler on pages of a game with every kind of field.</summary>
 public sealed partial class PageTypesTests
 {
     private const string Right = """

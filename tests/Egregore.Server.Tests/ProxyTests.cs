@@ -59,7 +59,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Caddy_brings_players_over_tls_and_believes_no_address_that_they_claim()
+    public async Task Caddy_forwards_players_over_tls_and_ignores_the_addresses_that_they_claim()
     {
         await using var server = await TestServer.StartAsync(o => o with { ConnectionsPerAddressMax = 1 });
         using var caddy = await Guide.StartCaddyAsync(server.Server.Address);
@@ -71,7 +71,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Requests_of_one_client_end_no_request_of_another()
+    public async Task One_clients_requests_do_not_abort_another_clients()
     {
         await using var server = await TestServer.StartAsync(o => o with { HttpConnectionsMax = 32 });
         using var home = await StreamAsync(server, Home);
@@ -86,7 +86,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Actions_of_one_address_leave_room_in_truths_queue()
+    public async Task Calls_from_one_address_do_not_fill_the_worlds_queue()
     {
         await using var server = await TestServer.StartAsync();
         await using var attacker = await TestClient.JoinAsync(server, address: Attacker);
@@ -106,7 +106,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Nobody_makes_all_rooms()
+    public async Task One_address_cannot_create_all_rooms()
     {
         await using var server = await TestServer.StartAsync(o => o with { RoomsMax = 10 }, game: new MarkGame());
         for (var i = 0; i < 5; i++)
@@ -132,7 +132,7 @@ public sealed class ProxyTests
         return answer.StatusCode;
     }
 
-    /// <summary>Asks as fast as it can; tells when it is first told to wait.</summary>
+    /// <summary>Sends requests as fast as possible, and signals when it is first rate-limited.</summary>
     private static async Task AskAsync(TestServer server, TaskCompletionSource refused, CancellationToken over)
     {
         while (!over.IsCancellationRequested)

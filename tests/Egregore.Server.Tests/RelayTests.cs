@@ -6,7 +6,7 @@ namespace Egregore.Server.Tests;
 public sealed class RelayTests
 {
     [Fact]
-    public async Task A_signal_reaches_its_target_with_the_sender_that_truth_authenticated()
+    public async Task A_signal_reaches_its_target_with_the_sender_that_the_server_authenticated()
     {
         await using var server = await TestServer.StartAsync();
         await using var caller = await TestClient.JoinAsync(server);
@@ -19,7 +19,7 @@ public sealed class RelayTests
             Data = "v=0",
             Mid = "0",
         };
-        // It says to be somebody else: nobody believes it.
+        // The caller claims another sender id, which the server ignores.
         await caller.SendAsync(Kind.Signal, signal, target: callee.Key.Id, sender: victim.Key.Id);
         var received = await callee.ReceiveAsync(Kind.Signal);
         Assert.Equal(caller.Key.Id, received.Sender);
@@ -31,7 +31,7 @@ public sealed class RelayTests
     [InlineData(Kind.Motion)]
     [InlineData(Kind.Gossip)]
     [InlineData(Kind.Heartbeat)]
-    public async Task What_peers_say_to_each_other_is_passed_on_without_being_read(Kind kind)
+    public async Task Peer_messages_are_relayed_without_being_read(Kind kind)
     {
         await using var server = await TestServer.StartAsync();
         await using var from = await TestClient.JoinAsync(server);

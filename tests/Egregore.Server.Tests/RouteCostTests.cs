@@ -10,7 +10,7 @@ namespace Egregore.Server.Tests;
 
 /// <summary>
 /// Measures the CPU time of each route for a request without an API key, and compares it with what the route charges.
-/// The output lists both. The test's own client is part of each figure.
+/// The output lists both. The test's own client is included in each measurement.
 /// </summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(ManyRoomsTests))]

@@ -7,9 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>
-/// What holds for every route of the server and of all modules, including routes that are added later.
-/// </summary>
+/// <summary>Invariants for every route of the server and its modules, including routes that are added later.</summary>
 public sealed class RouteTests
 {
     private const string Attacker = "2001:db8:1::1";

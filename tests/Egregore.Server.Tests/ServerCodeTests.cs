@@ -10,7 +10,7 @@ using Egregore.World;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>What only the server runs is not in the bytes that browsers download.</summary>
+/// <summary>Server-only code is absent from the files that browsers download.</summary>
 public sealed class ServerCodeTests
 {
     private const BindingFlags Declared =

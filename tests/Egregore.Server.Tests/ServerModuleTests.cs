@@ -66,7 +66,7 @@ public sealed partial class ServerModuleTests
     }
 
     [Fact]
-    public async Task An_invalid_option_of_a_module_ends_the_start()
+    public async Task An_invalid_module_option_fails_startup()
     {
         var refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(greeting: " "));
         Assert.Contains("GuestBook:Greeting", refused.Message, StringComparison.Ordinal);
@@ -75,7 +75,7 @@ public sealed partial class ServerModuleTests
     }
 
     [Fact]
-    public async Task A_missing_server_part_ends_the_start_and_is_named()
+    public async Task A_missing_server_part_fails_startup_and_is_named()
     {
         var refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
             TestServer.StartAsync(game: new Broken())
@@ -88,7 +88,7 @@ public sealed partial class ServerModuleTests
     }
 
     [Fact]
-    public async Task An_application_calls_reducers_and_reads_rows_also_in_a_room_without_players()
+    public async Task An_application_calls_reducers_and_reads_rows_even_in_a_room_without_players()
     {
         using var folder = new TestFolder();
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Inn()))

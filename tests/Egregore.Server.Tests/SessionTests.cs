@@ -50,7 +50,7 @@ public sealed class SessionTests
         Assert.Equal(HttpStatusCode.Unauthorized, forged.StatusCode);
         Assert.Contains("signature does not match", await forged.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
-        // A challenge for another's key, or one that was not given here, is none either.
+        // A challenge for another key, or one that this server did not issue, is also invalid.
         var others = await new TestClient(other).ChallengeAsync(server);
         using var stolen = await client.TicketAsync(server, others, client.Key.Sign(Base64Url.DecodeFromChars(others)));
         Assert.Equal(HttpStatusCode.Unauthorized, stolen.StatusCode);
@@ -111,7 +111,7 @@ public sealed class SessionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Whoever_connects_again_takes_the_place_of_the_connection_before(bool pipes)
+    public async Task A_new_connection_replaces_the_players_previous_one(bool pipes)
     {
         await using var server = await TestServer.StartAsync(pipes: pipes);
         await using var first = await TestClient.JoinAsync(server);

@@ -30,13 +30,13 @@ public sealed class UdpPortTests
     }
 
     [Fact]
-    public async Task A_taken_default_port_is_replaced_and_a_taken_configured_one_ends_the_start()
+    public async Task A_taken_default_port_is_replaced_and_a_taken_configured_one_fails_startup()
     {
         var log = new TestLog();
         await using var server = await StartAsync(options => options, log);
         var port = server.Server.Address.Port;
         using var other = new Socket(SocketType.Dgram, ProtocolType.Udp);
-        // If this fails, another test holds the port, which does as well.
+        // If this fails, another test holds the port, which has the same effect.
         _ = Record.Exception(() => other.Bind(new IPEndPoint(IPAddress.IPv6Any, port)));
         await using var remote = await TestClient.JoinAsync(server, address: Remote);
         Assert.Contains(log.Lines, line => line.StartsWith($"UDP port {port} cannot", StringComparison.Ordinal));
@@ -66,7 +66,7 @@ public sealed class UdpPortTests
     }
 
     [Fact]
-    public async Task An_invalid_offer_is_declined_and_the_session_goes_on()
+    public async Task An_invalid_offer_is_declined_and_the_session_continues()
     {
         await using var server = await StartAsync(options => options with { UdpPort = 0 });
         await using var client = await TestClient.JoinAsync(server);

@@ -20,7 +20,7 @@ public sealed class VoteTests
     private const StringComparison Ordinal = StringComparison.Ordinal;
 
     [Fact]
-    public async Task Whoever_was_convicted_has_no_say_also_when_the_server_comes_back()
+    public async Task A_convicted_player_has_no_vote_even_after_a_restart()
     {
         using var folder = new TestFolder();
         using var key = new TestKey();
@@ -48,7 +48,7 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public async Task Whoever_was_removed_stays_out_when_the_server_comes_back()
+    public async Task A_removed_player_stays_banned_after_a_restart()
     {
         using var folder = new TestFolder();
         using var key = new TestKey();
@@ -73,7 +73,7 @@ public sealed class VoteTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_player_appeals_once_and_only_the_operator_decides_also_after_a_restart(bool isGranted)
+    public async Task A_player_appeals_once_and_only_the_operator_decides_even_after_a_restart(bool isGranted)
     {
         using var folder = new TestFolder();
         using var key = new TestKey();
@@ -102,7 +102,7 @@ public sealed class VoteTests
         Assert.Equal(HttpStatusCode.NoContent, await DecideAsync(server.Http));
         Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
 
-        // Nodes come to the same end, in whatever order they hear of it.
+        // Nodes reach the same state, in whatever order they receive the updates.
         var other = new ReputationService(new ServerOptions());
         Assert.Null(other.Import(stale) ?? other.Import(reputation.Export()) ?? reputation.Import(stale));
         var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -134,7 +134,7 @@ public sealed class VoteTests
         using (var store = new SqliteValueStore(path))
             store.Write([18, .. "egregore-conduct-1"u8, 5, 0, 0]);
         var problem = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(folder.Path));
-        Assert.Contains($"{path}: it is damaged; move the file away", problem.Message, Ordinal);
+        Assert.Contains($"{path}: it is damaged; move the file elsewhere", problem.Message, Ordinal);
         using var kept = new SqliteValueStore(path);
         Assert.Equal(22, kept.Read()!.Length);
     }

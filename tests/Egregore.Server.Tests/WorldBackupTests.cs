@@ -11,7 +11,7 @@ namespace Egregore.Server.Tests;
 public sealed class WorldBackupTests
 {
     [Fact]
-    public async Task A_copy_made_beside_a_running_server_brings_back_the_world_and_its_rooms_at_any_time()
+    public async Task A_backup_of_a_running_server_restores_the_world_and_its_rooms_to_any_time()
     {
         using var folder = new TestFolder();
         var data = Path.Combine(folder.Path, "data");
@@ -35,11 +35,11 @@ public sealed class WorldBackupTests
         Assert.Equal("early, late; early too, late too", await RestoreAsync("all", null));
         Assert.Equal("early; early too", await RestoreAsync("some", between));
         var error = Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(copy, data));
-        Assert.Contains("is there already", error.Message, StringComparison.Ordinal);
+        Assert.Contains("already exists", error.Message, StringComparison.Ordinal);
 
         Forget(Path.Combine(copy, "rooms", "blue", "world.db"));
         Assert.StartsWith(
-            "Room blue is as it was at the end",
+            "Room blue keeps its latest state",
             Assert.Single(WorldBackup.Copy(copy, data + "1", between)),
             StringComparison.Ordinal
         );
@@ -49,7 +49,7 @@ public sealed class WorldBackupTests
         Directory.Delete(zone, recursive: true);
         Forget(Path.Combine(copy, "world.db"));
         error = Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(copy, data + "2", between));
-        Assert.Contains("take an earlier copy", error.Message, StringComparison.Ordinal);
+        Assert.Contains("use an earlier backup", error.Message, StringComparison.Ordinal);
 
         async Task<string> RestoreAsync(string name, DateTimeOffset? until)
         {
@@ -84,9 +84,9 @@ public sealed class WorldBackupTests
             Forget(Path.Combine(room, "world.db"), new Market());
 
         var refusal = Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(data, copy, between));
-        Assert.Contains("since: late. Take an earlier copy, or pass --drop-rooms", refusal.Message);
+        Assert.Contains("since: late. Use an earlier backup, or pass --drop-rooms", refusal.Message);
         Assert.Equal(
-            ["Room early is as it was at the end", "Room late is left out"],
+            ["Room early keeps its latest state", "Room late is left out"],
             WorldBackup.Copy(data, copy, between, dropsRooms: true).Select(line => line.Split(':')[0]).Order()
         );
         await using var restored = await TestServer.StartAsync(folder: copy, game: new Market());
@@ -169,7 +169,7 @@ public sealed class WorldBackupTests
         static string JournalOf(string data, string room) => Path.Combine(data, "rooms", room, "world.db");
     }
 
-    /// <summary>As after many changes: two more snapshots, and the older ones are gone.</summary>
+    /// <summary>Simulates many changes: writes two more snapshots, so that the older ones are deleted.</summary>
     private static void Forget(string journal, Game? game = null)
     {
         using var store = new SqliteJournalStore(journal);

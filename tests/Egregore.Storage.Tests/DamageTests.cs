@@ -11,7 +11,7 @@ public sealed class DamageTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Damaged_bytes_anywhere_in_the_file_never_crash_and_good_transactions_in_front_are_kept(int seed)
+    public void Damage_anywhere_in_the_file_never_crashes_and_earlier_transactions_are_kept(int seed)
     {
         using var journal = new Journal();
         journal.Fill(120, 300);
@@ -40,7 +40,7 @@ public sealed class DamageTests
                 var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
                 if (world.Damage is null)
                 {
-                    // The bytes belonged to nothing that is kept.
+                    // The damaged bytes were not part of any stored data.
                     Assert.Equal(120ul, world.Transactor.Transaction);
                     continue;
                 }
@@ -51,7 +51,7 @@ public sealed class DamageTests
                 );
                 Assert.Equal((int)world.Transactor.Transaction, world.Transactor.Db.Table(journal.Game.Counters).Count);
                 Assert.Equal(bytes, File.ReadAllBytes(world.SetAside!));
-                // The world goes on from there.
+                // The world continues from the recovered state.
                 Journal.Add(world.Transactor, 1000, "after");
                 Journal.Persist(world.Transactor, store);
                 var again = WorldRecovery.Open(journal.Definition, store, new Nobody());
@@ -62,14 +62,14 @@ public sealed class DamageTests
             {
                 found++;
                 Assert.True(exception.Damaged, exception.Message);
-                Assert.Contains("Move it away", exception.Message, StringComparison.Ordinal);
+                Assert.Contains("Move it elsewhere", exception.Message, StringComparison.Ordinal);
             }
         }
-        Assert.True(found > 6, $"{found} of 12 damages were found");
+        Assert.True(found > 6, $"{found} of 12 corruptions were detected");
     }
 
     [Fact]
-    public void A_truncated_file_is_damage()
+    public void A_truncated_file_counts_as_damaged()
     {
         using var journal = new Journal();
         journal.Fill(200, 300, snapshot: false);
@@ -104,7 +104,7 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void A_file_that_is_no_database_is_said_to_be_so_and_left_alone()
+    public void A_file_that_is_not_a_database_is_reported_and_left_unchanged()
     {
         using var journal = new Journal();
         var text = System.Text.Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("this is no journal. ", 1000)));

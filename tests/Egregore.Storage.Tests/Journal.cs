@@ -6,7 +6,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Storage.Tests;
 
-/// <summary>A journal file in a folder of its own, gone with the test.</summary>
+/// <summary>A journal file in a temporary folder, which is deleted after the test.</summary>
 public sealed class Journal : IDisposable
 {
     public Journal(string? folder = null)
@@ -34,7 +34,7 @@ public sealed class Journal : IDisposable
         return Fill(store, groups, noteBytes, snapshot);
     }
 
-    /// <summary>The same in any store.</summary>
+    /// <summary>Writes the same groups to any store.</summary>
     public byte[] Fill(IJournalStore store, int groups, int noteBytes, bool snapshot = false)
     {
         var transactor = WorldRecovery.Open(Definition, store, new Nobody()).Transactor;
@@ -76,7 +76,7 @@ public sealed class Journal : IDisposable
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 }
 
-/// <summary>Nobody listens.</summary>
+/// <summary>Discards the transactor's output.</summary>
 public sealed class Nobody : ITransactorOutput
 {
     public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }

@@ -3,10 +3,10 @@ using Egregore.World.Journal;
 
 namespace Egregore.Storage.Tests;
 
-/// <summary>What every store of journals keeps to.</summary>
+/// <summary>The contract that every journal store must meet.</summary>
 public abstract class JournalStoreTests
 {
-    /// <summary>Opens the test's one journal, a second time as well.</summary>
+    /// <summary>Opens the test's journal. A test may open it more than once.</summary>
     private protected abstract IJournalStore Open(Journal journal);
 
     [Fact]
@@ -71,7 +71,7 @@ public abstract class JournalStoreTests
     }
 
     [Fact]
-    public void A_damaged_journal_is_kept_aside_and_the_world_goes_on_from_its_last_good_transaction()
+    public void A_damaged_journal_is_set_aside_and_the_world_continues_from_its_last_good_transaction()
     {
         using var journal = new Journal();
         using var store = Open(journal);

@@ -7,7 +7,7 @@ namespace Egregore.Storage.Tests;
 public sealed class KillTests
 {
     [Fact]
-    public void Killed_at_any_instant_nothing_acknowledged_is_lost_and_nothing_runs_twice()
+    public void A_kill_at_any_instant_loses_nothing_acknowledged_and_runs_nothing_twice()
     {
         using var journal = new Journal();
         var random = new DeterministicRandom(2026);
@@ -27,13 +27,15 @@ public sealed class KillTests
             var replay = JournalReplay.Run(journal.Definition, store);
             Assert.True(replay.IsEqual, string.Join("; ", replay.Mismatches.Take(3)));
             Assert.Equal(Convert.ToHexStringLower(world.Transactor.Db.StateHash()), replay.StateHash);
-            // The next life sends again what was not acknowledged, as a client does.
+            // The next process resends the unacknowledged requests, as a client does.
             next = acknowledged + 1;
         }
         Assert.True(acknowledged > 200, $"only {acknowledged} were acknowledged");
     }
 
-    /// <summary>Requests 1 to some n at least the last acknowledged ran, each once: the sums say so.</summary>
+    /// <summary>
+    /// Checks from the sums that requests 1 to n each ran once, where n is at least the last acknowledged one.
+    /// </summary>
     private static void Check(Transactor transactor, Journal journal, uint acknowledged)
     {
         ulong[] sums =
@@ -47,7 +49,7 @@ public sealed class KillTests
         while (!sums.AsSpan().SequenceEqual(expected))
         {
             ran++;
-            Assert.True(ran < 10_000_000, "the counters are those of no prefix of the requests");
+            Assert.True(ran < 10_000_000, "the counters match no prefix of the requests");
             expected[ran % 7] += ran;
             Assert.True(expected[ran % 7] <= sums[ran % 7], $"request {ran} did not run, or another ran twice");
         }

@@ -18,7 +18,7 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
         .Data;
 
     [Fact]
-    public void Whoever_opens_a_world_takes_it_over_and_the_one_before_writes_nothing_more()
+    public void Opening_a_world_takes_it_over_and_the_previous_owner_can_no_longer_write()
     {
         using var before = Open();
         before.Append(1, [1]);
@@ -49,7 +49,7 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
     }
 
     [Fact]
-    public void A_write_goes_on_after_its_connection_was_lost()
+    public void A_write_continues_after_its_connection_was_lost()
     {
         using var store = Open();
         store.Append(1, [1]);

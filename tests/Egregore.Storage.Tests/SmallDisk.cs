@@ -2,9 +2,7 @@ using System.Diagnostics;
 
 namespace Egregore.Storage.Tests;
 
-/// <summary>
-/// A test that needs a disk of its own; reported as skipped, with the reason, where none can be mounted.
-/// </summary>
+/// <summary>A test that needs a disk of its own. It is skipped if none can be mounted.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SmallDiskFactAttribute : FactAttribute
 {

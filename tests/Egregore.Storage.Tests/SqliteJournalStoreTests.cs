@@ -8,7 +8,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
 {
     private protected override IJournalStore Open(Journal journal) => journal.Store();
 
-    /// <summary>Thirty requests of the kill test's game, kept by an older SQLite and an older build.</summary>
+    /// <summary>Thirty requests of the kill test's game, stored by an older SQLite and an older build.</summary>
     [Fact]
     public void A_journal_of_an_older_SQLite_opens()
     {
@@ -38,7 +38,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     }
 
     [Fact]
-    public void The_journals_own_bound_refuses_like_a_full_disk_and_heals()
+    public void The_journals_size_limit_acts_like_a_full_disk_and_recovers()
     {
         using var journal = new Journal();
         using var store = journal.Store(new SqliteJournalOptions { JournalSizeBytesMax = 300_000 });
@@ -53,7 +53,7 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     }
 
     [SmallDiskFact]
-    public void A_full_disk_refuses_and_heals()
+    public void A_full_disk_refuses_writes_and_recovers()
     {
         using var disk = SmallDisk.TryMount(out var reason) ?? throw new InvalidOperationException(reason);
         var ballast = Path.Combine(disk.Folder, "ballast");
@@ -75,7 +75,8 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     }
 
     /// <summary>
-    /// Appends until the store refuses; gives how many groups were kept. The server is as after the last of them.
+    /// Appends until the store refuses, and returns the number of stored groups. The server is left in the state after
+    /// the last stored group.
     /// </summary>
     private static int FillUp(Transactor transactor, SqliteJournalStore store)
     {
@@ -100,6 +101,6 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
                 return kept;
             }
         }
-        throw new InvalidOperationException("the store took everything");
+        throw new InvalidOperationException("the store never refused a write");
     }
 }

@@ -10,7 +10,7 @@ namespace Egregore.Storage.Tests;
 public sealed class WorldLoopTests
 {
     [Fact]
-    public async Task Many_callers_share_commits_and_all_is_kept()
+    public async Task Many_callers_share_commits_and_everything_is_stored()
     {
         using var journal = new Journal();
         const int callers = 64;
@@ -53,7 +53,8 @@ public sealed class WorldLoopTests
         using var host = new WorldLoop(transactor, store, inbox, options, TimeProvider.System, new(world, writer));
         inbox.Host = host;
 
-        // On a busy machine, or on a thread that worlds share, the world hands over a group before each turn.
+        // On a busy machine, or on a thread that worlds share, the world hands over a group before each iteration of
+        // the writer.
         for (var round = 0; round < Rounds; round++)
         {
             for (var call = 0; call < 8; call++)
@@ -68,7 +69,7 @@ public sealed class WorldLoopTests
     }
 
     [Fact]
-    public async Task A_full_journal_refuses_actions_and_nothing_crashes()
+    public async Task A_full_journal_refuses_calls_and_nothing_crashes()
     {
         using var journal = new Journal();
         var output = new Waiters();
@@ -108,7 +109,7 @@ public sealed class WorldLoopTests
     }
 
     [Fact]
-    public void Stopping_takes_what_was_posted_and_makes_it_durable()
+    public void Stopping_runs_the_posted_work_and_makes_it_durable()
     {
         using var journal = new Journal();
         Inbox inbox;
@@ -147,7 +148,7 @@ public sealed class WorldLoopTests
             host.Stop();
             Assert.True(inbox.IsStopped);
             Assert.Equal(transactor.Transaction, transactor.DurableTransaction);
-            // A wake after the end is no error: connections may still end then.
+            // Waking a stopped host is not an error, because connections may still be closing.
             host.Wake();
         }
         using var again = journal.Store();
@@ -162,17 +163,17 @@ public sealed class WorldLoopTests
     }
 
     [Fact]
-    public async Task A_host_with_nothing_to_do_rests_until_something_happens()
+    public async Task An_idle_host_sleeps_until_something_happens()
     {
         using var journal = new Journal();
         using var store = journal.Store();
         var transactor = WorldRecovery.Open(journal.Definition, store, new Nobody()).Transactor;
         (var host, var inbox) = Inbox.Start(transactor, store, new WorldLoopOptions { TickRateHz = 100 });
         using var running = host;
-        // A call that comes early in the first, slow turn would leave the host woken.
+        // A call that arrives early in the first, slow iteration would leave the wake flag set.
         await inbox.NextTickAsync();
         inbox.RestTicks = 60_000;
-        // It rests after the next tick, which could be over before this thread has asked for it.
+        // The host sleeps after the next tick, which could end before this thread starts to wait for it.
         await await inbox.InvokeAsync((_, _) => inbox.NextTickAsync());
         var rested = inbox.NextTickAsync();
         await Task.Delay(100);
@@ -182,7 +183,7 @@ public sealed class WorldLoopTests
     }
 
     [Fact]
-    public async Task What_a_tick_writes_is_stored_without_waiting_for_the_next_turn()
+    public async Task A_ticks_writes_are_stored_without_waiting_for_the_next_iteration()
     {
         using var journal = new Journal();
         using var store = journal.Store();
@@ -225,7 +226,7 @@ public sealed class WorldLoopTests
         }
     }
 
-    /// <summary>Runs one loop, when the test says so.</summary>
+    /// <summary>Runs one loop, and lets the test trigger each iteration.</summary>
     private sealed class ManualScheduler : IScheduler, IScheduledLoop
     {
         public Action Turn { get; private set; } = null!;
@@ -247,7 +248,7 @@ public sealed class WorldLoopTests
         public int TakeLoadPercent() => 0;
     }
 
-    /// <summary>Runs a reducer in each tick, and holds up the end of the first such turn.</summary>
+    /// <summary>Runs a reducer in each tick, and blocks at the end of the first such iteration.</summary>
     private sealed class WritesInTick(Transactor transactor) : ILoopWork, IDisposable
     {
         private bool _hasWritten;

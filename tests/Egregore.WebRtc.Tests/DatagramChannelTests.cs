@@ -35,7 +35,7 @@ public sealed class DatagramChannelTests : IDisposable
     public async Task Messages_of_any_size_pass_both_ways_although_packets_are_lost()
     {
         var (inbox, packets) = (_channel.Inbox(), 0);
-        // From the first check on.
+        // Packets are lost from the first connectivity check onwards.
         _server.ReceiveHook = _clientHost.ReceiveHook = () =>
             new Random(Interlocked.Increment(ref packets)).Next(10) == 0;
         await ConnectAsync();
@@ -262,7 +262,7 @@ public sealed class DatagramChannelTests : IDisposable
         association.Receive(Packet(ChunkType.CookieEcho, []), nowUs: 0);
         association.Send(new byte[DatagramAssociation.MessageBytesMax + 1]);
 
-        // The answer to the cookie.
+        // Only the response to the cookie was sent.
         Assert.Equal(1, sent);
     }
 
@@ -284,7 +284,7 @@ public sealed class DatagramChannelTests : IDisposable
     }
 
     [Fact]
-    public async Task Packets_of_different_seconds_are_no_flood()
+    public async Task Packets_in_different_seconds_do_not_count_as_a_flood()
     {
         using var owner = await ClaimAsync();
         var check = Check();

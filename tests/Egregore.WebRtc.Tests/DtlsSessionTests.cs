@@ -33,7 +33,7 @@ public sealed class DtlsSessionTests
     }
 
     [Fact]
-    public void A_replayed_and_a_forged_datagram_bring_nothing()
+    public void Replayed_and_forged_datagrams_deliver_nothing()
     {
         using var client = new DtlsSession(_a, server: false);
         using var server = new DtlsSession(_b, server: true);
@@ -54,7 +54,7 @@ public sealed class DtlsSessionTests
     }
 
     [Fact]
-    public void A_certificate_that_was_not_promised_fails_before_any_data()
+    public void An_unexpected_certificate_fails_before_any_data()
     {
         using var client = new DtlsSession(_a, server: false);
         using var server = new DtlsSession(_b, server: true);
@@ -79,7 +79,7 @@ public sealed class DtlsSessionTests
         Assert.InRange(client.TimeoutUs, 1, 200_000);
         var until = DateTime.UtcNow.AddSeconds(5);
         var length = 0;
-        // OpenSSL reads the system's clock: the only wait that real time asks for.
+        // OpenSSL reads the system clock, so this is the only wait in real time.
         while (length == 0 && DateTime.UtcNow < until)
         {
             Thread.Sleep(TimeSpan.FromMicroseconds(Math.Max(client.TimeoutUs, 100)));

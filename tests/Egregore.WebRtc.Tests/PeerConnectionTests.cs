@@ -131,7 +131,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public void A_description_is_accepted_only_once_and_in_its_turn()
+    public void A_description_is_accepted_only_once_and_in_the_right_order()
     {
         using var pair = new EchoPair();
         Assert.False(pair.A.TrySetRemoteDescription(new(RtcSdpType.Answer, Offer), out _));

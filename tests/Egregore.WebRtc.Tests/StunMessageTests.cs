@@ -76,7 +76,7 @@ public sealed class StunMessageTests
     }
 
     [Fact]
-    public void What_is_written_is_read()
+    public void A_written_message_can_be_read_back()
     {
         Span<byte> buffer = new byte[512];
         var id = new TransactionId(0x0102030405060708, 0x090a0b0c);
@@ -97,12 +97,12 @@ public sealed class StunMessageTests
         Assert.Equal(address, read);
         Assert.True(message.CheckIntegrity("key"u8));
         Assert.False(message.CheckIntegrity("kez"u8));
-        // It follows the signature.
+        // This attribute follows the signature, so it is ignored.
         Assert.False(message.Has(StunAttribute.Priority));
     }
 
     [Fact]
-    public void What_does_not_fit_leaves_nothing()
+    public void A_message_that_does_not_fit_gives_no_output()
     {
         var writer = new StunWriter(new byte[30], StunClass.Request, StunMethod.Binding, default);
         writer.AddUInt64(StunAttribute.IceControlling, 1);
@@ -122,7 +122,7 @@ public sealed class StunMessageTests
         Assert.False(StunMessage.TryParse(Convert.FromHexString(hex), out _));
 
     [Fact]
-    public void A_changed_bit_anywhere_is_seen()
+    public void A_flipped_bit_anywhere_is_detected()
     {
         var bytes = Convert.FromHexString(Request);
         for (var bit = 0; bit < bytes.Length * 8; bit++)

@@ -102,6 +102,6 @@ public static class MathSamples
         return string.Create(CultureInfo.InvariantCulture, $"{name} {hash:x16}");
     }
 
-    /// <summary>From -32 to 32, with all 53 bits.</summary>
+    /// <summary>A random number from -32 to 32 that uses all 53 bits.</summary>
     private static double Next(DeterministicRandom random) => Math.ScaleB((long)random.NextUInt64() >> 10, -48);
 }

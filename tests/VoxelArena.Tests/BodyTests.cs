@@ -20,7 +20,7 @@ public sealed class BodyTests : IDisposable
         Assert.Equal((BodyKind.Crate, BlockKind.Planks, false), (crate.Kind, crate.Block, crate.Rigid.IsAsleep));
         Assert.Equal<PeerRef>(BodyWorld.Ann, crate.By);
         Assert.Equal(_world.Now, crate.Born);
-        // Yaw 0 looks to -z, from the eyes.
+        // Yaw 0 faces -z, and the throw starts at the eyes.
         Assert.Equal(
             new Triple(_world.Feet.X, _world.Feet.Y + 6635, _world.Feet.Z - 4915).ToPosition(),
             crate.Rigid.At
@@ -37,9 +37,9 @@ public sealed class BodyTests : IDisposable
     }
 
     [Fact]
-    public void A_crate_needs_room_and_hands_are_not_endlessly_fast()
+    public void A_crate_needs_space_and_throws_are_rate_limited()
     {
-        // Down to the ground there is room only near the eyes.
+        // When throwing straight down, there is space only near the eyes.
         Assert.Equal("", _world.Throw(yaw: 0, pitch: -127));
         Assert.Equal((_world.Feet.Y + 6635 - 3277) >> 4, _world.Bodies[0].Rigid.At.RawY);
         _world.Now += 1000;
@@ -49,18 +49,18 @@ public sealed class BodyTests : IDisposable
         _world.Now += 250;
         Assert.Equal("", _world.Throw(0, 127));
         _world.Now += 5000;
-        // Where one was thrown and has not moved, the next starts nearer; at last there is no room.
+        // If an earlier crate has not moved, the next one starts closer, until there is no space left.
         Assert.Equal("", _world.Throw(0, 127));
         Assert.Equal("There is no room to throw.", _world.Throw(0, 127));
         _world.Stand(_world.Feet with { X = 65_500 * Block });
         Assert.Equal("That is outside of the world.", _world.Throw(0, 0));
         _world.Transactor.Simulation.Avatars.Remove(BodyWorld.Ann);
-        Assert.Equal("You are not here yet.", _world.Throw(0, 0));
+        Assert.Equal("You have not spawned yet.", _world.Throw(0, 0));
         Assert.Equal(7, _world.Bodies.Count);
     }
 
     [Fact]
-    public void Crates_stack_on_the_floor_and_on_each_other_as_far_as_hands_reach()
+    public void Crates_stack_on_the_floor_and_on_each_other_within_reach()
     {
         var at = new BlockAt(0, Floor, 0);
         Assert.Equal("", _world.Stack(at));
@@ -83,20 +83,20 @@ public sealed class BodyTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_built_into_a_body()
+    public void A_block_cannot_be_placed_inside_a_body()
     {
         var at = new BlockAt(1, Floor, 1);
         Assert.Equal("", _world.Stack(at));
-        Assert.Equal("Something lies there.", _world.Place(at));
+        Assert.Equal("Something is in the way.", _world.Place(at));
         Assert.Equal("", _world.Place(new BlockAt(0, Floor, 1)));
-        // A thrown crate that is turned by an eighth reaches into the next block.
+        // A thrown crate that is rotated by 45 degrees reaches into the next block.
         _world.Stand(_world.Feet with { X = 6 * Block, Y = (Floor - 1) * Block, Z = 6 * Block });
         Assert.Equal("", _world.Throw(0x2000, 0));
-        Assert.Equal("Something lies there.", _world.Place(new BlockAt(4, Floor, 5)));
+        Assert.Equal("Something is in the way.", _world.Place(new BlockAt(4, Floor, 5)));
     }
 
     [Fact]
-    public void A_blast_breaks_what_is_solid_into_rubble_that_flies_away()
+    public void A_blast_breaks_solid_blocks_into_rubble_that_flies_away()
     {
         var middle = new BlockAt(0, Floor - 1, -4);
         Assert.Equal("", _world.Blast(middle, 3));
@@ -130,7 +130,7 @@ public sealed class BodyTests : IDisposable
             if (_world.Game.Terrain.At(0, y, 0) == BlockKind.Bedrock)
                 Assert.Equal(BlockKind.Bedrock, _world.KindAt(new BlockAt(0, y, 0)));
         }
-        // The nearest were broken: of the outermost some stay.
+        // The nearest blocks were broken, and some of the outermost remain.
         Assert.Equal(BlockKind.Air, _world.KindAt(new BlockAt(2, 6, 1)));
         var layer = Enumerable
             .Range(-4, 9)
@@ -168,7 +168,7 @@ public sealed class BodyTests : IDisposable
     }
 
     [Fact]
-    public void The_world_holds_so_many_bodies_and_the_oldest_rubble_goes_first()
+    public void The_world_limits_its_bodies_and_removes_the_oldest_rubble_first()
     {
         Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
         var crate = _world.Bodies[0].Id;
@@ -186,14 +186,14 @@ public sealed class BodyTests : IDisposable
     }
 
     [Fact]
-    public void A_cache_shows_a_throw_at_once_and_the_same_one_after_truth_said_so()
+    public void A_cache_shows_a_throw_at_once_and_keeps_the_same_body_when_the_server_confirms_it()
     {
         using var remote = new BodyWorld();
         remote.Follow();
         Assert.NotNull(remote.Cache.Act(Calls.ThrowCrate(0, 0), remote.Now));
         var shown = Assert.Single(remote.Cache.Db.Table<Body, ulong>().Rows);
         Assert.True(shown.Id >> 63 == 1);
-        // Another action runs the prediction again: its name stays.
+        // Another call reruns the prediction, and the crate keeps its id.
         Assert.NotNull(remote.Cache.Act(Calls.DigBlock(1, Floor - 1, 1), remote.Now));
         Assert.NotNull(remote.Cache.Db.Table<Body, ulong>().Find(shown.Id));
         Assert.Equal("", remote.Throw(0, 0));

@@ -38,7 +38,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
 
     public long Now { get; set; } = 1_000_000;
 
-    /// <summary>Where Ann came in.</summary>
+    /// <summary>Ann's spawn state.</summary>
     public MoveState Feet { get; } = VoxelArenaGame.Spawn(Ann);
 
     public Table<Body, ulong> Rows => Transactor.Db.Table<Body, ulong>();
@@ -51,7 +51,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
 
     public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
 
-    /// <summary>The server has Ann there now.</summary>
+    /// <summary>Sets Ann's state on the server.</summary>
     public void Stand(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
 
     public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
@@ -82,7 +82,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         return value!;
     }
 
-    /// <summary>The server's own ticks.</summary>
+    /// <summary>Advances time, and runs the server's ticks.</summary>
     public void Pass(long ms)
     {
         for (var end = Now + ms; Now < end; )
@@ -98,7 +98,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         return JournalReplay.Run(WorldDefinition.Of(new VoxelArenaGame(), Options), _journal);
     }
 
-    /// <summary>A cache of Ann's that has subscribed to the bodies.</summary>
+    /// <summary>Subscribes Ann's cache to the bodies.</summary>
     public void Follow()
     {
         _cache = new ClientCache(Transactor.Definition, Ann);
@@ -120,7 +120,7 @@ internal sealed class BodyWorld : ITransactorOutput, IDisposable
         Transactor.Replicator.Flush();
     }
 
-    /// <summary>What the server did goes to the cache, with its answer to a request.</summary>
+    /// <summary>Sends the server's changes to the cache, with the result of a request.</summary>
     public void Answer(uint request)
     {
         Persist();

@@ -12,8 +12,8 @@ namespace VoxelArena.Tests;
 
 /// <summary>
 /// Journals of earlier versions. Never write these files again. kept-world.db is from when the arena's rows had a
-/// schema file, and has players, blocks, crates and rubble, by every reducer that there was. stored-world.db is from
-/// when <c>PeerId</c> and <c>Cell</c> were in other namespaces.
+/// schema file, and has players, blocks, crates and rubble, written by every reducer of that version. stored-world.db
+/// is from when <c>PeerId</c> and <c>Cell</c> were in other namespaces.
 /// </summary>
 public sealed class KeptWorldTests : ITransactorOutput, IDisposable
 {
@@ -67,7 +67,7 @@ public sealed class KeptWorldTests : ITransactorOutput, IDisposable
     }
 
     [Fact]
-    public void A_migrated_world_goes_on_and_replays()
+    public void A_migrated_world_continues_and_replays()
     {
         using var store = Copy("kept-world.db");
         var changed = SchemaPlan.Preview(_arena, store).Steps.Where(step => step.Kind != SchemaStepKind.AddTable);

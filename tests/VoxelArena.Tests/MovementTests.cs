@@ -41,11 +41,13 @@ public sealed class MovementTests
         }
         Assert.True(
             swum > 100 && jumped > 100,
-            $"the walks swam {swum} and rose {jumped} ticks: too tame to show anything"
+            $"the walks swam {swum} and rose {jumped} ticks: too few to prove anything"
         );
     }
 
-    /// <summary>A snapshot rounds a body. Viewers step on from it, so it must go on as the player does.</summary>
+    /// <summary>
+    /// A snapshot rounds a body. Viewers extrapolate from it, so it must follow the same path as the player.
+    /// </summary>
     [Fact]
     public void A_body_seen_from_afar_keeps_to_its_course()
     {

@@ -3,7 +3,7 @@ using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;
 
-/// <summary>What a traced picture is made of: the arena's blocks as they are, crates among them.</summary>
+/// <summary>The scene of a ray-traced photo: the arena's current blocks, and the crates among them.</summary>
 public sealed class PhotoTests
 {
     [Theory]
@@ -31,7 +31,7 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public void A_crate_is_where_it_stands()
+    public void A_crate_appears_at_its_position()
     {
         using var world = new BodyWorld();
         var at = new BlockAt(world.Feet.X >> 12, TerrainGenerator.PlazaLevel + 1, (world.Feet.Z >> 12) + 2);
@@ -42,7 +42,7 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public void Every_kind_of_block_has_a_look_and_air_has_none()
+    public void Every_kind_of_block_has_a_material_and_air_has_none()
     {
         var photos = new VoxelArenaGame().Photos;
         foreach (var kind in Enum.GetValues<BlockKind>())

@@ -39,7 +39,7 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_frame_of_two_hundred_flying_bodies_is_small_and_brings_them_where_the_server_has_them()
+    public void A_frame_of_two_hundred_flying_bodies_is_small_and_gives_the_servers_positions()
     {
         var ann = _world.Join("Ann");
         ann.Call(Calls.Blast(0, Floor - 1, 14, 4));

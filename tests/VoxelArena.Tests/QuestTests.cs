@@ -137,7 +137,7 @@ public sealed class QuestTests(ITestOutputHelper output)
         Assert.StartsWith("I have nothing more", world.Talk.Lines[0], StringComparison.Ordinal);
         Assert.DoesNotContain(world.Rows<Npc>(), npc => npc.Kind == "pilgrim");
 
-        // Odo has had one fence finished, and Mira sells the rest.
+        // Odo's quest has finished one fence, and Mira sells the rest.
         Assert.InRange(world.Gaps, 24, 24 + TornGaps);
         world.Say("Mira", "Have both fences raised");
         Assert.Equal(0, world.Gaps);

@@ -38,13 +38,13 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     [Fact]
-    public void A_block_is_placed_dug_and_leaves_no_row_where_the_land_is_as_it_was()
+    public void A_block_that_is_placed_and_dug_again_leaves_no_row()
     {
         var at = new BlockAt(1, 21, 1);
         Assert.Equal("", Place(at));
         Assert.Equal(BlockKind.Planks, Voxels.KindAt(1, 21, 1));
         Assert.Equal(VoxelClass.Solid, Voxels.At(1, 21, 1));
-        Assert.Equal("There is a block already.", Place(at));
+        Assert.Equal("There is already a block there.", Place(at));
         Assert.Equal("", Dig(at));
         Assert.Equal(0, _transactor.Db.Table<Block, ulong>().Count);
         Assert.Equal("There is nothing to dig.", Dig(at));
@@ -59,51 +59,51 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     [Fact]
-    public void What_cannot_be_is_refused_with_a_reason_and_leaves_no_trace()
+    public void An_invalid_call_is_refused_with_a_reason_and_leaves_no_trace()
     {
         var before = _transactor.Db.StateHash();
         Assert.Equal("That is too far away.", Place(new BlockAt(12, 21, 0)));
         Assert.Equal("That is too far away.", Place(new BlockAt(0, 30, 0)));
         Assert.Equal("That is outside of the world.", Place(new BlockAt(0, 64, 0)));
         Assert.Equal("That is outside of the world.", Place(new BlockAt(int.MinValue, 1, int.MaxValue)));
-        Assert.Equal("That cannot be built with.", Place(new BlockAt(0, 21, 0), BlockKind.Bedrock));
-        Assert.Equal("That cannot be built with.", Place(new BlockAt(0, 21, 0), (BlockKind)200));
-        Assert.Equal("A block needs another one to hold on to.", Place(new BlockAt(1, 24, 1)));
+        Assert.Equal("You cannot build with that block.", Place(new BlockAt(0, 21, 0), BlockKind.Bedrock));
+        Assert.Equal("You cannot build with that block.", Place(new BlockAt(0, 21, 0), (BlockKind)200));
+        Assert.Equal("A block must be placed against another block.", Place(new BlockAt(1, 24, 1)));
         var ann = Player(Ann);
-        Assert.Equal("Somebody stands there.", Place(new BlockAt(ann.X >> 12, 21, ann.Z >> 12)));
+        Assert.Equal("Somebody is standing there.", Place(new BlockAt(ann.X >> 12, 21, ann.Z >> 12)));
         Assert.Equal(before, _transactor.Db.StateHash());
     }
 
     [Fact]
-    public void Nobody_is_built_into_a_wall_and_a_place_is_free_when_they_have_gone()
+    public void A_block_cannot_be_placed_on_a_player_until_the_player_has_moved_away()
     {
         var at = new BlockAt(0, 21, 0);
         Stand(Bob, MoveState.AtBlock(0, 21, 0));
-        Assert.Equal("Somebody stands there.", Place(at));
+        Assert.Equal("Somebody is standing there.", Place(at));
         Stand(Bob, MoveState.AtBlock(1, 21, 0) with { X = MoveState.BlockUnits + 1000 });
-        Assert.Equal("Somebody stands there.", Place(at));
+        Assert.Equal("Somebody is standing there.", Place(at));
         Stand(Bob, MoveState.AtBlock(0, 19, 0) with { Y = (19 * MoveState.BlockUnits) + 1000 });
-        Assert.Equal("Somebody stands there.", Place(at));
+        Assert.Equal("Somebody is standing there.", Place(at));
         Stand(Bob, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Place(at));
-        Assert.Equal("Somebody stands there.", Place(new BlockAt(2, 21, 0)));
+        Assert.Equal("Somebody is standing there.", Place(new BlockAt(2, 21, 0)));
         _transactor.Simulation.Avatars.Remove(Bob);
         Assert.Equal("", Place(new BlockAt(2, 21, 0)));
     }
 
     [Fact]
-    public void Hands_reach_from_where_truth_has_the_player()
+    public void Reach_is_measured_from_the_players_position_on_the_server()
     {
         Stand(Ann, MoveState.AtBlock(200, 40, 0));
         Assert.Equal("That is too far away.", Dig(new BlockAt(1, 20, 1)));
         Stand(Ann, MoveState.AtBlock(2, 21, 0));
         Assert.Equal("", Dig(new BlockAt(1, 20, 1)));
         _transactor.Simulation.Avatars.Remove(Ann);
-        Assert.Equal("You are not here yet.", Dig(new BlockAt(2, 20, 1)));
+        Assert.Equal("You have not spawned yet.", Dig(new BlockAt(2, 20, 1)));
     }
 
     [Fact]
-    public void A_body_in_a_block_that_was_placed_onto_it_may_stand_there_and_leave_and_enters_no_other()
+    public void A_body_inside_a_placed_block_can_stay_or_leave_but_enters_no_other_block()
     {
         Assert.Equal("", Place(new BlockAt(0, 21, 0)));
         Assert.Equal("", Place(new BlockAt(0, 21, -1)));
@@ -114,7 +114,7 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     [Fact]
-    public void Changes_are_as_fast_as_hands_are()
+    public void Block_changes_are_rate_limited()
     {
         var placed = 0;
         for (var i = 0; i < 30; i++)
@@ -136,9 +136,9 @@ public sealed class ReducerTests : ITransactorOutput
     [InlineData("  Zoë-9 ", "Zoë-9", "")]
     [InlineData("", null, "A name needs a letter or a digit.")]
     [InlineData("---", null, "A name needs a letter or a digit.")]
-    [InlineData("<b>", null, "A name is made of letters, digits, punctuation and emoji that others can see.")]
-    [InlineData("123456789012345678901234567890123", null, "A name has at most 32 characters.")]
-    public void A_name_is_something_that_others_can_read(string wish, string? name, string reason)
+    [InlineData("<b>", null, "A name can contain only visible letters, digits, punctuation and emoji.")]
+    [InlineData("123456789012345678901234567890123", null, "A name can have at most 32 characters.")]
+    public void A_name_must_be_readable(string wish, string? name, string reason)
     {
         var before = Player(Ann).Name;
         var outcome = _transactor.Run(Calls.SetName(wish, 0), Ann, _now);
@@ -147,7 +147,7 @@ public sealed class ReducerTests : ITransactorOutput
     }
 
     [Fact]
-    public void A_player_who_left_comes_back_under_the_same_name_to_the_same_place()
+    public void A_returning_player_has_the_same_name_and_position()
     {
         var session = _transactor.Sessions.Open(Bob, 0, 0, _now).Session;
         _transactor.Run(Calls.SetName("Bob", 0x00FF00), Bob, _now);

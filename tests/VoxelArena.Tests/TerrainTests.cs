@@ -8,7 +8,7 @@ namespace VoxelArena.Tests;
 public sealed class TerrainTests
 {
     [Fact]
-    public void A_seed_is_one_land_for_ever()
+    public void A_seed_always_gives_the_same_terrain()
     {
         var generator = new TerrainGenerator(0xE6E6_0EE5);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -26,12 +26,12 @@ public sealed class TerrainTests
         var land = Convert.ToHexStringLower(hash.GetHashAndReset());
         Assert.True(
             land == "d15381d87d2e3bf5acd4e8008d02b771ddbfa132460709fd48c08b2112206bc4",
-            $"this land hashes to {land}: worlds that people built in would change under them"
+            $"this terrain hashes to {land}: the terrain of existing worlds would change"
         );
     }
 
     [Fact]
-    public void The_ground_of_a_chunk_is_the_ground_of_its_columns_and_every_kind_of_land_is_there()
+    public void A_chunk_matches_its_columns_and_every_kind_of_terrain_occurs()
     {
         var generator = new TerrainGenerator(7);
         var chunk = new byte[TerrainGenerator.ChunkBytes];
@@ -92,7 +92,7 @@ public sealed class TerrainTests
     }
 
     [Fact]
-    public void Keys_of_blocks_keep_their_place()
+    public void Block_keys_preserve_their_coordinates()
     {
         foreach (
             var at in new[]
@@ -111,7 +111,7 @@ public sealed class TerrainTests
     }
 
     [Fact]
-    public void A_ray_meets_the_first_block_and_names_the_face()
+    public void A_ray_hits_the_first_block_and_reports_the_face()
     {
         var land = Walk.Land(7);
         var down = MoveState.AtBlock(2, 21, 2) with { Pitch = -127 };
@@ -127,7 +127,7 @@ public sealed class TerrainTests
     }
 
     [Fact]
-    public void Sine_and_root_are_right()
+    public void Sine_and_square_root_are_correct()
     {
         for (var angle = 0; angle < 65_536; angle += 16)
         {

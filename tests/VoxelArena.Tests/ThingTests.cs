@@ -6,7 +6,9 @@ using Egregore.World;
 
 namespace VoxelArena.Tests;
 
-/// <summary>What players bring from their studio: the server checks it, and decides who has it.</summary>
+/// <summary>
+/// Assets that players bring from their studio. The server validates them, and decides who owns them.
+/// </summary>
 public sealed class ThingTests : IDisposable
 {
     private static readonly PeerId Bob = new(2, 2);
@@ -41,7 +43,7 @@ public sealed class ThingTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_takes_what_is_far_away_or_somebody_or_more_than_a_bag_holds()
+    public void A_player_cannot_take_a_distant_item_or_a_character_or_overfill_its_bag()
     {
         Assert.Equal("", Put(Make(AssetDataType.Character)));
         Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
@@ -67,12 +69,12 @@ public sealed class ThingTests : IDisposable
         Assert.Contains("Stats is 60000", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
         item = (Item)strong.Data.Value! with { Name = "<img src=x onerror=alert(1)>" };
         Assert.Contains("name", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
-        Assert.Equal("Stand beside a character who is to tell it.", Put(Make(AssetDataType.Dialog)));
+        Assert.Equal("Stand next to the character that gets it.", Put(Make(AssetDataType.Dialog)));
         Assert.Equal(before, _world.Transactor.Db.StateHash());
     }
 
     [Fact]
-    public void Looking_at_things_takes_truths_time_also_if_they_are_refused()
+    public void Validation_is_rate_limited_even_if_the_asset_is_refused()
     {
         for (var i = 0; i < 4; i++)
             Assert.NotEqual("Not so fast.", Run(Calls.PutThing(new byte[] { 1 })));
@@ -83,7 +85,7 @@ public sealed class ThingTests : IDisposable
     }
 
     [Fact]
-    public void Each_player_has_room_for_some_things_and_makes_room_by_taking_them_back()
+    public void Each_player_can_place_a_limited_number_of_assets_and_can_remove_them_again()
     {
         for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
             Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
@@ -91,7 +93,7 @@ public sealed class ThingTests : IDisposable
         var first = Things.Rows.First().Id;
         Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
         Assert.Equal("", Run(Calls.RemoveThing(first)));
-        Assert.Equal("It is gone already.", Run(Calls.RemoveThing(first)));
+        Assert.Equal("It has already been removed.", Run(Calls.RemoveThing(first)));
         Assert.Equal("", Put(Make(AssetDataType.Item)));
     }
 
@@ -100,7 +102,7 @@ public sealed class ThingTests : IDisposable
     {
         var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
         var bytes = ContentGenerator.Make(map).ToArray();
-        Assert.Equal("The plaza stays free. Go a little farther away.", Put(bytes));
+        Assert.Equal("The plaza must stay clear. Move farther away.", Put(bytes));
 
         var place = FlatGround();
         Stand(BodyWorld.Ann, place);
@@ -125,13 +127,13 @@ public sealed class ThingTests : IDisposable
         var place = FlatGround();
         Stand(BodyWorld.Ann, place);
         Stand(Bob, place with { X = place.X + 4096 });
-        Assert.Equal("Somebody stands there.", Put(bytes));
+        Assert.Equal("Somebody is standing there.", Put(bytes));
         Stand(Bob, _world.Feet);
         Assert.Equal("", Put(Make(AssetDataType.Character)));
         Assert.Equal($"{Things.Rows.First().Name} is in the way.", Put(bytes));
         Assert.Equal("", Run(Calls.RemoveThing(Things.Rows.First().Id)));
         Assert.Equal("", _world.Stack(new BlockAt((place.X >> 12) + 1, place.Y >> 12, (place.Z >> 12) + 1)));
-        Assert.Equal("Something lies there.", Put(bytes));
+        Assert.Equal("Something is in the way.", Put(bytes));
     }
 
     public void Dispose() => _world.Dispose();
@@ -140,7 +142,7 @@ public sealed class ThingTests : IDisposable
 
     private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
 
-    /// <summary>Where the land hardly rises or falls for 24 blocks in each direction.</summary>
+    /// <summary>Finds a spot where the terrain is nearly flat for 24 blocks in each direction.</summary>
     private MoveState FlatGround(int x = 40)
     {
         var land = _world.Game.Terrain.Generator;

@@ -7,7 +7,7 @@ namespace VoxelArena.Tests;
 /// <summary>The village's routines, its land, its guards and its nights.</summary>
 public sealed class VillageTests
 {
-    private const string NotForPlayers = "That is not for you to do.";
+    private const string NotForPlayers = "You are not allowed to do that.";
 
     [Fact]
     public void Villagers_work_lunch_and_sleep_while_goblins_raid_and_nobody_gets_stuck()
@@ -50,7 +50,7 @@ public sealed class VillageTests
                 world.Advance(seconds: 0.5);
                 var stuck = world
                     .Rows<NpcStatus>()
-                    .Where(one => villagers.Contains(one.Id) && one.Problem.Contains("no way"));
+                    .Where(one => villagers.Contains(one.Id) && one.Problem.Contains("no path"));
                 Assert.False(stuck.Any(), stuck.Any() ? world.Statuses() : "");
             }
         }
@@ -214,7 +214,7 @@ public sealed class VillageTests
             Assert.Single(player.Events<Cue>(), cue => cue.Text == "2 gold for a goblin.")
         );
 
-        // One who does not fight back faints, and wakes at the well with less gold.
+        // A player who does not fight back faints, and wakes at the well with less gold.
         bob.Leave();
         world.Put(VillagePlan.Fields[1].Middle);
         world.AdvanceUntil(() => world.Ada.Events<Cue>().Any(cue => cue.Kind == CueKind.Fainted), secondsMax: 80);

@@ -33,7 +33,7 @@ internal sealed class VillageWorld : TestWorld
 
     public Conversation Talk => Ada.Sees<Conversation>(Ada.Id)!;
 
-    /// <summary>The blocks that both fences lack to be two high.</summary>
+    /// <summary>The number of blocks that both fences still need to be two blocks high.</summary>
     public int Gaps =>
         VillagePlan.Fields.SelectMany(plot => plot.FenceTops).Count(at => KindAt(at.X, at.Y, at.Z) == BlockKind.Air);
 
@@ -82,7 +82,7 @@ internal sealed class VillageWorld : TestWorld
     {
         if (Ada.Position.DistanceTo(Where(name)) > 3)
         {
-            // Too short a time for the NPC to walk out of range.
+            // The wait is too short for the NPC to walk out of range.
             Call(VoxelArenaGame.Calls.MovePlayer(Ada.Id, Where(name)));
             Advance(seconds: 0.3);
         }

@@ -51,7 +51,7 @@ internal sealed class Walk(ulong seed, MovementLimits limits)
     }
 }
 
-/// <summary>The land alone, for movement without tables.</summary>
+/// <summary>Only the terrain, for movement without tables.</summary>
 internal sealed class TerrainVoxels(TerrainCache terrain) : IVoxelSource
 {
     public Dictionary<(int X, int Y, int Z), VoxelClass> Changes { get; } = [];

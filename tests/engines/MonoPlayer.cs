@@ -30,7 +30,7 @@ for (var last = ""; ; Thread.Sleep(16))
     var players = Drawn(PrimitiveType.Cube);
     var me = players[0];
     var coin = Drawn(PrimitiveType.Sphere).OrderBy(at => Math.Abs(at.x - me.x) + Math.Abs(at.y - me.y)).First();
-    // Without the server, nobody takes coins, so it paces.
+    // Without the server, nobody takes coins, so the player walks back and forth.
     Input.Stick = world.IsLive
         ? new Vector3(Math.Clamp(coin.x - me.x, -1, 1), Math.Clamp(coin.y - me.y, -1, 1), 0)
         : new Vector3(DateTime.UtcNow.Second % 2 == 0 ? 1 : -1, 0, 0);

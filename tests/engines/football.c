@@ -7,7 +7,7 @@
 
 enum { PLAYERS = 4, BALL = 8 };
 
-/* A player's index is its seat. The counters are of Ada's kicks, of goals, and of changes of the ball's row. */
+/* A player's index is its seat. The counters track Ada's kicks, goals, and changes to the ball's row. */
 static struct player {
   egregore_client client;
   int links, kicks, goals, ball_changes;
@@ -31,7 +31,7 @@ static void count(struct player *viewer) {
   }
 }
 
-/* Follows an update of Ada's. */
+/* Runs after each update of Ada's client. */
 static bool update_others(void) {
   count(ada);
   for (struct player *other = bob; other < players + PLAYERS && other->client; other++) {

@@ -3,20 +3,20 @@ using System.Text;
 
 namespace Egregore.Scenarios;
 
-/// <summary>The numbers of a simulation's settings, as the command line names them.</summary>
+/// <summary>Maps a simulation's numeric settings to command-line options.</summary>
 /// <typeparam name="T">The settings.</typeparam>
-/// <param name="command">Behind <c>./egregore</c>.</param>
-/// <param name="seeded">The same settings with another seed.</param>
-/// <param name="all">Names without <c>--</c>, and how each is read and set.</param>
+/// <param name="command">The command's name, as typed after <c>./egregore</c>.</param>
+/// <param name="seeded">Returns a copy of the settings with another seed.</param>
+/// <param name="all">The option names without <c>--</c>, each with its getter and setter.</param>
 internal sealed class Knobs<T>(string command, Func<T, ulong, T> seeded, params Knob<T>[] all)
     where T : class, new()
 {
-    /// <summary>What is larger is no setting, and might not fit into a whole number.</summary>
+    /// <summary>No setting needs a larger value, which might overflow an integer.</summary>
     private const double NumberMax = 1_000_000;
 
     private static readonly T s_defaults = new();
 
-    /// <summary>The command that runs these settings again: the seed, and what is not as usual.</summary>
+    /// <summary>The command line that reproduces these settings: the seed, and all non-default values.</summary>
     public string ToCommandLine(T settings, ulong seed)
     {
         var text = new StringBuilder("./egregore ").Append(command);
@@ -30,7 +30,7 @@ internal sealed class Knobs<T>(string command, Func<T, ulong, T> seeded, params 
         return text.ToString();
     }
 
-    /// <summary>Reads options, each with a number; gives an error for the person, empty if there is none.</summary>
+    /// <summary>Parses numeric options. Returns an error message, or an empty string on success.</summary>
     public string Parse(IReadOnlyList<string> arguments, ref T settings)
     {
         for (var i = 0; i < arguments.Count; i += 2)
@@ -49,7 +49,7 @@ internal sealed class Knobs<T>(string command, Func<T, ulong, T> seeded, params 
                 || !(Math.Abs(number) <= NumberMax)
             )
             {
-                return $"not an option of {command}, or its value is wrong: {arguments[i]} {value}";
+                return $"unknown option or invalid value for {command}: {arguments[i]} {value}";
             }
 
             settings = knob.Set(settings, number);
@@ -59,5 +59,5 @@ internal sealed class Knobs<T>(string command, Func<T, ulong, T> seeded, params 
     }
 }
 
-/// <summary>One of them.</summary>
+/// <summary>One numeric option, with its getter and setter.</summary>
 internal sealed record Knob<T>(string Name, Func<T, double> Get, Func<T, double, T> Set);

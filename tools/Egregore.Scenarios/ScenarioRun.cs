@@ -65,7 +65,7 @@ internal sealed class ScenarioRun
         );
         _swarm.Require(
             report.CopiesMean <= SimulationRunner.CopiesMax,
-            $"copies a peer {report.CopiesMean:0.##}, wanted at most {SimulationRunner.CopiesMax}"
+            $"copies per peer {report.CopiesMean:0.##}, expected at most {SimulationRunner.CopiesMax}"
         );
         if (_settings is not { Scenario: Scenario.Gossip, Blocked: 0, Firewalled: 0, Reorder: 0 })
             return report;
@@ -75,7 +75,7 @@ internal sealed class ScenarioRun
         _swarm.Require(
             report.P99Ms <= p99MaxMs
                 || _settings is not { Peers: <= 100, LatencyMaxMs: <= 40, Loss: <= 0.02, Drop: <= 0.02 },
-            $"99th percentile {report.P99Ms} ms, wanted at most {p99MaxMs}"
+            $"99th percentile {report.P99Ms} ms, expected at most {p99MaxMs}"
         );
         return report;
     }
@@ -101,7 +101,7 @@ internal sealed class ScenarioRun
 
         _swarm.Require(
             healedS <= SimulationRunner.HealMaxS,
-            $"replicas equal after {healedS?.ToString() ?? "over 20"} s, wanted at most {SimulationRunner.HealMaxS}"
+            $"replicas equal after {healedS?.ToString() ?? "over 20"} s, expected at most {SimulationRunner.HealMaxS}"
         );
         return Report() with { HealS = healedS, Messages = _settings.Messages };
     }
@@ -117,7 +117,7 @@ internal sealed class ScenarioRun
         var ratio = direct > 0 ? server / direct : 0;
         _swarm.Require(
             ratio >= SimulationRunner.RatioMin,
-            $"ratio {ratio:0.##}, wanted at least {SimulationRunner.RatioMin}"
+            $"ratio {ratio:0.##}, expected at least {SimulationRunner.RatioMin}"
         );
         return Report() with
         {
@@ -136,7 +136,7 @@ internal sealed class ScenarioRun
             _liars.Add(player);
         _joinedMs[player] = _swarm.NowMs;
         player.ClientCore.BroadcastReceived += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
-        // After its session has expired, a player is put back to where the server last saw it.
+        // After its session has expired, a player returns to its last position on the server.
         ulong? session = null;
         player.ClientCore.Welcomed += _ => session ??= player.ClientCore.Session;
         player.ClientCore.RefusedByServer += refusal =>
@@ -166,7 +166,9 @@ internal sealed class ScenarioRun
         }
     }
 
-    /// <summary>Times inputs, and on direct links drops, lies, delays, duplicates and replays.</summary>
+    /// <summary>
+    /// Times inputs. On direct links, it also drops, forges, delays, duplicates and replays messages.
+    /// </summary>
     private void Send(TestPlayer player, PeerId to, byte[] message, Action<byte[]> send)
     {
         if (

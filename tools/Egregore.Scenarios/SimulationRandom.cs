@@ -1,6 +1,6 @@
 namespace Egregore.Scenarios;
 
-/// <summary>SplitMix64: the one source of chance of a run.</summary>
+/// <summary>SplitMix64, a run's only source of randomness.</summary>
 internal struct SimulationRandom(ulong seed)
 {
     private ulong _state = seed;

@@ -4,19 +4,19 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios;
 
-/// <summary>The figures of one run. What a scenario does not measure is null.</summary>
+/// <summary>The metrics of one run. Metrics that the scenario does not measure are null.</summary>
 public sealed record SimulationReport
 {
-    /// <summary>What was run.</summary>
+    /// <summary>The scenario's name.</summary>
     public required string Scenario { get; init; }
 
-    /// <summary>Its seed.</summary>
+    /// <summary>The run's seed.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>Its peers.</summary>
+    /// <summary>The number of peers.</summary>
     public required int Peers { get; init; }
 
-    /// <summary>Targets met and no invariant broken.</summary>
+    /// <summary>Whether all targets were met and no invariant was broken.</summary>
     public bool Passed => Failures.Count == 0;
 
     /// <summary>What failed, one line each, at most 20.</summary>
@@ -25,58 +25,58 @@ public sealed record SimulationReport
     /// <summary>Messages published.</summary>
     public int Messages { get; init; }
 
-    /// <summary>Deliveries of those that should be: message by peer.</summary>
+    /// <summary>The share of expected deliveries that happened, counting each pair of message and peer.</summary>
     public double? Delivered { get; init; }
 
     /// <summary>Share of messages that reached every peer.</summary>
     public double? Everywhere { get; init; }
 
-    /// <summary>Median from publishing to delivery, milliseconds.</summary>
+    /// <summary>The median time from publishing to delivery, in milliseconds.</summary>
     public double? P50Ms { get; init; }
 
-    /// <summary>99th percentile, milliseconds.</summary>
+    /// <summary>The 99th percentile of that time, in milliseconds.</summary>
     public double? P99Ms { get; init; }
 
-    /// <summary>The slowest delivery, milliseconds.</summary>
+    /// <summary>The slowest delivery, in milliseconds.</summary>
     public double? MaxMs { get; init; }
 
-    /// <summary>Copies of a message's body that a peer received, mean.</summary>
+    /// <summary>The mean number of copies of a message's body that a peer received.</summary>
     public double? CopiesMean { get; init; }
 
     /// <summary>The most copies of one message at one peer.</summary>
     public int? CopiesMax { get; init; }
 
-    /// <summary>From the end of the partition until all replicas were equal, seconds.</summary>
+    /// <summary>The time from the end of the partition until all replicas were equal, in seconds.</summary>
     public double? HealS { get; init; }
 
-    /// <summary>An input's delay from peer to peer, median, milliseconds.</summary>
+    /// <summary>The median peer-to-peer delay of an input, in milliseconds.</summary>
     public double? DirectMs { get; init; }
 
-    /// <summary>The same until the server's snapshot with its result arrives.</summary>
+    /// <summary>The median delay until the server's snapshot with the input's result arrives.</summary>
     public double? ServerMs { get; init; }
 
-    /// <summary>ServerMs by DirectMs.</summary>
+    /// <summary><see cref="ServerMs"/> divided by <see cref="DirectMs"/>.</summary>
     public double? Ratio { get; init; }
 
-    /// <summary>Links a peer, mean at the end.</summary>
+    /// <summary>The mean number of links per peer at the end.</summary>
     public double Links { get; init; }
 
-    /// <summary>Bytes sent by a peer a second, mean over the measured time.</summary>
+    /// <summary>The mean bytes sent per peer and second during the measurement.</summary>
     public double BytesPerSecond { get; init; }
 
     /// <summary>Messages that arrived at clients.</summary>
     public long Events { get; init; }
 
-    /// <summary>Over every arrival in order: equal for equal settings on every machine.</summary>
+    /// <summary>A hash of all arrivals in order. The same settings give the same hash on every machine.</summary>
     public required string Hash { get; init; }
 
-    /// <summary>The command that runs it again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public required string Command { get; init; }
 
     /// <summary>One line of JSON, without what was not measured.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, ReportJson.Default.SimulationReport);
 
-    /// <summary>A few words for a person.</summary>
+    /// <summary>Formats the report as a short readable summary.</summary>
     public override string ToString()
     {
         var parts = new List<string> { $"{Scenario} seed {Seed}, {Peers} peers" };
@@ -90,7 +90,7 @@ public sealed record SimulationReport
         Add("direct", DirectMs, " ms");
         Add("server", ServerMs, " ms");
         Add("ratio", Ratio, "");
-        Add("sent", BytesPerSecond, " B/s a peer");
+        Add("sent", BytesPerSecond, " B/s per peer");
         Add("links", Links, "");
         return string.Join(", ", parts)
             + (Passed ? "" : "\n  FAILED " + string.Join("\n  FAILED ", Failures) + "\n  " + Command);

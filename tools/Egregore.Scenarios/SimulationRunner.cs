@@ -4,36 +4,36 @@ namespace Egregore.Scenarios;
 /// Runs one scenario on the production server core and client cores, and compares its metrics with the targets.
 /// </summary>
 /// <remarks>
-/// Single-threaded and deterministic: the settings are all that a run depends on. Several runs may go on side by side,
-/// each in its own thread.
+/// Single-threaded and deterministic: the settings are all that a run depends on. Several runs may execute in parallel,
+/// each on its own thread.
 /// </remarks>
 public static class SimulationRunner
 {
-    /// <summary>Deliveries that must happen.</summary>
+    /// <summary>The minimum share of expected deliveries that must happen.</summary>
     public const double DeliveredMin = 0.999;
 
     /// <summary>
-    /// 99th percentile from publishing to delivery, milliseconds, for up to 100 peers over paths of at most 40 ms
-    /// without loss.
+    /// The limit on the 99th percentile of delivery time, in milliseconds, for up to 100 peers over lossless paths of
+    /// at most 40 ms.
     /// </summary>
     public const double P99MaxMs = 250;
 
     /// <summary>
-    /// The same where up to 2 % are lost. A retransmission delays a link's later messages by 200 ms.
+    /// The same limit with up to 2 % packet loss. A retransmission delays a link's later messages by 200 ms.
     /// </summary>
     public const double P99WithLossMaxMs = 350;
 
-    /// <summary>The mean copies of a message at a peer. Flooding brings at most one for each link.</summary>
+    /// <summary>The limit on the mean copies of a message per peer. Flooding delivers at most one per link.</summary>
     public const int CopiesMax = 12;
 
-    /// <summary>From the end of a partition until all replicas are equal, seconds.</summary>
+    /// <summary>The time limit from the end of a partition until all replicas are equal, in seconds.</summary>
     public const double HealMaxS = 5;
 
-    /// <summary>Latency through the server by latency from peer to peer, near peers.</summary>
+    /// <summary>The minimum ratio of latency through the server to direct latency, for nearby peers.</summary>
     public const double RatioMin = 1.8;
 
-    /// <summary>Runs it.</summary>
-    /// <param name="settings">All that the run depends on.</param>
+    /// <summary>Runs the scenario.</summary>
+    /// <param name="settings">The settings, which fully determine the run.</param>
     /// <param name="cancel">Checked each simulated half second.</param>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static SimulationReport Run(SimulationSettings settings, CancellationToken cancel = default)

@@ -2,50 +2,52 @@ using System.Globalization;
 
 namespace Egregore.Scenarios;
 
-/// <summary>What a run shows.</summary>
+/// <summary>The scenarios that can be simulated.</summary>
 public enum Scenario
 {
     /// <summary>Messages from random peers to all.</summary>
     Gossip,
 
-    /// <summary>Two halves apart, writes to the shared state on both sides, then healed.</summary>
+    /// <summary>
+    /// The network splits in two, both halves write to the shared state, and then the partition heals.
+    /// </summary>
     Partition,
 
     /// <summary>Gossip while peers leave, vanish and join.</summary>
     Churn,
 
-    /// <summary>Inputs from peer to peer, compared with the way through the server.</summary>
+    /// <summary>Inputs from peer to peer, compared with the route through the server.</summary>
     Latency,
 }
 
 /// <summary>
-/// Everything that a run depends on: the same settings give the same report, bit for bit. Printed whole when a run
+/// The settings of a run. The same settings give the same report, bit for bit. They are printed in full when a run
 /// fails.
 /// </summary>
 public sealed record SimulationSettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
-    /// <summary>What is run.</summary>
+    /// <summary>The scenario to run.</summary>
     public Scenario Scenario { get; init; } = Scenario.Gossip;
 
-    /// <summary>Peers. Default 100.</summary>
+    /// <summary>The number of peers. Default 100.</summary>
     public int Peers { get; init; } = 100;
 
-    /// <summary>Ticks a second of the players' motion, 10 to 60. Default 20.</summary>
+    /// <summary>The tick rate of the players' motion, 10 to 60 Hz. Default 20.</summary>
     public int TickRateHz { get; init; } = 20;
 
-    /// <summary>Least one-way latency between two peers, milliseconds. Default 20.</summary>
+    /// <summary>The minimum one-way latency between two peers, in milliseconds. Default 20.</summary>
     public int LatencyMinMs { get; init; } = 20;
 
-    /// <summary>Most one-way latency between two peers, jitter included, milliseconds. Default 40.</summary>
+    /// <summary>The maximum one-way latency between two peers, including jitter, in milliseconds. Default 40.</summary>
     public int LatencyMaxMs { get; init; } = 40;
 
-    /// <summary>How much of that changes from message to message, milliseconds. Default 4.</summary>
+    /// <summary>The part of the latency that varies between messages, in milliseconds. Default 4.</summary>
     public int JitterMs { get; init; } = 4;
 
-    /// <summary>One-way latency between a peer and the server, milliseconds. Default 40.</summary>
+    /// <summary>One-way latency between a peer and the server, in milliseconds. Default 40.</summary>
     public int ServerLatencyMs { get; init; } = 40;
 
     /// <summary>Share of packets lost, 0 to 0.9. Reliable channels retransmit them. Default 0.02.</summary>
@@ -60,7 +62,7 @@ public sealed record SimulationSettings
     /// <summary>Share of messages held back by up to 50 ms more. Default 0.</summary>
     public double Reorder { get; init; }
 
-    /// <summary>Share of messages that an attacker records and plays again 1 to 10 s later. Default 0.</summary>
+    /// <summary>Share of messages that an attacker records and replays 1 to 10 s later. Default 0.</summary>
     public double Replay { get; init; }
 
     /// <summary>Share of peers that send altered copies and invent members. Default 0.</summary>
@@ -73,48 +75,49 @@ public sealed record SimulationSettings
     public double Firewalled { get; init; }
 
     /// <summary>
-    /// The server is gone after the warm-up: no relay, and signaling goes through the mesh. Default false.
+    /// Whether the server stops after the warm-up. There is then no relay, and signaling goes through the mesh. Default
+    /// false.
     /// </summary>
     public bool ServerGone { get; init; }
 
-    /// <summary>Peers' clocks differ from true time by up to this, milliseconds. Default 200.</summary>
+    /// <summary>The maximum offset of a peer's clock from true time, in milliseconds. Default 200.</summary>
     public int ClockSkewMs { get; init; } = 200;
 
     /// <summary>
-    /// Side of the square in which peers start, units, 1 to 3,000. Default 200. The server only introduces players who
-    /// are in sight of each other, so in a larger square they can form separate meshes.
+    /// Side of the square in which peers start, in units, 1 to 3,000. Default 200. The server only introduces players
+    /// who are in sight of each other, so in a larger square they can form separate meshes.
     /// </summary>
     public int AreaBlocks { get; init; } = 200;
 
     /// <summary>Messages published (or writes made, in each half of a partition). Default 200.</summary>
     public int Messages { get; init; } = 200;
 
-    /// <summary>Messages a second over all peers. Default 20.</summary>
+    /// <summary>Messages per second, over all peers. Default 20.</summary>
     public int RatePerSecond { get; init; } = 20;
 
-    /// <summary>Body of a message, bytes, 16 to 1,024. Default 200.</summary>
+    /// <summary>The size of a message's body, 16 to 1,024 bytes. Default 200.</summary>
     public int BodyBytes { get; init; } = 200;
 
-    /// <summary>Time for links to open before anything is measured, milliseconds. Default 8,000.</summary>
+    /// <summary>Time for links to open before anything is measured, in milliseconds. Default 8,000.</summary>
     public int WarmupMs { get; init; } = 8_000;
 
-    /// <summary>Time after the last message, milliseconds. Default 8,000.</summary>
+    /// <summary>Time after the last message, in milliseconds. Default 8,000.</summary>
     public int DrainMs { get; init; } = 8_000;
 
-    /// <summary>How long a partition lasts, milliseconds. Default 30,000.</summary>
+    /// <summary>How long a partition lasts, in milliseconds. Default 30,000.</summary>
     public int PartitionMs { get; init; } = 30_000;
 
-    /// <summary>Peers that leave and join a second under churn. Default 1.</summary>
+    /// <summary>The number of peers replaced per second in the churn scenario. Default 1.</summary>
     public double ChurnPerSecond { get; init; } = 1;
 
-    /// <summary>The command that runs exactly this again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string ToCommandLine() =>
         s_knobs.ToCommandLine(this, Seed)
         + $" --scenario {Scenario.ToString().ToLowerInvariant()} --latency {LatencyMinMs}-{LatencyMaxMs}";
 
     /// <summary>
-    /// Reads what <see cref="ToCommandLine"/> writes behind the command's name; unknown options and values out of range
-    /// are refused with a text for the person.
+    /// Parses the options that <see cref="ToCommandLine"/> writes. Returns false with an error message if one is
+    /// unknown or out of range.
     /// </summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out SimulationSettings settings, out string error)
     {
@@ -153,7 +156,7 @@ public sealed record SimulationSettings
         return error.Length == 0;
     }
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check()
     {
         if (Peers is < 2 or > 5_000)

@@ -30,7 +30,7 @@ internal sealed class Swarm
     private long _bytesOfLeft;
     private bool _isPartitioned;
 
-    /// <param name="settings">Of these, the seed, the number of peers and the network apply.</param>
+    /// <param name="settings">Only the seed, the number of peers and the network settings apply.</param>
     /// <param name="newGame">Creates the game for the server and for each client.</param>
     /// <param name="cancel">Checked in every simulated half second.</param>
     public Swarm(SimulationSettings settings, Func<Game> newGame, CancellationToken cancel)
@@ -72,7 +72,7 @@ internal sealed class Swarm
     /// <summary>Bytes that all meshes have sent so far.</summary>
     public long BytesOut => _bytesOfLeft + _players.Sum(player => player.ClientCore.Mesh.Stats.BytesOut);
 
-    /// <summary>While it is true, two halves cannot reach each other. The server is with the first.</summary>
+    /// <summary>While true, the two halves cannot reach each other. The server is in the first half.</summary>
     public bool IsPartitioned
     {
         get => _isPartitioned;
@@ -91,7 +91,7 @@ internal sealed class Swarm
     public T Pick<T>(IReadOnlyList<T> from) => from[Next(from.Count)];
 
     /// <summary>Adds a player, who joins while time passes.</summary>
-    /// <param name="key">Null: a new one.</param>
+    /// <param name="key">The player's key; null creates a new one.</param>
     public TestPlayer Join(EcdsaP256? key = null)
     {
         var number = _numbers.Count;
@@ -177,7 +177,7 @@ internal sealed class Swarm
             void Bound(long count, long max, string what)
             {
                 if (count > max)
-                    Require(false, $"{player.Name} has {count} {what}, and may have {max}");
+                    Require(false, $"{player.Name} has {count} {what}; the limit is {max}");
             }
         }
     }

@@ -30,10 +30,10 @@ public sealed class VirtualLink
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static VirtualLink ToServer(SimulationSettings settings, int peer) => new(settings, peer, -1);
 
-    /// <summary>Whether this message is lost; for links that lose messages rather than send them again.</summary>
+    /// <summary>Whether the next message is lost. Use it for links that do not retransmit.</summary>
     public bool NextIsLost() => _random.Chance(_settings.Loss);
 
-    /// <summary>How long this message is under way, microseconds.</summary>
+    /// <summary>The delay of the next message, in microseconds.</summary>
     public long NextDelayUs() =>
         (_b < 0 ? _settings.ServerLatencyMs * 1_000L : LatencyUs(_settings, _a, _b))
         + _random.Next((_settings.JitterMs * 1_000) + 1);

@@ -7,7 +7,7 @@ const TARGET = new URL('../../libs/Egregore.Language/Filter/Lists/English.txt', 
 const DICTIONARY = '/usr/share/dict/american-english-large';
 const SURELY_PROFANE = 2;
 
-/** A short entry that so many innocent words contain would also be found in names, so it must stand alone. */
+/** A short entry that this many innocent words contain would also be found in names, so it must stand alone. */
 const HOSTS_MAX = 12;
 
 const words = (text) => text.trim().split(/,\s*/);

@@ -1,6 +1,6 @@
 import { chromium, type Browser } from 'playwright-core';
 
-/** Debian's Chromium, drawing with SwiftShader; `EGREGORE_CHROMIUM` names another. */
+/** Launches Debian's Chromium with SwiftShader rendering. `EGREGORE_CHROMIUM` selects another executable. */
 export function launch(): Promise<Browser> {
   return chromium.launch({
     executablePath: process.env['EGREGORE_CHROMIUM'] ?? '/usr/bin/chromium',

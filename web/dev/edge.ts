@@ -4,7 +4,7 @@ import { readRecords } from '../src/edge/queue';
 import { RtcEvent, RtcLinks } from '../src/edge/rtc';
 import { storeLoad, storeSave, storeTake } from '../src/edge/store';
 
-/** What test/browser.test.ts asks of the edge modules that only a browser can answer. */
+/** The checks of the edge modules that need a real browser. test/browser.test.ts runs them. */
 const checks = {
   async identity() {
     await cryptoStart(location.search);
@@ -29,7 +29,7 @@ const checks = {
     return { saved, length, bytes, again, absent: await storeLoad('b') };
   },
 
-  /** Two ends in one page, their signals carried by hand. */
+  /** Connects two peers in one page, and passes their signals directly. */
   async link() {
     const sides = [new RtcLinks(), new RtcLinks()] as const;
     const names = ['aa'.repeat(16), 'bb'.repeat(16)] as const;

@@ -3,7 +3,7 @@ import type { WorldReport } from '../src/dashboard/types';
 import type { WorkReport } from '../src/modules/helpers/report';
 import type { PhysicsInfo } from '../src/modules/physics/panel';
 
-/** A made-up `/api/stream` for work on the dashboard. */
+/** A fake `/api/stream` for work on the dashboard. */
 export function developmentStream(request: IncomingMessage, response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
   let second = 0;

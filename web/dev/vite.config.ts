@@ -1,7 +1,7 @@
 import { defineConfig } from 'vite';
 import { developmentStream } from './stream.ts';
 
-// The pages on a made-up stream, for work on them without a server: `npm run dev`.
+// Serves the pages with a fake stream, for development without a server: `npm run dev`.
 export default defineConfig({
   appType: 'mpa',
   root: new URL('..', import.meta.url).pathname,

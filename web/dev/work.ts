@@ -22,11 +22,11 @@ const PROBE = readFileSync(new URL('../test/golden/probe.wasm', import.meta.url)
 const HASH = createHash('sha256').update(PROBE).digest();
 const PEER = '0123456789abcdeffedcba9876543210';
 
-/** Plays the server's part for `/lend`, by intercepting the page's requests and socket. */
+/** Simulates the server for `/lend`, by intercepting the page's requests and socket. */
 export class FakeCoordinator {
   readonly results: WorkResult[] = [];
   readonly failures: WorkFailure[] = [];
-  /** Slots that the page has parked and that no task was sent for. */
+  /** The number of slots that the page has offered, and that have no task yet. */
   parked = 0;
   paused = false;
   hellos = 0;

@@ -56,7 +56,7 @@ export interface LoadOptions {
 
 /** The player's name and the room to join. Without a room, the player joins the server's main world. */
 export interface JoinOptions extends LoadOptions {
-  /** How long `join` waits in all before it rejects with `timeout`, in milliseconds; 600,000 by default. */
+  /** How long `join` waits in total before it rejects with `timeout`, in milliseconds; 600,000 by default. */
   timeoutMs?: number;
   /** The display name, at most 32 characters; `Guest` by default. */
   name?: string;
@@ -124,7 +124,7 @@ export function join(options?: JoinOptions): Promise<World>;
  */
 export function find(player: string): Promise<{ room: string | null } | null>;
 
-/** Fetches the public rooms in which somebody plays, those with a free seat first. It does not load the game. */
+/** Fetches the public rooms that have players, those with a free seat first. It does not load the game. */
 export function listRooms(options?: LoadOptions): Promise<ListedRoom[]>;
 
 /**
@@ -178,11 +178,11 @@ export function helping(options?: LoadOptions): Promise<Helping>;
 
 /**
  * Why a player who has agreed is not helping: the device runs on its battery, its connection is metered, the page is
- * hidden, another tab helps, the page is short of frames, or the server is unreachable or has refused.
+ * hidden, another tab helps, the page is dropping frames, or the server is unreachable or has refused.
  */
 export type HelpingPause = 'battery' | 'metered' | 'hidden' | 'other-tab' | 'frames' | 'server';
 
-/** A player's consent to compute tasks while playing, and what has become of it. */
+/** A player's consent to compute tasks while playing, and the helper's status. */
 export interface Helping {
   readonly status: 'unasked' | 'declined' | 'paused' | 'connecting' | 'ready' | 'computing';
   /** Null unless the status is `paused`. */
@@ -241,7 +241,7 @@ export interface Account {
   /** What went wrong outside of a method call, for the player: a provider has refused, or the device was revoked. */
   readonly problem: string | null;
   /**
-   * Creates a passkey. A guest gets an account by it, and keeps its id. Call it from a click. Like `revoke`,
+   * Creates a passkey. For a guest, this creates an account, with the same id. Call it from a click. Like `revoke`,
    * `removeLogin` and `delete`, it rejects with `sign-in-required` if this device signed in over ten minutes ago.
    */
   addPasskey(): Promise<void>;
@@ -255,9 +255,9 @@ export interface Account {
   revoke(device: string): Promise<void>;
   /** Removes one of {@link logins}, but not the last one. */
   removeLogin(login: string): Promise<void>;
-  /** Resolves to what the server stores of the player: the account, its account-scoped rows, and any sanction. */
+  /** Resolves to what the server stores about the player: the account, its account-scoped rows, and any sanction. */
   export(): Promise<unknown>;
-  /** Deletes the account and its account-scoped rows for good, and makes this device a guest. Bans stay. */
+  /** Deletes the account and its account-scoped rows permanently, and makes this device a guest. Bans stay. */
   delete(): Promise<void>;
   /** Calls back after each change that this page has made or learned of. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
@@ -276,17 +276,17 @@ export interface Playback {
   readonly isPlaying: boolean;
   /** True after `close`, after the next `world.replay`, and if the rules have changed since it was recorded. */
   readonly isClosed: boolean;
-  /** Above 0 and at most 16; 1 by default. */
+  /** The playback speed: above 0 and at most 16; 1 by default. */
   speed: number;
   readonly players: readonly Player[];
   readonly tables: Tables;
   readonly events: Events;
   /** For a download, for `world.replay({ file })`, and for `TestWorld.LoadReplay`. */
   readonly file: Blob;
-  /** Goes on, or starts again at the end. */
+  /** Resumes playback, or restarts it if it has ended. */
   play(): void;
   pause(): void;
-  /** Jumps to a time, without the events on the way. */
+  /** Jumps to a time, skipping the events in between. */
   seek(timeMs: number): void;
   nameOf(id: string): string;
   close(): void;
@@ -321,13 +321,13 @@ export interface Members {
   readonly hasRuntime: boolean;
   /**
    * Loads .NET if necessary, and resolves when `hasRuntime` is true, which needs a live connection. If it rejects, the
-   * game goes on without .NET.
+   * game continues without .NET.
    */
   loadRuntime(): Promise<void>;
   /**
-   * Opens a replay of a rollback game, and starts to play it: the room's match as far as it is kept, only its last
-   * `seconds`, or a `file`. It closes the replay before. The live game goes on meanwhile. With `live`, it starts near
-   * the end and follows the match, which is how spectators watch a game with `SpectatorDelaySeconds`.
+   * Opens a replay of a rollback game, and starts to play it: the room's match as far as it is stored, only its last
+   * `seconds`, or a `file`. It closes the previous replay. The live game continues meanwhile. With `live`, it starts
+   * near the end and follows the match, which is how spectators watch a game with `SpectatorDelaySeconds`.
    */
   replay(options?: { seconds?: number | undefined; file?: Blob; live?: boolean }): Promise<Replay>;
   /** Whether this page only watches. */
@@ -449,7 +449,7 @@ export interface LeaderboardOptions {
   per?: string | number | bigint;
 }
 
-/** A live part of a leaderboard. It keeps its last entries while the page is disconnected. */
+/** A live view of a leaderboard. It keeps its last entries while the page is disconnected. */
 export interface Leaderboard {
   /** Whether the server's first answer has arrived. Until then, it is empty. */
   readonly isLoaded: boolean;
@@ -468,7 +468,7 @@ export interface Leaderboard {
 }
 
 export interface LeaderboardEntry {
-  /** From 1. Equal scores share a rank. */
+  /** The rank, starting at 1. Equal scores share a rank. */
   readonly rank: number;
   /** The id of the row's player; null if it has none. */
   readonly player: string | null;

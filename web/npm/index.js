@@ -1,4 +1,4 @@
-/** How long a server that has given no client may take to say why, in milliseconds. */
+/** The timeout for asking the server why the client failed to load, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
 const RETRY_MS = 4_000;
@@ -67,7 +67,8 @@ function clientOf(server) {
 let attempts = 0;
 
 async function importClient(server) {
-  // Without a server, the page lies beside the client, under any path prefix, or in a folder below the root.
+  // Without a `server` option, look for the client next to the page, which works under any path prefix, and at the
+  // root.
   const folders = server ? [String(server).replace(/\/*$/, '/')] : ['.', '/'];
   const addresses = [...new Set(folders.map((folder) => new URL(folder, document.baseURI).href))];
   // A browser remembers a failed import by its address.

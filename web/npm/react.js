@@ -160,7 +160,7 @@ function useProvided(context) {
   return value;
 }
 
-/** Reads a value after each frame in which rows have changed, and renders again if it is another one. */
+/** Reads a value after each frame in which rows have changed, and renders again if the value has changed. */
 function useSnapshot(read) {
   const world = useWorld();
   const subscribe = useCallback((notify) => world.onChange(notify), [world]);

@@ -3,7 +3,7 @@ import { awayText, endMessage, endText, readRefusal } from '../src/edge/away';
 import { fromBase64, toBase64, toBase64Url } from '../src/edge/bytes';
 import { RefusalCode } from '../src/wire/egregore_generated';
 
-it('says why there is no session, and who has to do what', () => {
+it('explains why there is no session, and what to do about it', () => {
   const codes = Object.values(RefusalCode).filter((code) => typeof code === 'number');
   const away = codes.map((code) => awayText(readRefusal(code, String(code))));
   expect(new Set(away).size).toBe(codes.length);

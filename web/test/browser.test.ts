@@ -5,15 +5,12 @@ import { launch } from '../dev/browser';
 import { reportAt } from '../dev/stream';
 import type {} from '../dev/edge';
 
-// In a real browser: the edge modules that need one, and the dashboard.
+// Tests in a real browser: the edge modules that need one, and the dashboard.
 let server: ViteDevServer;
 let browser: Browser;
 let address: string;
 const errors: string[] = [];
-/**
- * What is waited for is waited for by itself; this ends a test that waits for what never comes, on a machine that is
- * busy with others too.
- */
+/** Each test waits for its own conditions. This timeout only ends a test that hangs, and allows for a busy machine. */
 const TIMEOUT = { timeout: 150_000 };
 
 beforeAll(async () => {
@@ -49,7 +46,7 @@ describe('the edge in a browser', () => {
     return page;
   };
 
-  it('keeps an identity over a reload, differs between tabs, signs and verifies', TIMEOUT, async () => {
+  it('keeps an identity across a reload, differs between tabs, signs and verifies', TIMEOUT, async () => {
     const page = await openChecks();
     const first = await page.evaluate(() => window.checks!.identity());
     expect(first).toMatchObject({ good: true, bad: false, foreign: false, signatureBytes: 64 });
@@ -71,7 +68,7 @@ describe('the edge in a browser', () => {
     await page.context().close();
   });
 
-  it('keeps values, and hands them out once', TIMEOUT, async () => {
+  it('stores values, and returns each loaded value once', TIMEOUT, async () => {
     const page = await openChecks();
     expect(await page.evaluate(() => window.checks!.store())).toEqual({
       saved: true,
@@ -107,8 +104,8 @@ describe('the dashboard', () => {
     const context = await browser.newContext({ viewport: { width: 1200, height: 900 } });
     const page = await context.newPage();
     page.on('pageerror', (error) => errors.push(error.message));
-    // A report with each connection, and a new one at once, until the stream is cut: were it to end by itself, it would
-    // be lost before a slow machine has looked.
+    // Each connection gets one report and reconnects at once, until the test cuts the stream. If the stream ended by
+    // itself, a slow machine could miss it.
     let isCut = false;
     await page.route('**/api/stream', (route) =>
       isCut

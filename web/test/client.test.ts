@@ -14,7 +14,7 @@ const GOLDEN = JSON.parse(readFileSync(new URL('golden/client-rows.json', import
   full: string;
   plain: string;
 };
-/** Read by the same test. `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/client.test.ts` writes it anew. */
+/** Read by the same test. `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/client.test.ts` regenerates it. */
 const CALLS = new URL('golden/client-calls.json', import.meta.url);
 
 const FULL = {
@@ -69,7 +69,7 @@ describe('rows', () => {
     expect(things.read(bytes(GOLDEN.plain))).toEqual(PLAIN);
   });
 
-  it('of calls are the pinned bytes, which C# reads', () => {
+  it('of calls match the golden bytes that C# reads', () => {
     const calls = Object.fromEntries(
       Object.entries({ full: FULL, plain: PLAIN }).map(([name, row]) => [
         name,
@@ -81,20 +81,20 @@ describe('rows', () => {
     expect(putThing.read(bytes(calls['full']!))).toEqual(FULL);
   });
 
-  it('take numbers for long ones, and say what is wrong with others', () => {
+  it('accept numbers for 64-bit fields, and explain invalid values', () => {
     const write = (change: object) => () => putThing.write(Object.values({ ...FULL, ...change }));
     expect(putThing.read(write({ id: 5 })())).toMatchObject({ id: 5n });
-    expect(write({ small: 128 })).toThrow('small is a whole number from -128 to 127, not 128.');
+    expect(write({ small: 128 })).toThrow('small must be a whole number from -128 to 127, not 128.');
     expect(write({ small: 1.5 })).toThrow('not 1.5.');
     expect(write({ id: undefined })).toThrow('not missing.');
-    expect(write({ title: 5 })).toThrow('title is a text, not 5.');
-    expect(write({ paint: 'Green' })).toThrow('paint is one of Red, DarkBlue, not "Green".');
-    expect(write({ owner: 'Ada' })).toThrow(`owner is a player's id, not "Ada".`);
-    expect(write({ way: [{ left: 1 }] })).toThrow('way[0].top is a whole number');
-    expect(write({ isOpen: 1 })).toThrow('isOpen is true or false, not 1.');
+    expect(write({ title: 5 })).toThrow('title must be a string, not 5.');
+    expect(write({ paint: 'Green' })).toThrow('paint must be one of Red, DarkBlue, not "Green".');
+    expect(write({ owner: 'Ada' })).toThrow(`owner must be a player's id, not "Ada".`);
+    expect(write({ way: [{ left: 1 }] })).toThrow('way[0].top must be a whole number');
+    expect(write({ isOpen: 1 })).toThrow('isOpen must be true or false, not 1.');
   });
 
-  it('have the names of JavaScript', () => {
+  it('have camelCase names', () => {
     expect(['kept_places', 'KeptPlaces', 'X', '_high'].map(camelCase)).toEqual([
       'keptPlaces',
       'keptPlaces',
@@ -119,7 +119,7 @@ describe('a table', () => {
     expect(table.get(2n)).toBeUndefined();
   });
 
-  it('tells each listener of each row once', () => {
+  it('notifies each listener of each row once', () => {
     const table = new Table('id');
     const [old, now] = [
       { id: 1, of: 'a' },
@@ -184,7 +184,7 @@ describe('players', () => {
       ),
     ).players;
 
-  it('come, stay the same objects, and go', () => {
+  it('appear, keep their object identity, and disappear', () => {
     const players = new Players(motion, 'aa', 'Ada');
     const { came } = players.show(frame(player(0, 1.5, 7, 0), player(1, 2.5, 0, 1)));
     const reached = { way: 'server', latencyMs: 12.5, isStale: false, isCorrected: false };
@@ -198,7 +198,7 @@ describe('players', () => {
     expect(players.all).toEqual([players.me]);
   });
 
-  it('have a name for each way that the C# side tells', () => {
+  it('have a name for each route that C# reports', () => {
     const players = new Players(motion, 'aa', 'Ada');
     const ways = Object.values(NeighbourPath)
       .filter((path) => typeof path === 'number')
@@ -209,11 +209,11 @@ describe('players', () => {
     expect(ways).toEqual(['direct', 'server']);
   });
 
-  it('move by what the game knows', () => {
+  it('accept only the input fields that the game defines', () => {
     const write = inputWriter(motion);
     expect([...write({ x: -127.4 })]).toEqual([129, 0]);
     expect([...write({ x: 1e9, jump: true })]).toEqual([127, 1]);
     expect([...write({ x: NaN })]).toEqual([0, 0]);
-    expect(() => write({ y: 1 })).toThrow('Players of this game move by x, jump, not y.');
+    expect(() => write({ y: 1 })).toThrow("This game's input fields are x, jump, not y.");
   });
 });

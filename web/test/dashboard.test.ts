@@ -27,7 +27,7 @@ const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): Wor
   return { ...made, stats: { ...made.stats, timeMs, ...change } };
 };
 
-/** Names of the parameters of each record in the server's source, as JSON has them. */
+/** The parameter names of each record in the server's source, in their JSON form. */
 function serverRecords(): Map<string, string[]> {
   const source = [
     'src/Server/Egregore.Authority/Telemetry/WorldReport.cs',
@@ -52,7 +52,7 @@ function serverRecords(): Map<string, string[]> {
 }
 
 describe('parseReport', () => {
-  it('has the fields of the server, all of them and no others', () => {
+  it('has exactly the fields of the server', () => {
     const { world, stats, sessions, mesh, modules, incidents, zones, ...rest } = parseReport(
       JSON.stringify(reportAt(30)),
     )!;
@@ -82,12 +82,12 @@ describe('parseReport', () => {
     );
   });
 
-  it('reads a whole report as it is', () => {
+  it('reads a complete report unchanged', () => {
     const whole = reportAt(30);
     expect(parseReport(JSON.stringify(whole))).toEqual(whole);
   });
 
-  it('fills what is missing and survives what is wrong', () => {
+  it('fills in missing fields and tolerates invalid ones', () => {
     const read = parseReport(
       '{"stats":{"timeMs":5,"tick":"x","refusals":[{"code":3}]},' +
         '"sessions":[null,{"name":7,"x":"y","z":2}],"mesh":3,"more":1}',
@@ -125,7 +125,7 @@ describe('History', () => {
     expect(history.times[0]).toBe(51);
   });
 
-  it('shows a lost stream as a hole and never goes back in time', () => {
+  it('shows a lost stream as a gap and never goes back in time', () => {
     const history = new History();
     for (const time of [1000, 2000, 9000, 8000, 9000]) history.add(report(time, { messagesInPerSecond: 10 }), null);
     expect(history.times).toEqual([1, 2, 3, 9]);
@@ -143,7 +143,7 @@ describe('History', () => {
   });
 });
 
-it('a rate is what a counter grew a second', () => {
+it('a rate is the growth of a counter per second', () => {
   const tick = (r: WorldReport) => r.stats.tick;
   expect(rate(report(3000, { tick: 50 }), report(1000, { tick: 10 }), tick)).toBe(20);
   expect(rate(report(3000, { tick: 50 }), null, tick)).toBeNull();
@@ -151,7 +151,7 @@ it('a rate is what a counter grew a second', () => {
 });
 
 describe('sessions', () => {
-  it('have their links, their rates and how long they are here', () => {
+  it('show their links, rates and duration', () => {
     const base = reportAt(30);
     const session = { ...base.sessions[0]!, connected: true, sinceMs: 1000 };
     const at = (timeMs: number, bytes: number): WorldReport => ({
@@ -183,13 +183,13 @@ describe('sessions', () => {
     expect(sessionRows(at(5000, 300), null)[0]).toMatchObject({ inPerS: null });
   });
 
-  it('do not take a relay that was not measured for a quick one', () => {
+  it('do not mistake an unmeasured relay for a fast one', () => {
     const link = { a: 'a', b: 'b', rttMs: 0, bytesPerSecond: 1 };
     expect([roundTrip({ ...link, kind: 'relay' }), roundTrip({ ...link, kind: 'direct' })]).toEqual([null, 0]);
     expect([median([null, 3, 1, 2]), median([null])]).toEqual([2, null]);
   });
 
-  it('sort either way, unknown values last, ties steady', () => {
+  it('sort in both directions, with unknown values last and stable ties', () => {
     const base = sessionRows(reportAt(30), null)[0]!;
     const rows = [
       { ...base, peer: '1', rttMs: 5 },
@@ -204,7 +204,7 @@ describe('sessions', () => {
 });
 
 describe('Layout', () => {
-  it('comes to rest with linked nodes near each other and none on another', () => {
+  it('settles with linked nodes close together and no overlaps', () => {
     const layout = new Layout();
     const ids = Array.from({ length: 12 }, (_, i) => `n${i}`);
     layout.set(
@@ -222,7 +222,7 @@ describe('Layout', () => {
       for (const b of bodies) if (a !== b) expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(25);
   });
 
-  it('keeps places when nodes come and go', () => {
+  it('keeps positions when nodes are added and removed', () => {
     const layout = new Layout();
     layout.set(['a', 'b'], [{ a: 'a', b: 'gone', length: 1 }]);
     for (let i = 0; i < 50; i++) layout.step();
@@ -233,7 +233,7 @@ describe('Layout', () => {
   });
 });
 
-it('formats for reading', () => {
+it('formats values for display', () => {
   expect([formatBytes(0), formatBytes(1536), formatBytes(200 * 1024), formatBytes(5e12)]).toEqual([
     '0 B',
     '1.5 KiB',

@@ -1,4 +1,4 @@
-// As much of a game's server as the thin client needs to enter a world without tables.
+// A minimal game server, which lets the thin client enter a world without tables.
 import { Kind } from '../src/wire/egregore_generated';
 import * as wire from '../src/wire/messages';
 import conversations from './golden/conversations.json';

@@ -86,7 +86,7 @@ describe('a player who helps', () => {
     expect(page.helper.tasks).toBeGreaterThan(tasks);
   });
 
-  it('backs off from work that costs frames, and goes on with work that does not', () => {
+  it('backs off from work that costs frames, and continues work that does not', () => {
     const page = new Page();
     page.helper.agree();
     expect(page.play(300, 60, 50)).toBeLessThan(10);
@@ -114,7 +114,7 @@ describe('a player who helps', () => {
     expect(new Page(new Map([['egregore.help', '{"agreed":1,"share":9']])).helper.status).toBe('unasked');
   });
 
-  it('is told why the server refuses, and refuses a share out of range', () => {
+  it('shows why the server refuses, and rejects a share out of range', () => {
     const page = new Page();
     expect(() => page.helper.agree(25)).toThrow('from 0.1 to 1');
     page.helper.agree();
@@ -125,7 +125,7 @@ describe('a player who helps', () => {
 });
 
 describe('the device', () => {
-  it('counts as on battery if it is a handheld that does not tell', async () => {
+  it('counts as on battery if it is a handheld without a battery status', async () => {
     const battery = { charging: true };
     const told = await readConditions({ getBattery: async () => battery }, true);
     expect([told.reportsPower, told.isOnBattery]).toEqual([true, false]);

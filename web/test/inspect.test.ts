@@ -8,7 +8,7 @@ import { inSight, matching, Rows, SHOWN_MS, textOf } from '../src/inspect/rows';
 const coin = (id: number, x: number) => ({ id, x });
 
 describe('rows', () => {
-  it('show what has changed since the last look, for a moment', () => {
+  it('briefly highlight changes since the last poll', () => {
     const rows = new Rows('id');
     rows.update([coin(1, 5), coin(2, 5)], 0);
     const changed = (nowMs: number) =>
@@ -37,7 +37,7 @@ describe('rows', () => {
     expect(rows.hasChanged(rows.all[0]!, 'x', 100)).toBe(true);
   });
 
-  it('are found by all words, as they are shown', () => {
+  it('are filtered by all search words, using their displayed text', () => {
     const rows = [
       { player: 'a1', at: { x: 1 } },
       { player: 'b2', at: { x: 2 } },
@@ -48,7 +48,7 @@ describe('rows', () => {
     expect(matching(rows, ' ', shown)).toBe(rows);
   });
 
-  it('are in the document only around what is in sight', () => {
+  it('are rendered only near the visible range', () => {
     expect(inSight(10_000, 0, 640, 32)).toEqual([0, 40]);
     expect(inSight(10_000, 160_000, 640, 32)).toEqual([4990, 5030]);
     expect(inSight(10_000, 319_360, 640, 32)).toEqual([9970, 10_000]);
@@ -83,15 +83,15 @@ describe('a call', () => {
     expect(format.read(format.write([argumentOf(field(type), text)]))).toEqual({ what: value });
   });
 
-  it('says what a field takes', () => {
-    expect(() => argumentOf(field('int'), 'x')).toThrow('what is a number.');
-    expect(() => argumentOf(field('int'), '')).toThrow('what is a number.');
+  it('explains the expected format of a field', () => {
+    expect(() => argumentOf(field('int'), 'x')).toThrow('what must be a number.');
+    expect(() => argumentOf(field('int'), '')).toThrow('what must be a number.');
     expect(() => argumentOf(field(spot), '4')).not.toThrow();
-    expect(() => argumentOf(field(spot), '4,')).toThrow('what is written as JSON, such as {"left": 0}.');
+    expect(() => argumentOf(field(spot), '4,')).toThrow('what must be JSON, such as {"left": 0}.');
     expect(exampleOf({ vector: { enum: { Red: 0 }, base: 'int' } })).toBe('["Red"]');
   });
 
-  it('may leave out what may be missing', () => {
+  it('allows optional fields to be empty', () => {
     expect(argumentOf(field('int', 'null'), '')).toBeNull();
     expect(askFor(field('bool', 'null'), [])).toEqual({
       kind: 'choice',
@@ -118,7 +118,7 @@ describe('distance', () => {
     expect(readDistance('?latency=-5&jitter=x')).toEqual({ latency: 0, jitter: 0, loss: 0 });
   });
 
-  it('takes half of the time each way, and keeps the order where it matters', () => {
+  it('adds half of the latency in each direction, and keeps reliable messages in order', () => {
     const random = [1, 0];
     const link = new SimulatedLink({ latency: 100, jitter: 40, loss: 0 }, () => random.shift()!);
     const arrived: string[] = [];
@@ -129,7 +129,7 @@ describe('distance', () => {
     expect(arrived).toEqual([]);
     link.release(70);
     expect(arrived).toEqual(['first', 'second']);
-    // Each is rolled for twice: whether it is lost, and how late it is.
+    // Each message draws two random numbers: one for loss, and one for jitter.
     random.push(0.5, 0.5, 0.5, 0);
     send('late state', true);
     send('early state', true);
@@ -137,7 +137,7 @@ describe('distance', () => {
     expect(arrived.slice(2)).toEqual(['early state', 'late state']);
   });
 
-  it('loses what may be lost, and nothing else', () => {
+  it('drops only unreliable messages', () => {
     let tenth = 0;
     const link = new SimulatedLink({ latency: 0, jitter: 0, loss: 50 }, () => (tenth++ % 10) / 10);
     const arrived = { state: 0, row: 0 };

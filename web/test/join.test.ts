@@ -159,11 +159,11 @@ describe('a second join', () => {
     expect(onStatus.mock.calls.map(([{ status }]) => status)).toEqual(['live', 'refused']);
   });
 
-  it('hears why the first one waits, and shares its failure but not its deadline', async () => {
+  it('reports why the first join waits, and shares its failure but not its deadline', async () => {
     intercept = () => json({}, { status: 502 });
     const [first, second] = [join({ onStatus() {}, timeoutMs: 5_000 }), join()];
     await pass(1_000);
-    expect(texts).toEqual(['Server unreachable. The game begins when it is back.']);
+    expect(texts).toEqual(['Server unreachable. The game will start when it is back.']);
     await pass(5_000);
     expect(first.error).toMatchObject({ code: 'timeout' });
     expect(second).toEqual({});
@@ -212,7 +212,7 @@ describe('a join that waits', () => {
     expect(outcome.error).toMatchObject({ code: 'timeout', message: expect.stringContaining('Server unreachable') });
   });
 
-  it('says what holds a search up', async () => {
+  it('reports what is delaying a search', async () => {
     const reason = "Only 1 of the party's 2 players are searching.";
     intercept = ({ pathname }) => (pathname === '/api/matches' ? json({ reason }) : undefined);
     join({ match: true });

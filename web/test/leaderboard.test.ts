@@ -53,7 +53,7 @@ it.each([
   expect(watch.mock.calls).toEqual([[0, 'records.wins', '', 100, 10]]);
 });
 
-it('asks again after a failure that may pass, and not after it is closed', async () => {
+it('retries after a transient failure, but not after it is closed', async () => {
   const { watch, open } = setUp();
   watch.mockRejectedValueOnce(Object.assign(new Error(), { code: 'rate-limited' }));
   const board = open();

@@ -17,7 +17,7 @@ import {
 } from '../src/modules/helpers/wire';
 import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, WELCOME } from './lend-support';
 
-/** Workers that a test answers for. */
+/** A fake worker whose results the test supplies. */
 class FakeRunner implements RunnerPort {
   static all: FakeRunner[] = [];
   task: ToRunner | null = null;
@@ -73,7 +73,7 @@ function makePool(size: number): { pool: RunnerPool; ran: { id: number; fault: F
 const task = (id: number) => ({ id, module: probe, shared: NOTHING, input: NOTHING, fuel: 1n, outputMax: 1 });
 
 describe('the pool', () => {
-  it('runs one task a worker, lets them rest, and is never over its size', () => {
+  it('runs one task per worker, lets workers rest, and never exceeds its size', () => {
     const { pool, ran } = makePool(2);
     expect([pool.run(task(1), 10), pool.run(task(2), 10), pool.run(task(3), 10)]).toEqual([true, true, false]);
     FakeRunner.all[0]!.ran();
@@ -92,7 +92,7 @@ describe('the pool', () => {
     expect(FakeRunner.alive().length).toBe(0);
   });
 
-  it('ends the worker of a task over its time, says so, and makes another', () => {
+  it('terminates and replaces the worker of an overdue task, and reports it', () => {
     const { pool, ran } = makePool(1);
     pool.run(task(1), 1000);
     pool.tick(1000);
@@ -100,12 +100,12 @@ describe('the pool', () => {
     pool.tick(1001);
     expect(ran).toEqual([{ id: 1, fault: Fault.TooLate }]);
     expect([FakeRunner.all[0]!.ended, FakeRunner.alive().length, pool.free]).toEqual([true, 1, 1]);
-    // What the ended one still says is not heard.
+    // Messages from the terminated worker are ignored.
     FakeRunner.all[0]!.ran();
     expect(ran.length).toBe(1);
   });
 
-  it('fails the task of a worker that broke, and drops without a word what nobody wants', () => {
+  it('fails the task of a crashed worker, and silently drops an unwanted task', () => {
     const { pool, ran } = makePool(1);
     pool.run(task(1), 1000);
     FakeRunner.all[0]!.onerror!({ message: 'out of memory' } as ErrorEvent);
@@ -135,7 +135,7 @@ class Scene {
   readonly tried: string[] = [];
   readonly lender: Lender;
 
-  /** With a share below 1 nothing waits for a worker. */
+  /** With a share below 1, no task is queued for a worker. */
   constructor(cores = 2, share = 0.9) {
     this.lender = new Lender(
       this.link,
@@ -173,7 +173,7 @@ class Scene {
     );
   }
 
-  /** What was sent since the last call, each as its kind and the fields that tell. */
+  /** The messages sent since the last call, each as its kind and its relevant fields. */
   take(): unknown[] {
     return this.sent.splice(0).map(({ kind, payload }) => {
       if (kind === Kind.WorkPark && WorkPark.read(payload).tried.length > 0)
@@ -192,7 +192,7 @@ class Scene {
 }
 
 describe('the lender', () => {
-  it('parks what is free, runs what comes, answers, and parks again', async () => {
+  it('offers free slots, runs incoming tasks, sends results, and offers the slots again', async () => {
     const scene = new Scene();
     expect(scene.take()).toEqual([['park', 2]]);
     await scene.assign(5n);
@@ -200,14 +200,14 @@ describe('the lender', () => {
     expect(scene.take()).toEqual([['result', 5n, 1]]);
     await scene.assign(6n);
     FakeRunner.all[0]!.ran({ restMs: 10 });
-    // A worker that rests is parked after it.
+    // A resting worker is offered again only after its rest.
     expect(scene.take()).toEqual([['result', 6n, 0]]);
     FakeRunner.all[0]!.say({ type: 'rested' });
     expect(scene.take()).toEqual([['park', 1]]);
     expect([scene.lender.ledger.done, scene.lender.ledger.fuel]).toEqual([2, 14n]);
   });
 
-  it('has the next task here when one ends, where workers never rest', async () => {
+  it('queues the next task in advance if workers never rest', async () => {
     const scene = new Scene(1, 1);
     expect(scene.take()).toEqual([['park', 2]]);
     await scene.assign(1n, { input: bytes(1) });
@@ -223,7 +223,7 @@ describe('the lender', () => {
     await scene.assign(5n);
     scene.nowMs += 201;
     scene.tick();
-    // The one that ran is over its time, and so is the one that waited.
+    // Both the running task and the queued one have missed their deadlines.
     expect(scene.take()).toEqual([
       ['failure', 2n, Fault.TooLate, 1],
       ['failure', 5n, Fault.TooLate, 1],
@@ -249,7 +249,7 @@ describe('the lender', () => {
     expect(FakeRunner.alive().length).toBe(1);
   });
 
-  it('gives a kernel that does not come in time up, once', async () => {
+  it('fails a task once if its kernel does not load in time', async () => {
     const scene = new Scene(1);
     scene.take();
     let come: (module: WebAssembly.Module) => void = () => {};
@@ -263,7 +263,7 @@ describe('the lender', () => {
     expect([scene.take(), FakeRunner.all[0]!.task]).toEqual([[], null]);
   });
 
-  it('takes back what is parked when it pauses, declines what comes, and parks again', async () => {
+  it('withdraws its slots on a pause, declines new tasks, and offers slots again', async () => {
     const scene = new Scene();
     scene.take();
     scene.tick(true);
@@ -275,7 +275,7 @@ describe('the lender', () => {
     expect(scene.take()).toEqual([['park', 2]]);
   });
 
-  it('parks less when fewer cores are lent', () => {
+  it('offers fewer slots when fewer cores are lent', () => {
     const scene = new Scene(4);
     scene.take();
     scene.lender.set(1, 0.9);
@@ -285,18 +285,18 @@ describe('the lender', () => {
     expect(scene.take()).toEqual([['park', 1]]);
   });
 
-  it('does not answer what was cancelled', async () => {
+  it('sends no result for a cancelled task', async () => {
     const scene = new Scene(1);
     scene.take();
     await scene.assign(1n);
     await scene.say(Kind.WorkCancel, WorkCancel.write({ lease: 1n }));
     expect([scene.take(), scene.lender.ledger.tasks[0]!.state]).toEqual([[], 'cancelled']);
-    // It may end by itself; its worker is free then, and nothing else is said.
+    // If the task finishes by itself, its worker becomes free, and no result is sent.
     FakeRunner.all[0]!.ran();
     expect([scene.take(), FakeRunner.alive().length]).toEqual([[['park', 1]], 1]);
   });
 
-  it('ends the worker of what was cancelled and does not end', async () => {
+  it('terminates the worker of a cancelled task that does not finish', async () => {
     const scene = new Scene(1);
     scene.take();
     await scene.assign(1n, { runMs: 60_000 });
@@ -306,7 +306,7 @@ describe('the lender', () => {
     expect([scene.take(), FakeRunner.all[0]!.ended, FakeRunner.alive().length]).toEqual([[['park', 1]], true, 1]);
   });
 
-  it('tries the kernels that it is told to expect before it parks, once', async () => {
+  it('warms up the announced kernels once, before it offers slots', async () => {
     const scene = new Scene(1);
     scene.take();
     scene.link.onClosed();
@@ -316,7 +316,7 @@ describe('the lender', () => {
     await settle();
     for (let run = 0; run < 60; run++) {
       expect([scene.take(), [...FakeRunner.all[0]!.task!.input]]).toEqual([[], [1, 2, 3]]);
-      // Nothing is tried while something stands against computing.
+      // No warm-up runs while the helper is paused.
       if (run === 5) scene.tick(true);
       FakeRunner.all[0]!.ran({ fuel: 7000n });
       if (run === 5) scene.tick();
@@ -332,7 +332,7 @@ describe('the lender', () => {
     expect(scene.take()).toEqual([['park', 1]]);
   });
 
-  it('parks where a sample is none, and where trying takes too long', async () => {
+  it('offers slots even if a sample is invalid or a warm-up takes too long', async () => {
     for (const more of [{ fault: Fault.Trapped }, { late: 2_001 }]) {
       const scene = new Scene(1);
       scene.take();
@@ -341,7 +341,7 @@ describe('the lender', () => {
       scene.sample = bytes(1);
       scene.link.onWelcome();
       await settle();
-      // The first run compiles; it has more time.
+      // The first run compiles; it gets more time.
       scene.nowMs += 5_000;
       FakeRunner.all[0]!.ran({ fault: more.fault ?? Fault.None });
       scene.nowMs += more.late ?? 0;
@@ -350,7 +350,7 @@ describe('the lender', () => {
     }
   });
 
-  it('keeps shared blocks and holds them against their name', async () => {
+  it('caches shared blocks and verifies their hashes', async () => {
     const scene = new Scene(1);
     const block = bytes(1, 2, 3);
     await scene.assign(1n, { shared: await sha(block), sharedBytes: block });
@@ -368,7 +368,7 @@ describe('the lender', () => {
     ]);
   });
 
-  it('forgets what ran when the connection is lost, and says nothing of it over the next', async () => {
+  it('abandons running tasks on a disconnect, and sends no results after reconnecting', async () => {
     const scene = new Scene(1);
     scene.take();
     await scene.assign(1n);
@@ -378,7 +378,7 @@ describe('the lender', () => {
     expect(scene.take()).toEqual([['park', 1]]);
   });
 
-  it('counts what is signed, and marks what is not', async () => {
+  it('counts validly signed receipts, and marks the others', async () => {
     const scene = new Scene(1);
     await scene.assign(1n);
     FakeRunner.all[0]!.ran();

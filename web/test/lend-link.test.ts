@@ -57,7 +57,7 @@ describe('the link', () => {
   const welcome = () =>
     writeEnvelope(Kind.HelperWelcome, 1, HelperWelcome.write({ ...WELCOME, publicKey: new Uint8Array(65).fill(4) }));
 
-  it('greets with its ticket, is welcomed, measures the round trip', async () => {
+  it('sends its ticket, receives the welcome, and measures the round trip', async () => {
     const { link, clock, socket } = scene();
     link.start('tab', 4);
     await settle();
@@ -78,7 +78,7 @@ describe('the link', () => {
     expect(link.rttMs).toBe(25);
   });
 
-  it('comes back ever more slowly, and at once when asked', async () => {
+  it('reconnects with backoff, or immediately on request', async () => {
     let calls = 0;
     const { link, clock } = scene(async () => {
       calls++;
@@ -100,7 +100,7 @@ describe('the link', () => {
     expect([calls, link.text]).toEqual([9, 'the server cannot be reached']);
   });
 
-  it('shows a refusal with its reason and does not hurry', async () => {
+  it('shows a refusal with its reason and delays the retry', async () => {
     const { link, socket } = scene();
     link.start('tab', 1);
     await settle();
@@ -114,7 +114,7 @@ describe('the link', () => {
     expect([again.link.state, again.link.text]).toEqual(['refused', 'key is malformed']);
   });
 
-  it('gives up a server that is silent, slow, or speaks nonsense', async () => {
+  it('disconnects from a server that is silent or slow, or sends malformed data', async () => {
     const { link, clock, socket } = scene();
     let closed = 0;
     link.onClosed = () => closed++;

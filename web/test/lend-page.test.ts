@@ -5,8 +5,8 @@ import { launch } from '../dev/browser';
 import { FakeCoordinator } from '../dev/work';
 import { Fault } from '../src/modules/helpers/wire';
 
-// The page that lends, in a real browser, against a coordinator of the test's own over the real wire: real workers,
-// real kernels, real signatures.
+// Tests `/lend` in a real browser, against a fake coordinator that uses the real protocol. Workers, kernels and
+// signatures are real.
 let server: ViteDevServer;
 let browser: Browser;
 let address: string;
@@ -52,9 +52,9 @@ const says = (page: Page, id: string, text: string) =>
 const word = (page: Page, text: string) => shows(page, 'state-word', text);
 const sum = new Uint8Array([0, 4, 5]);
 
-describe('the page that lends', () => {
+describe('the lending page', () => {
   it(
-    'asks first, computes, shows the verdict and a receipt whose signature holds, and marks a forged one',
+    'asks for consent, computes, shows the verdict and a validly signed receipt, and marks a forged one',
     TIMEOUT,
     async () => {
       const coordinator = new FakeCoordinator();
@@ -86,7 +86,7 @@ describe('the page that lends', () => {
       await page.waitForFunction(
         () => document.querySelector('#tasks tbody td.good:last-child')?.textContent === 'signed ✓',
       );
-      // The standing comes in a message of its own, behind the receipt; all that it says is shown with it.
+      // The reputation arrives in a separate message after the receipt, and all of its values are shown together.
       await shows(page, 'credits', '1.25');
       expect(await page.locator('#tasks tbody tr').first().locator('td').allTextContents()).toEqual(
         expect.arrayContaining(['<b>probe</b>', 'accepted', '0.000250', 'signed ✓']),
@@ -112,7 +112,7 @@ describe('the page that lends', () => {
     },
   );
 
-  it('ends a task over its time with its worker, and goes on', TIMEOUT, async () => {
+  it('terminates the worker of an overdue task, and continues', TIMEOUT, async () => {
     const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
@@ -130,7 +130,7 @@ describe('the page that lends', () => {
     await page.context().close();
   });
 
-  it('says why it pauses, takes back what it parked, and keeps what was set', TIMEOUT, async () => {
+  it('explains a pause, withdraws its slots, and stores its settings', TIMEOUT, async () => {
     const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
@@ -158,7 +158,7 @@ describe('the page that lends', () => {
     await page.context().close();
   });
 
-  it('comes back when the server was away, and shows a refusal with its reason', TIMEOUT, async () => {
+  it('reconnects after an outage, and shows a refusal with its reason', TIMEOUT, async () => {
     const coordinator = new FakeCoordinator();
     const page = await open(coordinator);
     await page.click('#start');
@@ -175,7 +175,7 @@ describe('the page that lends', () => {
     await word(page, 'Refused');
     await says(page, 'state-why', 'Forbidden: banned for 60 minutes.');
     coordinator.refusal = '';
-    // It may try by itself in this moment, and then has no button any more.
+    // The page may be retrying automatically right now, which hides the button.
     await page.dispatchEvent('#retry', 'click');
     await word(page, 'Ready');
     await page.context().close();

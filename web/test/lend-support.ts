@@ -18,7 +18,7 @@ export const PROBE_NAME = toHex(await sha(new Uint8Array(PROBE)));
 export const NOTHING = new Uint8Array();
 export const bytes = (...values: number[]) => Uint8Array.from(values);
 
-// What runs on other threads takes its time where the machine is busy: it is counted.
+// Tracks work on other threads, which can be slow on a busy machine.
 const elsewhere = new Set<Promise<unknown>>();
 function count<Name extends string>(of: Record<Name, (...given: never[]) => Promise<unknown>>, ...names: Name[]): void {
   for (const name of names) {
@@ -34,7 +34,7 @@ function count<Name extends string>(of: Record<Name, (...given: never[]) => Prom
 count(crypto.subtle, 'digest', 'importKey', 'verify', 'sign');
 count(WebAssembly, 'compile');
 
-/** Lets what was resolved run on, as deep as a task's way goes, and waits for what other threads do. */
+/** Runs enough promise continuations for a task to finish, and waits for work on other threads. */
 export const settle = async () => {
   do {
     await Promise.allSettled(elsewhere);

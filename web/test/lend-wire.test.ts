@@ -130,7 +130,7 @@ const CODECS: Record<string, Codec> = {
 
 const snake = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** As flatc's JSON has it: names of the schema, bytes as numbers, a peer as its two halves. */
+/** Converts to flatc's JSON form: schema names, bytes as numbers, and a peer as its two halves. */
 function toJson(value: unknown, name = ''): string {
   if (name === 'peer') {
     const [high, low] = (value as string).match(/.{16}/g)!.map((half) => BigInt(`0x${half}`));
@@ -143,14 +143,14 @@ function toJson(value: unknown, name = ''): string {
   return `{${Object.entries(value!).map(([name, field]) => `"${snake(name)}":${toJson(field, name)}`)}}`;
 }
 
-/** What a field reads as where it is absent. */
+/** The value of an absent field. */
 function absent(value: unknown): unknown {
   if (value instanceof Uint8Array) return new Uint8Array();
   if (Array.isArray(value)) return [];
   return { string: '', boolean: false, bigint: 0n, number: 0 }[typeof value as 'string'];
 }
 
-/** Whatever the bytes are, they are read or refused. */
+/** Checks that any bytes are either read or rejected. */
 function survives(read: (bytes: Uint8Array) => unknown, bytes: Uint8Array): void {
   try {
     read(bytes);
@@ -224,7 +224,7 @@ describe.each(Object.entries(CODECS))('%s', (name, { value, read, write }) => {
     expect(read(encoded)).toMatchObject(value);
   });
 
-  it('reads defaults for what is absent', () => {
+  it('reads defaults for absent fields', () => {
     const empty = new RowFormat([]).write([]);
     expect(read(empty)).toMatchObject(
       Object.fromEntries(Object.entries(value).map(([name, of]) => [name, name === 'peer' ? null : absent(of)])),
@@ -244,7 +244,7 @@ describe.each(Object.entries(CODECS))('%s', (name, { value, read, write }) => {
 });
 
 describe('hostile bytes', () => {
-  it('are refused where a vector or a string leads out of them', () => {
+  it('are rejected if a vector or a string extends beyond them', () => {
     const assign = WorkAssign.write({ input: bytes(1, 2, 3, 4) });
     const refusal = Refusal.write({ text: 'abcd' });
     const standing = WorkStanding.write({ reason: 'x', kernels: [] });
@@ -264,7 +264,7 @@ describe('hostile bytes', () => {
     }
   });
 
-  it('cannot make much of little', () => {
+  it('cannot expand a small message into a large result', () => {
     const overlapping = WorkAssign.write({ kernel: bytes(), shared: bytes(), input: new Uint8Array(100_000) });
     const view = new DataView(overlapping.buffer);
     const table = view.getUint32(0, true);

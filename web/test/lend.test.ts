@@ -22,7 +22,7 @@ describe('a kernel', () => {
     },
   );
 
-  it('gets the shared block with the input behind it, and sees nothing of the run before', () => {
+  it('gets the shared block followed by the input, and no state from the previous run', () => {
     expect([...runKernel(probe, bytes(0, 10), bytes(5, 6), 10_000n, 64, 16).output]).toEqual([21, 0, 0, 0]);
     for (let i = 0; i < 2; i++)
       expect([...runKernel(probe, NOTHING, bytes(7), 10_000n, 64, 16).output]).toEqual([0, 0, 0, 0]);
@@ -34,7 +34,7 @@ describe('a kernel', () => {
     expect(run.text).toContain('17 pages');
   });
 
-  it('is told from other modules', async () => {
+  it('is distinguished from other modules', async () => {
     expect(kernelProblem(probe)).toBeNull();
     expect(kernelProblem(await WebAssembly.compile(bytes(0, 97, 115, 109, 1, 0, 0, 0)))).toContain('exports no memory');
     // (import "a" "b" (func)) of type ()
@@ -121,7 +121,7 @@ describe('idle detection', () => {
 });
 
 describe('receipts', () => {
-  it('hold with the signature of the server over exactly this, for this helper', async () => {
+  it("are valid only with the server's signature over these fields and this helper", async () => {
     const pair = await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign', 'verify']);
     const welcome = { ...WELCOME, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };
     const receipt: WorkReceipt = {
@@ -187,7 +187,7 @@ describe('the ledger', () => {
     ]);
   });
 
-  it('weighs trust by what each kernel was judged on', () => {
+  it('weights trust by the number of results for each kernel', () => {
     const ledger = new Ledger();
     expect(ledger.trust()).toBeNull();
     const kernel = { kernel: new Uint8Array(32), name: 'a', late: 0, wrong: 0, sampled: 1000 };
@@ -209,7 +209,7 @@ describe('the ledger', () => {
   });
 });
 
-it('formats for reading', () => {
+it('formats values for display', () => {
   expect([0n, 412n, 12_345n, 1_250_000n, 310_000_000n, -1_500_000n].map(formatCredits)).toEqual([
     '0',
     '0.000412',

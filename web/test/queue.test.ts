@@ -30,7 +30,7 @@ describe('RecordQueue', () => {
     expect(small[8]).toBe(4);
   });
 
-  it('says how much a record needs that does not fit at all', () => {
+  it('reports the required size of a record that does not fit', () => {
     const queue = new RecordQueue(10, 1000);
     queue.push(0, 0, new Uint8Array(50));
     expect(queue.drain(new Uint8Array(20))).toBe(-58);
@@ -38,7 +38,7 @@ describe('RecordQueue', () => {
     expect(queue.drain(new Uint8Array(58))).toBe(58);
   });
 
-  it('refuses over either bound and counts', () => {
+  it('rejects and counts records beyond either limit', () => {
     const queue = new RecordQueue(2, 40);
     expect(queue.push(0, 0, body(1))).toBe(true);
     expect(queue.push(0, 0, new Uint8Array(40))).toBe(false);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SharedMap } from '../src/client/shared';
 
-it('tells what is there and what changes, and takes what is no JSON for nothing', () => {
+it('reports existing values and changes, and treats invalid JSON as a deletion', () => {
   const written: [string, string | null][] = [];
   const map = new SharedMap((key, value) => written.push([key, value]) > 0);
   expect(map.set('a', { x: 1 })).toBe(true);

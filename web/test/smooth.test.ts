@@ -54,7 +54,7 @@ describe('smoothed fields', () => {
     expect(table.get(1)).toEqual({ id: 1, body: { at: { x: 40 }, shape: 'Sphere' } });
   });
 
-  it('go on when only another field changes', () => {
+  it('continue when only another field changes', () => {
     const { put, draw } = monsters();
     put(0, 0);
     put(0, 0, 2);

@@ -60,7 +60,7 @@ function assetsOf(value: number, theme: string): Uint8Array[] {
   ];
 }
 
-it('gives the same bytes the same picture, and others another', () => {
+it('draws the same image for the same bytes, and a different one for others', () => {
   const assets = [...assetsOf(2, 'sea'), ...assetsOf(3, 'forest')].map((asset) => [nextId(), asset] as const);
   const pictures = assets.map((asset) => pixelsOf(...asset));
   expect(new Set(pictures).size).toBe(pictures.length);

@@ -162,7 +162,7 @@ describe('Yarn', () => {
     ['not UTF-8', '\0'],
     ['Line 2', '\nHello'],
     ['does not end', 'title: A\n---\nHi.'],
-    ['it may have 20', joinNodes(nodes)],
+    ['the limit is 20', joinNodes(nodes)],
   ])('refuses with "%s"', (reason, text) => expect(() => readYarn(Buffer.from(text), 20)).toThrow(reason));
 
   it('renames jumps with their node', () => {
@@ -175,7 +175,7 @@ describe('Yarn', () => {
     expect(withOption('<<jump A>>', 'B')).toBe('-> Go on.\n    <<jump A>>\n-> Tell me about B.\n    <<jump B>>');
   });
 
-  it('finds the place of a problem', () => {
+  it('finds the location of a problem', () => {
     expect(locate(nodes, 'Line 9 is wrong.')).toEqual({ node: 1, start: 6, end: 10 });
     expect(locate(nodes, 'Nothing leads to the node End.')?.node).toBe(1);
     expect(locate(nodes, 'The name is empty.')).toBeNull();

@@ -42,9 +42,9 @@ describe('values', () => {
     ['length', 2 ** 23, 'not 8388608'],
     ['long', 2 ** 53, 'needs a bigint'],
     ['string', 'a\ud83d', 'surrogate'],
-    [{ vector: 'string' }, new Array(1), 'value[0] is a text'],
+    [{ vector: 'string' }, new Array(1), 'value[0] must be a string'],
     [{ enum: { None: 0 }, base: 'long' }, true, 'not true'],
-    [SPOT, null, 'is not null'],
+    [SPOT, null, '}, not null'],
   ])('are refused where they do not fit: %j', (type, value, says) => {
     expect(() => format(type).write([value])).toThrow(says);
   });

@@ -62,10 +62,10 @@ it('follows a checkout through an outage and for as long as it is open, and says
 });
 
 it.each([
-  [0, {}, 'It is sent after'],
+  [0, {}, 'It will be sent after'],
   [7_200_000, {}, 'The payment provider has not confirmed it'],
   [7_200_000, { isPaused: true }, 'has paused payments'],
-  [7_200_000, { isFrozen: true }, 'It waits while your wallet is frozen'],
+  [7_200_000, { isFrozen: true }, 'It is on hold while your wallet is frozen'],
 ])('says why a payout of %i ms ago is pending with %o', async (ageMs, more, expected) => {
   const payouts = [{ state: 'Pending', atMs: Date.now() - ageMs, credits: 5, reference: '' }];
   expect((await showWallet({ payouts, ...more })).textContent).toContain(expected);

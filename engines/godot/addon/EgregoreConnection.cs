@@ -27,7 +27,7 @@ public partial class EgregoreConnection : Node
     [Signal]
     public delegate void EndedEventHandler(string reason);
 
-    /// <summary>The connection is lost or back. The client reconnects by itself.</summary>
+    /// <summary>The connection was lost or restored. The client reconnects automatically.</summary>
     [Signal]
     public delegate void LiveChangedEventHandler(bool isLive);
 
@@ -67,7 +67,7 @@ public partial class EgregoreConnection : Node
     [Export]
     public bool JoinOnReady { get; set; } = true;
 
-    /// <summary>The client while it plays; otherwise null.</summary>
+    /// <summary>The client while the player is in a world; otherwise null.</summary>
     public GameClient? Client => _session?.Client;
 
     /// <summary>Leaves the current world, and begins to join with this node's properties.</summary>
@@ -81,7 +81,9 @@ public partial class EgregoreConnection : Node
             }
         );
 
-    /// <summary>The same with any options, such as matchmaking. It uses only the property <c>Server</c>.</summary>
+    /// <summary>
+    /// Joins with the given options, such as matchmaking. Of this node's properties, it uses only <c>Server</c>.
+    /// </summary>
     public void JoinWith(GameClientOptions options)
     {
         Leave();

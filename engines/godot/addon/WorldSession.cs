@@ -60,7 +60,7 @@ internal sealed class WorldSession : IDisposable
         (Client, LiveChanged, PlayerAppeared, PlayerDisappeared) = (null, null, null, null);
         if (_isUpdating)
             return;
-        // At once, unless the join is still running.
+        // This runs immediately, unless the join is still in progress.
         _joining.ContinueWith(
             joined => joined.Result.Dispose(),
             TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously

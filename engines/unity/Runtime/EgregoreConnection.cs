@@ -16,7 +16,7 @@ namespace Egregore
         [Tooltip("Join when the scene starts. Otherwise, call Join.")]
         public bool JoinOnStart = true;
 
-        [Tooltip("Be the same player in each run. Two running copies then replace each other.")]
+        [Tooltip("Use the same identity in each run. A second running copy then disconnects the first.")]
         public bool RememberPlayer;
 
         [Tooltip("Raised when the player has joined. Subscribe to the client's events here.")]
@@ -27,7 +27,7 @@ namespace Egregore
 
         private GameClient? _client;
 
-        /// <summary>The client while it plays; otherwise null.</summary>
+        /// <summary>The client while the player is in a world; otherwise null.</summary>
         public GameClient? Client => _client is { IsPlaying: true } ? _client : null;
 
         /// <summary>Leaves the current world, and begins to join with <see cref="Options"/>.</summary>

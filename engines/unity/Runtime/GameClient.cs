@@ -7,7 +7,7 @@ using static Egregore.Interop.Library;
 
 namespace Egregore
 {
-    /// <summary>A player's session in a world, over the game's native library. It needs nothing of Unity.</summary>
+    /// <summary>A player's session in a world, over the game's native library. It does not depend on Unity.</summary>
     /// <remarks>
     /// Use it from one thread, and call <see cref="Update"/> once per frame. That raises all events and completes all
     /// calls. Methods report errors with an <see cref="EgregoreException"/>.
@@ -64,7 +64,7 @@ namespace Egregore
         /// <summary>The game's events.</summary>
         public GameEvents Events { get; }
 
-        /// <summary>Whether the client has joined, and its session has not ended. Sending needs that.</summary>
+        /// <summary>Whether the client has joined, and its session has not ended. Sending requires this.</summary>
         public bool IsPlaying => Self != default && !_isOver;
 
         /// <summary>Whether it is also connected. While it reconnects, calls wait.</summary>

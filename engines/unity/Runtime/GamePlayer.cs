@@ -35,7 +35,7 @@ namespace Egregore
             if (!player.Name.AsSpan<byte>().SequenceEqual(_name))
                 Name = Encoding.UTF8.GetString(_name = player.Name.AsSpan<byte>().ToArray());
             Position = Marshalling.Read(player.Position);
-            // Both have only integers, in the order of the C structs.
+            // Both types contain only integers, in the same order as the C structs.
             State = *(MotionState*)player.State;
             Input = *(MotionInput*)player.Input;
             IsVisible = true;

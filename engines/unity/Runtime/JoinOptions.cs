@@ -6,7 +6,7 @@ using static Egregore.Interop.Marshalling;
 
 namespace Egregore
 {
-    /// <summary>How to join a world. Unity's inspector shows the fields. An empty text is not set.</summary>
+    /// <summary>How to join a world. Unity's inspector shows the fields. An empty string counts as not set.</summary>
     [Serializable]
     public sealed partial class JoinOptions
     {

@@ -5,7 +5,7 @@ using Egregore.Interop;
 
 namespace Egregore
 {
-    /// <summary>One line of a <see cref="Leaderboard"/>.</summary>
+    /// <summary>One entry of a <see cref="Leaderboard"/>.</summary>
     public sealed class LeaderboardEntry
     {
         internal LeaderboardEntry(CEntry entry)
@@ -14,7 +14,7 @@ namespace Egregore
             (Name, Key) = (entry.Name.ToText(), entry.Key.ToText());
         }
 
-        /// <summary>From 1. Equal scores share a rank.</summary>
+        /// <summary>The rank, starting at 1. Equal scores share a rank.</summary>
         public int Rank { get; }
 
         /// <summary>The ranked field.</summary>
@@ -30,7 +30,7 @@ namespace Egregore
         public string Key { get; }
     }
 
-    /// <summary>A live part of a leaderboard. Each read of a property copies its current value.</summary>
+    /// <summary>A live view of a leaderboard. Each read of a property copies its current value.</summary>
     public sealed unsafe class Leaderboard : IDisposable
     {
         private readonly ulong _client;

@@ -4,7 +4,7 @@ using Egregore.Interop;
 
 namespace Egregore
 {
-    /// <summary>A public room in which somebody plays.</summary>
+    /// <summary>A public room that has players.</summary>
     public sealed partial class ListedRoom
     {
         private readonly CRoom _numbers;
@@ -18,16 +18,16 @@ namespace Egregore
         /// <summary>The name for <see cref="JoinOptions.Room"/>.</summary>
         public string Room { get; }
 
-        /// <summary>Its taken seats.</summary>
+        /// <summary>The number of occupied seats.</summary>
         public int Players => _numbers.Players;
 
-        /// <summary>Its seats.</summary>
+        /// <summary>The total number of seats.</summary>
         public int PlayersMax => _numbers.PlayersMax;
 
-        /// <summary>How many watch it.</summary>
+        /// <summary>The number of spectators.</summary>
         public int Spectators => _numbers.Spectators;
 
-        /// <summary>How many may watch it.</summary>
+        /// <summary>The maximum number of spectators.</summary>
         public int SpectatorsMax => _numbers.SpectatorsMax;
 
         /// <summary>Whether it refuses new players.</summary>

@@ -10,7 +10,7 @@ namespace Egregore
         /// <summary>The first 8 of its 16 bytes.</summary>
         public readonly ulong High;
 
-        /// <summary>The last 8.</summary>
+        /// <summary>The last 8 bytes.</summary>
         public readonly ulong Low;
 
         public PeerId(ulong high, ulong low) => (High, Low) = (high, low);

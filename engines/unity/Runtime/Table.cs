@@ -34,7 +34,7 @@ namespace Egregore
         /// <summary>The number of rows.</summary>
         public int Count => _rows.Count;
 
-        /// <summary>The row with a key, or null.</summary>
+        /// <summary>Returns the row with the given key, or null.</summary>
         public TRow? Find(TKey key) => _rows.TryGetValue(key, out var row) ? row : default(TRow?);
 
         /// <summary>The rows for drawing, with interpolated <c>[Smooth]</c> fields. It reuses its list.</summary>

@@ -6,12 +6,12 @@ namespace Egregore.Language;
 /// <param name="Language">Its English name, such as <c>Italian</c>.</param>
 /// <param name="Text">
 /// One entry on each line; <c>#</c> starts a comment. <c>word</c> matches a whole word, <c>word*</c> the start of one,
-/// and <c>*word*</c> anywhere. <c>!word</c> is innocent: nothing within it counts.
+/// and <c>*word*</c> anywhere. <c>!word</c> is an allowed word: matches inside it are ignored.
 /// </param>
 public sealed record WordList(string Language, string Text);
 
 /// <summary>
-/// Finds offensive words, also if they are written with other letters, digits, accents, invisible
+/// Finds offensive words, even if they are written with lookalike letters, digits, accents, invisible
 /// characters, repeated letters or spaces. It looks inside compounds, but Scunthorpe and assassins pass.
 /// </summary>
 public sealed class LanguageFilter
@@ -19,7 +19,7 @@ public sealed class LanguageFilter
     /// <summary>The longest text that is checked; a longer one is refused.</summary>
     public const int LengthMax = 65_536;
 
-    /// <summary>The most entries of all lists together.</summary>
+    /// <summary>The maximum number of entries across all lists.</summary>
     public const int EntriesMax = 20_000;
 
     private const int SpelledMin = 3;
@@ -31,7 +31,7 @@ public sealed class LanguageFilter
     private readonly WordTree _words = new();
 
     /// <summary>Creates a filter from word lists.</summary>
-    /// <exception cref="ArgumentException">A list has an entry that is too long, or too many.</exception>
+    /// <exception cref="ArgumentException">An entry is too long, or there are too many entries.</exception>
     public LanguageFilter(params IEnumerable<WordList> lists)
     {
         var entries = 0;
@@ -67,7 +67,7 @@ public sealed class LanguageFilter
     {
         ArgumentNullException.ThrowIfNull(text);
         if (text.Length > LengthMax)
-            return $"{subject} has {text.Length} characters; it may have {LengthMax}.";
+            return $"{subject} has {text.Length} characters; the limit is {LengthMax}.";
         var runs = Run.Of(text);
         var language = Find(runs);
         if (language is null && text.Contains(RightToLeft, StringComparison.Ordinal))
@@ -80,7 +80,7 @@ public sealed class LanguageFilter
 
     private string? Find(List<Run> runs) => _words.Find(runs) ?? FindSpelled(runs);
 
-    // Joins letters that stand alone: "f o o" is "foo".
+    // Joins isolated letters: "f o o" is "foo".
     private string? FindSpelled(List<Run> runs)
     {
         var letters = new List<Run>();

@@ -23,7 +23,7 @@ internal static class Letters
 
     // Pairs: what is written, and what it looks like.
     private static readonly Dictionary<char, char> Lookalikes = Pairs(
-        // Cyrillic, with capitals where they look like another letter than the small ones.
+        // Cyrillic, with capitals where they resemble a different letter than their lower-case forms.
         "аaбbвbгrеeёeзeиuйuкkмmнhоoпnрpсcтtуyхxцuяrѕsіiїiјjүyһhԁdԍgԛqԝwӏl"
             // Greek.
             + "αaάaβbγyεeέeζzηnήnιiίiκkμuνvοoόoρpςsσoτtυuύuχxωwώwϲcϳjΗhΜmΝnΥyΡp"
@@ -37,12 +37,10 @@ internal static class Letters
     // Symbols and digits that can stand for letters.
     private static readonly Dictionary<char, char> Signs = Pairs("0o112z3e4a5s6g7t8b9g@a$s!1|1(c+t€e£l¢c¡i¥y");
 
-    /// <summary>
-    /// Folds the character at <paramref name="at"/> and advances. Accepts unpaired surrogates.
-    /// </summary>
+    /// <summary>Folds the character at <paramref name="at"/> and advances. Accepts unpaired surrogates.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="at">Where to read; then the next character.</param>
-    /// <param name="isSign">Whether it is a digit or a sign, which may also end a word.</param>
+    /// <param name="at">The index to read at. It advances to the next character.</param>
+    /// <param name="isSign">Whether it is a digit or a symbol, which may also end a word.</param>
     /// <returns>A lower-case letter, <see cref="Space"/> or <see cref="Nothing"/>.</returns>
     public static char Fold(ReadOnlySpan<char> text, ref int at, out bool isSign)
     {
@@ -96,9 +94,9 @@ internal static class Letters
     private static char FoldRune(int rune) =>
         rune switch
         {
-            // Mathematical letters, thirteen alphabets of capitals and small ones.
+            // Mathematical letters, thirteen alphabets in upper and lower case.
             >= 0x1D400 and < 0x1D6A4 => (char)('a' + ((rune - 0x1D400) % 26)),
-            // Letters in squares and circles, and those that flags are made of.
+            // Letters in squares and circles, and the regional indicators that form flags.
             >= 0x1F130 and < 0x1F14A => (char)('a' + rune - 0x1F130),
             >= 0x1F150 and < 0x1F16A => (char)('a' + rune - 0x1F150),
             >= 0x1F170 and < 0x1F18A => (char)('a' + rune - 0x1F170),
@@ -108,7 +106,7 @@ internal static class Letters
             _ => Space,
         };
 
-    /// <summary>Marks above letters, joiners, and marks of direction.</summary>
+    /// <summary>Combining marks, joiners and directional marks.</summary>
     private static bool IsInvisible(char letter) =>
         letter
             is >= '\u0300'

@@ -1,12 +1,12 @@
 namespace Egregore.Language;
 
 /// <summary>A letter and its repetitions.</summary>
-/// <param name="Letter">As <see cref="Letters"/> folds it.</param>
+/// <param name="Letter">The letter, as folded by <see cref="Letters"/>.</param>
 /// <param name="Count">The length of the run.</param>
-/// <param name="IsSign">All of them are digits or signs, so a word may also begin or end beside them.</param>
+/// <param name="IsSign">Whether the run has only digits or symbols, so that a word may begin or end next to it.</param>
 internal readonly record struct Run(char Letter, int Count, bool IsSign)
 {
-    /// <summary>Whether it stands between words.</summary>
+    /// <summary>Whether the run separates words.</summary>
     public bool IsSpace => Letter == Letters.Space;
 
     /// <summary>Folds a text.</summary>
@@ -22,7 +22,7 @@ internal readonly record struct Run(char Letter, int Count, bool IsSign)
         return runs;
     }
 
-    /// <summary>Adds a run, or makes the last one longer.</summary>
+    /// <summary>Adds a run, or extends the last one.</summary>
     public static void Add(List<Run> runs, Run next)
     {
         if (runs.Count > 0 && runs[^1] is var last && last.Letter == next.Letter)

@@ -5,10 +5,10 @@ namespace Egregore.Language;
 /// <summary>A trie of words and phrases. A search takes time in proportion to the text's length.</summary>
 internal sealed class WordTree
 {
-    /// <summary>The most letters of a word or phrase.</summary>
+    /// <summary>The maximum number of letters in a word or phrase.</summary>
     public const int LengthMax = 64;
 
-    /// <summary>An entry of so many letters is found anywhere in a text that is spelled out.</summary>
+    /// <summary>An entry with at least this many letters matches anywhere in a text that is spelled out.</summary>
     private const int LengthMinSpelled = 4;
     private const int CountMax = 3;
     private const int Offensive = 0;
@@ -16,7 +16,7 @@ internal sealed class WordTree
 
     private readonly Dictionary<long, int> _next = [];
 
-    // By node. The first two nodes are the roots.
+    // Indexed by node. The first two nodes are the roots.
     private readonly List<Entry?> _entries = [null, null];
 
     /// <summary>Adds an entry in the syntax of <see cref="WordList"/>.</summary>
@@ -48,7 +48,7 @@ internal sealed class WordTree
 
     /// <summary>Returns the language of the first offensive entry in a text, or null.</summary>
     /// <param name="text">The folded text.</param>
-    /// <param name="isSpelled">Whether its letters stood apart, so that the ends of its words are unknown.</param>
+    /// <param name="isSpelled">Whether its letters were spaced out, so that word boundaries are unknown.</param>
     public string? Find(List<Run> text, bool isSpelled = false)
     {
         var innocentUntil = 0;
@@ -56,7 +56,7 @@ internal sealed class WordTree
         {
             if (text[start].IsSpace)
                 continue;
-            innocentUntil = Math.Max(innocentUntil, EndOfInnocent(text, start));
+            innocentUntil = Math.Max(innocentUntil, EndOfAllowed(text, start));
             var search = new Search(text, start, innocentUntil, isSpelled);
             if (Match(search, start, Offensive, hasLetter: false) is { } language)
                 return language;
@@ -67,8 +67,8 @@ internal sealed class WordTree
     private static long Edge(int node, char letter, int count) =>
         ((long)node << 18) | ((long)letter << 2) | (long)Math.Min(count, CountMax);
 
-    // An innocent word must be spelled exactly: with a repeated letter, it may be an offensive one.
-    private int EndOfInnocent(List<Run> text, int at)
+    // An allowed word must be spelled exactly: with a repeated letter, it may be an offensive one.
+    private int EndOfAllowed(List<Run> text, int at)
     {
         var (node, end) = (Innocent, 0);
         for (; at < text.Count && _next.TryGetValue(Edge(node, text[at].Letter, text[at].Count), out node); at++)

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Egregore.Language;
 
-/// <summary>What a <see cref="YarnRunner"/> needs from outside. Its exceptions pass through the runner.</summary>
+/// <summary>
+/// The services that a <see cref="YarnRunner"/> needs from its host. Its exceptions pass through the runner.
+/// </summary>
 public interface IYarnHost
 {
     /// <summary>The value that <see cref="Store"/> was last given for a name; null if there is none.</summary>
@@ -13,7 +15,7 @@ public interface IYarnHost
     /// <param name="value">A <c>bool</c>, a finite <c>double</c>, or a <c>string</c> of up to 1,000 characters.</param>
     void Store(string name, object value);
 
-    /// <summary>A random number from 0 to below <paramref name="count"/>, which is at least 1.</summary>
+    /// <summary>A random number from 0 up to but excluding <paramref name="count"/>, which is at least 1.</summary>
     int Draw(int count);
 
     /// <summary>Runs a command or a function that was declared to <see cref="YarnProgram"/>.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Egregore.Language;
 
-/// <summary>Something that has a value: a <c>bool</c>, a finite <c>double</c> or a <c>string</c>.</summary>
+/// <summary>An expression, which evaluates to a <c>bool</c>, a finite <c>double</c> or a <c>string</c>.</summary>
 public abstract record YarnExpression;
 
 /// <summary>A constant.</summary>
@@ -25,8 +25,8 @@ public sealed record YarnUnary(string Operator, YarnExpression Operand) : YarnEx
 
 /// <summary>An operation on two values of the same type.</summary>
 /// <param name="Operator">
-/// One of <c>and or xor</c>, <c>== !=</c>, <c>&lt; &lt;= &gt; &gt;=</c>, <c>+ -</c> and <c>* / %</c>. These groups bind
-/// ever more tightly; as in Yarn Spinner, <c>and</c> and <c>or</c> have the same precedence.
+/// One of <c>and or xor</c>, <c>== !=</c>, <c>&lt; &lt;= &gt; &gt;=</c>, <c>+ -</c> and <c>* / %</c>. These groups are
+/// in order of increasing precedence; as in Yarn Spinner, <c>and</c> and <c>or</c> have the same precedence.
 /// </param>
 /// <param name="Left">The first operand.</param>
 /// <param name="Right">The second operand.</param>

@@ -3,15 +3,16 @@ using System.Collections.Immutable;
 namespace Egregore.Language;
 
 /// <summary>
-/// The syntax tree of a Yarn file. It covers the language of Yarn Spinner 2, and of version 3 line conditions, line
-/// groups, <c>once</c> and <c>detour</c>. Comments are dropped, and so are the hashtags of options and of the file.
+/// The syntax tree of a Yarn file. It covers the language of Yarn Spinner 2, and these features of version 3: line
+/// conditions, line groups, <c>once</c> and <c>detour</c>. Comments are dropped, and so are the hashtags of options and
+/// of the file.
 /// </summary>
 /// <param name="Nodes">The nodes, in the file's order.</param>
 public sealed record YarnFile(ImmutableArray<YarnNode> Nodes)
 {
     /// <summary>Reads a file, in time and memory proportional to its length. Never throws for any text.</summary>
     /// <param name="text">Untrusted text.</param>
-    /// <param name="file">What could be read.</param>
+    /// <param name="file">The nodes that could be parsed.</param>
     /// <returns>Null if the syntax is valid, and otherwise one sentence that names the line.</returns>
     public static string? Parse(string text, out YarnFile file)
     {
@@ -27,13 +28,13 @@ public sealed record YarnFile(ImmutableArray<YarnNode> Nodes)
 
 /// <summary>A part of a dialog that can be jumped to.</summary>
 /// <param name="Title">Letters, digits and underscores.</param>
-/// <param name="Body">What happens, in order.</param>
+/// <param name="Body">The statements, in order.</param>
 public sealed record YarnNode(string Title, ImmutableArray<YarnStatement> Body)
 {
     /// <summary>The headers other than the title.</summary>
     public ImmutableArray<(string Name, string Value)> Headers { get; init; } = [];
 
-    /// <summary>The node's body, and the bodies of all options and branches in it, each before those in it.</summary>
+    /// <summary>The node's body, and the bodies of all options and branches in it, in pre-order.</summary>
     public IEnumerable<ImmutableArray<YarnStatement>> Bodies()
     {
         var pending = new Queue<ImmutableArray<YarnStatement>>([Body]);
@@ -46,7 +47,7 @@ public sealed record YarnNode(string Title, ImmutableArray<YarnStatement> Body)
     }
 }
 
-/// <summary>Something that happens in a dialog.</summary>
+/// <summary>A statement of a dialog.</summary>
 public abstract record YarnStatement
 {
     /// <summary>Its line in the file, from 1; 0 if it was not read from a file.</summary>
@@ -55,14 +56,14 @@ public abstract record YarnStatement
 
 /// <summary>A line of dialog, as in <c>Mira: Good evening. #happy</c>.</summary>
 /// <param name="Text">What is said.</param>
-/// <param name="Speaker">What stands before the first colon and space; null if there is none.</param>
+/// <param name="Speaker">The text before the first colon and space; null if there is none.</param>
 public sealed record YarnLine(YarnExpression Text, YarnExpression? Speaker = null) : YarnStatement
 {
     /// <summary>The hashtags, without their <c>#</c>.</summary>
     public ImmutableArray<string> Tags { get; init; } = [];
 }
 
-/// <summary>A statement that runs at most one of its branches, and then goes on behind them.</summary>
+/// <summary>A statement that runs at most one of its branches, and then continues after them.</summary>
 public abstract record YarnFork(ImmutableArray<YarnBranch> Branches) : YarnStatement;
 
 /// <summary>Runs the first available branch. A line with a condition is read as such a statement.</summary>
@@ -75,8 +76,8 @@ public sealed record YarnOptions(ImmutableArray<YarnBranch> Branches) : YarnFork
 public sealed record YarnLineGroup(ImmutableArray<YarnBranch> Branches) : YarnFork(Branches);
 
 /// <summary>One branch of a <see cref="YarnFork"/>.</summary>
-/// <param name="If">When it is available; null: always.</param>
-/// <param name="Body">What happens then.</param>
+/// <param name="If">The condition under which it is available; null for always.</param>
+/// <param name="Body">The statements that it runs.</param>
 /// <param name="Text">For an option, what the player says; otherwise null.</param>
 public sealed record YarnBranch(YarnExpression? If, ImmutableArray<YarnStatement> Body, YarnExpression? Text = null)
 {

@@ -10,7 +10,7 @@ internal sealed partial class YarnParser
     // This also bounds the recursion of all code that walks an expression.
     private const int OperandsMax = 128;
 
-    // A spelling comes before those that it begins with.
+    // Each spelling is listed before any spelling that is a prefix of it.
     private static readonly (string Spelling, string Operator)[] Operators =
     [
         .. "and or xor == != <= >= < > + - * / %".Split(' ').Select(name => (name, name)),
@@ -34,7 +34,7 @@ internal sealed partial class YarnParser
         /// <summary>A hashtag, a command or a comment.</summary>
         Line,
 
-        /// <summary>The same, or a colon and a space.</summary>
+        /// <summary>A hashtag, a command, a comment, or a colon and a space.</summary>
         Speaker,
 
         /// <summary>A space, or the end of a command.</summary>
@@ -181,7 +181,7 @@ internal sealed partial class YarnParser
     {
         var name = Take("$") ? ReadWhile(IsInName) : "";
         if (!IsName(name))
-            Fail("names a variable that is not $ with letters, digits and underscores");
+            Fail("has an invalid variable name; use $ followed by letters, digits and underscores");
         return new YarnVariable("$" + name);
     }
 
@@ -212,7 +212,7 @@ internal sealed partial class YarnParser
         return isNext;
     }
 
-    /// <summary>The same, unless the text is only the beginning of a longer word.</summary>
+    /// <summary>Skips spaces, and then the word if it comes next and is not the start of a longer word.</summary>
     private bool TakeWord(string word)
     {
         SkipSpaces();

@@ -27,7 +27,7 @@ internal sealed partial class YarnParser
         Advance();
     }
 
-    /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
+    /// <summary>The first error, as one sentence; null if there is none.</summary>
     public string? Error { get; private set; }
 
     private bool IsAtEnd => _index >= _lines.Length;
@@ -69,7 +69,7 @@ internal sealed partial class YarnParser
         Advance();
         var body = ReadBody(-1);
         if (!Take("==="))
-            Fail("is where === is missing, or not part of anything");
+            Fail("is unexpected here, or the === that ends the node is missing");
         Advance();
         return new YarnNode(title, body) { Headers = headers.ToImmutable() };
     }
@@ -145,7 +145,7 @@ internal sealed partial class YarnParser
         if (_at == start)
             Fail("has no text");
         else if (_line.Contains("[[", StringComparison.Ordinal) && _line.EndsWith("]]", StringComparison.Ordinal))
-            Fail("has a link of Yarn 1; write an option with -> and <<jump>>");
+            Fail("has a Yarn 1 link; write an option with -> and <<jump>>");
 
         var branch = new YarnBranch(null, []) { LineNumber = LineNumber };
         var tags = ImmutableArray.CreateBuilder<string>();
@@ -156,7 +156,7 @@ internal sealed partial class YarnParser
             else if (Keyword() is "if" or "once" && branch is { If: null, IsOnce: false })
                 branch = ReadCondition();
             else
-                Fail("goes on behind its text; put a command on its own line, and write \\# for #");
+                Fail("continues after its text; put a command on its own line, and write \\# for #");
         }
         line = line with { Tags = [.. tags.Where(tag => tag.Length > 0)], LineNumber = branch.LineNumber };
         Advance();
@@ -266,21 +266,21 @@ internal sealed partial class YarnParser
         if (value is null)
             Fail("declares a variable whose value is not a constant; use <<set>>");
         else if (TakeWord("as") && !ReadName().Equals(YarnValues.NameOf(value.Value.GetType()), AnyCase))
-            Fail("declares a variable whose value has another type");
+            Fail("declares a variable whose value does not match its type");
         return new YarnDeclare(variable.Name, value ?? new YarnLiteral(false));
     }
 
     private YarnExpression ReadAssigned()
     {
         if (!Take("=") && !TakeWord("to"))
-            Fail("has no = or 'to' behind its variable");
+            Fail("has no = or 'to' after its variable");
         return ReadExpression();
     }
 
     private void EndCommand()
     {
         if (!Take(">>"))
-            Fail(Rest.IsEmpty ? "is a command without an end" : "has more in its command than fits; >> is expected");
+            Fail(Rest.IsEmpty ? "has a command without a closing >>" : "has extra text in its command; expected >>");
     }
 
     /// <summary>The first word of the command that comes next; null if there is none.</summary>

@@ -11,7 +11,7 @@ public sealed partial class YarnProgram
 
     private readonly Dictionary<string, object> _initial = new(StringComparer.Ordinal);
 
-    // Where the check is.
+    // The node that is being checked.
     private Node _node = null!;
     private int _lineNumber;
 

@@ -9,7 +9,7 @@ namespace Egregore.Language;
 /// </remarks>
 public sealed partial class YarnProgram
 {
-    /// <summary>In place of a step: the end of its node.</summary>
+    /// <summary>The step index that marks the end of a node.</summary>
     internal const int End = -1;
 
     private readonly Dictionary<string, Node> _nodes = new(StringComparer.Ordinal);
@@ -82,7 +82,9 @@ public sealed partial class YarnProgram
 
         public int OnceCount { get; set; }
 
-        /// <summary>Whether a script asks for its visits. Others are not counted, and need no storage.</summary>
+        /// <summary>
+        /// Whether a script queries the node's visit count. Other nodes' visits are not counted, and need no storage.
+        /// </summary>
         public bool IsCounted { get; set; }
 
         public YarnException Error(int lineNumber, string text) => new($"{file}, line {lineNumber}: {text}.");

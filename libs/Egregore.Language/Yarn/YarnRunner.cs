@@ -5,12 +5,12 @@ namespace Egregore.Language;
 
 /// <summary>A line that has been said.</summary>
 /// <param name="Speaker">Empty for narration.</param>
-/// <param name="Text">With the values of its expressions.</param>
+/// <param name="Text">The text, with its expressions evaluated.</param>
 /// <param name="Tags">Its hashtags, without their <c>#</c>.</param>
 public sealed record YarnSpeech(string Speaker, string Text, ImmutableArray<string> Tags);
 
 /// <summary>What a dialog has said up to its next options, or up to its end.</summary>
-/// <param name="Lines">At most 100.</param>
+/// <param name="Lines">The lines, at most 100.</param>
 /// <param name="Options">The available options, with their indices in their group; empty at the end.</param>
 /// <param name="Position">Where the dialog waits. It is valid for the same program only.</param>
 public sealed record YarnTurn(
@@ -20,8 +20,8 @@ public sealed record YarnTurn(
 );
 
 /// <summary>
-/// Runs a dialog from choice to choice. It keeps nothing between calls: variables are with the host, and the position
-/// is with the caller. It is deterministic if the host is. Not thread-safe.
+/// Runs a dialog from choice to choice. It keeps no state between calls: the host stores the variables, and the caller
+/// stores the position. It is deterministic if the host is. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// A group without an available option is skipped. One call runs at most 10,000 statements and 100,000 parts of
@@ -59,7 +59,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
         return Run(node, node.Start);
     }
 
-    /// <summary>Takes an option, and runs on.</summary>
+    /// <summary>Selects an option and continues the dialog.</summary>
     /// <param name="position">The position of a turn that has options.</param>
     /// <param name="index">The index of one of them.</param>
     /// <returns>Null if that option is not available now. Its condition is evaluated again.</returns>

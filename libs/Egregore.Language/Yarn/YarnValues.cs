@@ -5,7 +5,7 @@ namespace Egregore.Language;
 /// <summary>Converts between Yarn's three types and the types of a host's methods.</summary>
 internal static class YarnValues
 {
-    /// <summary>Whole numbers up to here are exact.</summary>
+    /// <summary>Integers up to this magnitude are exact.</summary>
     public const double NumberMax = 1e15;
 
     /// <summary>The Yarn type that stands for a .NET type; null if there is none.</summary>

@@ -47,7 +47,7 @@ internal sealed unsafe class DtlsSession : IDisposable
     // The longest datagram of the handshake: the 1,280 bytes of IPv6, less the headers of IP, UDP and TURN.
     private const int MtuBytes = 1200;
 
-    // RFC 6347 section 4.2.4.1 begins at one second, for unknown paths. ICE has just checked this one.
+    // RFC 6347 section 4.2.4.1 starts at one second for unknown paths, but ICE has just checked this path.
     private const uint FirstTimeoutUs = 200_000,
         TimeoutUsMax = 5_000_000;
 
@@ -56,8 +56,8 @@ internal sealed unsafe class DtlsSession : IDisposable
         "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"
         + "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384";
 
-    // In the order of browsers. Where the system prefers P-384, that took a quarter of the CPU of 200 players, and it
-    // adds no strength beside P-256 certificates and AES-128.
+    // The order that browsers use. On systems that prefer P-384, that curve took a quarter of the CPU time for 200
+    // players, and it adds no strength when used with P-256 certificates and AES-128.
     private static ReadOnlySpan<byte> Groups => "X25519:P-256:P-384\0"u8;
 
     private static readonly Lazy<nint> Context = new(CreateContext);
@@ -213,7 +213,7 @@ internal sealed unsafe class DtlsSession : IDisposable
             var length = BinaryPrimitives.ReadUInt16BigEndian(to[11..]);
             if (length + RecordHeaderBytes > to.Length)
             {
-                Fail("a record longer than the buffer");
+                Fail("a record is longer than the buffer");
                 return 0;
             }
 
@@ -231,7 +231,7 @@ internal sealed unsafe class DtlsSession : IDisposable
             var time = stackalloc long[2];
             if (OperatingSystem.IsWindows())
             {
-                // struct timeval has two 32-bit fields there.
+                // struct timeval has two 32-bit fields on this platform.
                 var narrow = (int*)time;
                 return OpenSsl.SSL_ctrl(_ssl, OpenSsl.CtrlDtlsGetTimeout, 0, (nint)time) == 1
                     ? (narrow[0] * 1_000_000L) + narrow[1]

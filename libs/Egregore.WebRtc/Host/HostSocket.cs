@@ -71,7 +71,7 @@ internal sealed class HostSocket : IIceLink, IDisposable
             new Thread(ReceiveLoop) { IsBackground = true, Name = "webrtc receive" }.Start();
     }
 
-    /// <summary>Sends a datagram. If the system refuses, it is lost, as any datagram may be.</summary>
+    /// <summary>Sends a datagram. If the system call fails, the datagram is lost, which UDP allows.</summary>
     public void Send(in TransportAddress to, ReadOnlySpan<byte> datagram)
     {
         if (Host.SendHook?.Invoke(this, to, datagram) == true)

@@ -15,7 +15,7 @@ internal sealed class HostTimer(Action onDue)
 
 /// <summary>Runs the timers of all connections on one thread, which sleeps until the earliest is due.</summary>
 /// <remarks>
-/// A timer is only ever moved to an earlier time. If a deadline is postponed, the timer fires in vain and is
+/// A timer is only ever moved to an earlier time. If a deadline is postponed, the timer fires early and is
 /// set again, which is cheaper than moving it for every packet.
 /// </remarks>
 internal sealed class HostTimers : IDisposable

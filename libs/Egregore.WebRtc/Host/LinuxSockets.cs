@@ -69,7 +69,7 @@ internal static unsafe partial class LinuxSockets
         public byte* Control;
         public nuint ControlLength;
 
-        /// <summary>With its padding.</summary>
+        /// <summary>Includes the padding after the field.</summary>
         public long Flags;
         public uint Length;
     }

@@ -235,7 +235,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput
             (IceState.ConsentLost, _, _) => "the peer has stopped answering",
             (_, DtlsState.Failed, _) => $"DTLS failed: {_dtls!.Error}",
             (_, _, SctpState.ProtocolViolation) => "the peer violated the SCTP protocol",
-            (_, _, SctpState.PeerUnreachable) => "the peer acknowledges no data",
+            (_, _, SctpState.PeerUnreachable) => "the peer has stopped acknowledging data",
             _ => null,
         };
 

@@ -60,7 +60,7 @@ internal sealed class TurnRelay : ITurnOutput, IIceLink, IHostClient, IDisposabl
         if (Url.Kind != IceServerKind.TurnUdp)
             _ = RunStreamAsync(validate);
         else if ((_socket = _transport.Host.TryOpenSocket(_address, this)) is null)
-            OnFailed("no socket can be opened");
+            OnFailed("could not open a socket");
         else
             Client.Start(NowUs);
     }

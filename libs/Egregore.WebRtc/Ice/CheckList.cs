@@ -8,7 +8,7 @@ internal enum CheckState
     Waiting,
     InProgress,
 
-    /// <summary>Answered, or given up.</summary>
+    /// <summary>The check was answered or abandoned.</summary>
     Finished,
 }
 
@@ -31,7 +31,9 @@ internal sealed class CandidatePair(IceBase local, IceCandidate remote)
 
     public long SentAtUs { get; set; }
 
-    /// <summary>Whether the remote address has proved the password, so that its data is accepted.</summary>
+    /// <summary>
+    /// Whether the remote address has proved that it knows the password, so that its data is accepted.
+    /// </summary>
     public bool IsAuthenticated { get; set; }
 
     /// <summary>When the latest check was answered.</summary>
@@ -56,7 +58,7 @@ internal sealed class CheckList(Action<CandidatePair> onRemoved)
     public const int RemotesMax = 64;
     public const int PairsMax = 100;
 
-    // Chromium repeats its nomination on the pair that it uses. An older nomination than this has been superseded.
+    // Chromium repeats its nomination on the pair that it uses. A nomination older than this is superseded.
     private const long NominationUs = 3_000_000;
 
     private readonly List<IceBase> _bases = [];
@@ -101,7 +103,9 @@ internal sealed class CheckList(Action<CandidatePair> onRemoved)
         return null;
     }
 
-    /// <summary>Adds a pair. In a full list, it replaces the worst that was never answered, if there is one.</summary>
+    /// <summary>
+    /// Adds a pair. In a full list, it replaces the lowest-priority pair that was never answered, if there is one.
+    /// </summary>
     public CandidatePair? TryAdd(IceBase local, IceCandidate remote)
     {
         if (Pairs.Count >= PairsMax)

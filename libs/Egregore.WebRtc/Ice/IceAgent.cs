@@ -5,7 +5,7 @@ namespace Egregore.WebRtc.Ice;
 
 internal enum IceState
 {
-    /// <summary>The peer's credentials are unknown. Its checks are answered already.</summary>
+    /// <summary>The peer's credentials are unknown. Its checks are already being answered.</summary>
     New,
     Checking,
 
@@ -19,11 +19,11 @@ internal enum IceState
     ConsentLost,
 }
 
-/// <summary>What an agent tells its owner, from within its own methods.</summary>
+/// <summary>Callbacks that an agent invokes synchronously on its owner.</summary>
 internal interface IIceOutput
 {
     /// <summary>
-    /// The pair's remote address has proved the password, so its datagrams belong to this connection.
+    /// The pair's remote address has proved that it knows the password, so its datagrams belong to this connection.
     /// </summary>
     /// <param name="pair">The pair.</param>
     /// <param name="hasAnswered">Whether the proof is an answer, whose source address cannot be forged.</param>
@@ -75,7 +75,7 @@ internal sealed class IceAgent
     private long _nominateAtUs = long.MaxValue;
 
     /// <param name="output">Gets the agent's events.</param>
-    /// <param name="transactionTag">Ends every transaction id, so that a host can route the responses.</param>
+    /// <param name="transactionTag">The suffix of every transaction id, so that a host can route the responses.</param>
     /// <param name="random">Creates credentials and transaction ids.</param>
     public IceAgent(IIceOutput output, uint transactionTag, RandomSource random)
     {
@@ -162,7 +162,7 @@ internal sealed class IceAgent
             StartCheck(pair, nowUs);
     }
 
-    /// <summary>Whether data from this address is accepted, because it has proved the password.</summary>
+    /// <summary>Whether data from this address is accepted, because it has proved that it knows the password.</summary>
     public bool AcceptsData(IceBase local, in TransportAddress remote) =>
         CheckList.Find(local, remote) is { IsAuthenticated: true };
 
@@ -224,8 +224,8 @@ internal sealed class IceAgent
         if (!CheckList.IsControlling && request.Has(StunAttribute.UseCandidate))
             pair.NominatedAtUs = nowUs;
 
-        // A triggered check (RFC 8445 section 7.3.1.4). One that is under way is repeated only at the pace, or two
-        // agents would trigger each other faster than answers arrive.
+        // A triggered check (RFC 8445 section 7.3.1.4). One that is under way is repeated only at the pacing interval,
+        // or two agents would trigger each other faster than answers arrive.
         if (pair.IsValid(nowUs))
             Update(nowUs);
         else if (pair.State != CheckState.InProgress)

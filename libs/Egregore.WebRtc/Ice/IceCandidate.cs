@@ -23,7 +23,7 @@ internal sealed record IceCandidate(IceCandidateType Type, TransportAddress Addr
         new(type, address, ((uint)type << 24) | ((uint)(ushort)localPreference << 8) | 255);
 
     /// <summary>
-    /// Parses a line of RFC 8839 section 5.1. Returns null if it is malformed, or no UDP address. That includes the
+    /// Parses a line of RFC 8839 section 5.1. Returns null if it is malformed, or has no UDP address. That includes the
     /// mDNS names of browsers, whose own checks reveal their addresses.
     /// </summary>
     public static IceCandidate? TryParse(string line)

@@ -16,7 +16,7 @@ internal sealed class IceGatherer(Func<TransactionId> newTransaction, Action<Ice
     private readonly List<Query> _queries = [];
     private int _servers;
 
-    // Name lookups, TURN allocations and queries that have not ended.
+    // The number of name lookups, TURN allocations and queries that have not ended.
     private int _sources;
 
     public List<IceCandidate> Candidates { get; } = [];

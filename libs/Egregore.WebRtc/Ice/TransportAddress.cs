@@ -49,7 +49,7 @@ internal readonly record struct TransportAddress(ulong High, ulong Low, ushort P
 
     public IPEndPoint ToEndPoint() => new(ToIPAddress(), Port);
 
-    // Seeded at random, unlike the generated one: peers choose their addresses.
+    // Randomly seeded, unlike the compiler-generated hash, because peers choose their addresses.
     public override int GetHashCode() => HashCode.Combine(High, (uint)(Low >> 32), (uint)Low, Port);
 
     public override string ToString() => ToEndPoint().ToString();

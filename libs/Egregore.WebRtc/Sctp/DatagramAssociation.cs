@@ -6,10 +6,10 @@ namespace Egregore.WebRtc.Sctp;
 /// The part of SCTP that a server needs for small unreliable messages. It keeps nothing but sequence numbers.
 /// </summary>
 /// <remarks>
-/// It departs from RFC 9260 twice, so it is no substitute for <see cref="SctpAssociation"/>. An acknowledgement waits
-/// for outgoing data, for up to a quarter of a second. And it covers every number up to the highest received, so the
-/// client never sees a loss, and never holds a message back. DTLS has authenticated each packet, so tags, checksums and
-/// cookies are not verified.
+/// It departs from RFC 9260 in two ways, so it is not a substitute for <see cref="SctpAssociation"/>. An
+/// acknowledgement waits for outgoing data, for up to a quarter of a second. And it covers every number up to the
+/// highest received, so the client never sees a loss, and never holds a message back. DTLS has authenticated each
+/// packet, so tags, checksums and cookies are not verified.
 /// </remarks>
 /// <param name="send">Sends one packet.</param>
 internal sealed class DatagramAssociation(RtcDatagramHandler send)
@@ -17,10 +17,10 @@ internal sealed class DatagramAssociation(RtcDatagramHandler send)
     /// <summary>With all headers and an acknowledgement, it fits the 1,280 bytes that every path carries.</summary>
     public const int MessageBytesMax = 1_100;
 
-    // Below the least retransmission timeout of browsers, 400 ms.
+    // Below the minimum retransmission timeout of browsers, 400 ms.
     private const long AckDelayUs = 250_000;
 
-    // An echo is outside the limits of the caller, who never sees it.
+    // Heartbeat replies need their own limit, because the caller never sees them.
     private const long HeartbeatIntervalUs = 1_000_000;
 
     private const int DataFixedBytes = PacketWriter.DataFixedBytes;

@@ -8,8 +8,8 @@ internal delegate void SctpMessageHandler(ushort stream, ReadOnlySpan<byte> mess
 
 /// <summary>The receiving half of an association: ordering, reassembly and acknowledgements.</summary>
 /// <remarks>
-/// The fragments of a message have consecutive TSNs, and ordered messages have rising ones (RFC 9260 section 6.9). So
-/// chunks are processed in the order of their TSNs, and those beyond a gap are held until it closes. One exception
+/// The fragments of a message have consecutive TSNs, and ordered messages have increasing TSNs (RFC 9260 section 6.9).
+/// So chunks are processed in the order of their TSNs, and those beyond a gap are held until it closes. One exception
 /// keeps a loss on one channel from delaying the other: an unfragmented message beyond a gap is delivered at once, if
 /// it is unordered or the next of the reliable stream.
 /// </remarks>

@@ -21,7 +21,7 @@ internal sealed class SctpSender(uint initialTsn, uint peerWindow)
 
     private const int MissesMax = 3;
 
-    // Consecutive timeouts after which the peer counts as unreachable: about a minute.
+    // Consecutive timeouts after which the peer is considered unreachable: about a minute.
     private const int TimeoutsMax = 10;
 
     private const long ForwardIntervalUsMin = 10_000;

@@ -44,7 +44,7 @@ internal enum StunAttribute : ushort
     IceControlling = 0x802A,
 }
 
-/// <summary>The 96 bits that tie a response to its request. They must be unpredictable, against forgery.</summary>
+/// <summary>The 96 bits that tie a response to its request. They must be unpredictable, to prevent forgery.</summary>
 internal readonly record struct TransactionId(ulong High, uint Low)
 {
     public const int SizeBytes = 12;
@@ -59,7 +59,7 @@ internal readonly record struct TransactionId(ulong High, uint Low)
     }
 }
 
-/// <summary>When a request over UDP is repeated (RFC 8489 section 6.2.1). It is given up after 39.5 s.</summary>
+/// <summary>When a request over UDP is repeated (RFC 8489 section 6.2.1). It is abandoned after 39.5 s.</summary>
 internal static class StunRetransmission
 {
     public const int AttemptsMax = 7;

@@ -21,7 +21,7 @@ internal ref struct StunWriter
             return;
         var m = (int)method;
         var c = (int)@class;
-        // The class's two bits stand between the method's twelve (RFC 8489 figure 3).
+        // The class's two bits are interleaved with the method's twelve (RFC 8489 figure 3).
         to[0] = (byte)(((m >> 6) & 0x3E) | (c >> 1));
         to[1] = (byte)((m & 0xF) | ((m << 1) & 0xE0) | ((c & 1) << 4));
         BinaryPrimitives.WriteUInt32BigEndian(to[4..], StunMessage.MagicCookie);

@@ -180,7 +180,7 @@ internal sealed class TurnClient(
         }
         else
         {
-            Fail(answered, code == 401 ? "the user name and password are refused" : $"TURN error {code}", nowUs);
+            Fail(answered, code == 401 ? "the user name or password was rejected" : $"TURN error {code}", nowUs);
         }
     }
 

@@ -5,9 +5,9 @@ namespace Egregore.Accounts.Server;
 /// <summary>A player's account. Times are milliseconds since the Unix epoch.</summary>
 /// <param name="Id">The player's id: 32 hexadecimal digits.</param>
 /// <param name="CreatedMs">The first sign-in; 0 for a guest.</param>
-/// <param name="Roles">Those that operators and providers have granted, sorted.</param>
-/// <param name="Logins">The ways to sign in; none for a guest.</param>
-/// <param name="Devices">Those that are signed in.</param>
+/// <param name="Roles">The roles that operators and providers have granted, sorted.</param>
+/// <param name="Logins">The sign-in methods; empty for a guest.</param>
+/// <param name="Devices">The devices that are signed in.</param>
 /// <param name="Ban">Null if the operator has not banned the player.</param>
 public sealed record AccountInfo(
     string Id,
@@ -23,11 +23,11 @@ public sealed record AccountInfo(
 
     internal PeerId Player => PeerId.TryParse(Id, out var player) ? player : default;
 
-    /// <summary>What the rules see of it.</summary>
+    /// <summary>The account as the game's rules see it.</summary>
     internal PlayerAccount ToPlayerAccount() => Login.AccountOf(CreatedMs, Logins.Select(one => one.Provider), Roles);
 }
 
-/// <summary>One way to sign in to an account.</summary>
+/// <summary>One sign-in method of an account.</summary>
 /// <param name="Id">Identifies it on this server.</param>
 /// <param name="Provider"><c>passkey</c>, <c>token</c>, or the name of an OpenID Connect provider.</param>
 /// <param name="Subject">The provider's id of the person, or a passkey's credential id.</param>
@@ -44,5 +44,5 @@ public sealed record DeviceInfo(string Id, string Label, long AddedMs, long Seen
 
 /// <summary>An operator's ban from all worlds of the server.</summary>
 /// <param name="EndsMs">Milliseconds since the Unix epoch.</param>
-/// <param name="Reason">What the player reads.</param>
+/// <param name="Reason">The reason shown to the player.</param>
 public sealed record BanInfo(long EndsMs, string Reason);

@@ -16,8 +16,8 @@ public sealed record AccountOptions : IValidatableObject
 
     /// <summary>
     /// The exact URLs of further pages on which players may use a provider or a passkey, without a query. The server's
-    /// own <c>/</c> and <c>/account</c> always may. Never list a page that shares its origin with strangers' pages, as
-    /// on most portals: each of them could take accounts over.
+    /// own <c>/</c> and <c>/account</c> are always allowed. Never list a page that shares its origin with third-party
+    /// pages, as on most portals: each of them could take accounts over.
     /// </summary>
     public IReadOnlyList<string> SignInPages { get; init; } = [];
 
@@ -37,7 +37,7 @@ public sealed record AccountOptions : IValidatableObject
         foreach (var page in SignInPages.Where(page => SignIn.SignInPages.Parse(page) is null))
         {
             yield return new(
-                $"SignInPages holds '{page}'; a page is a whole URL without a query, such as https://play.example/",
+                $"SignInPages has '{page}'; use an absolute URL without a query, such as https://play.example/",
                 [nameof(SignInPages)]
             );
         }
@@ -57,7 +57,7 @@ public sealed record AccountOptions : IValidatableObject
         }
     }
 
-    /// <summary>Signing keys come from there, so plain HTTP is for this machine only.</summary>
+    /// <summary>Signing keys come from the authority, so plain HTTP is allowed only for this machine.</summary>
     internal static bool IsAuthority(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
         && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
@@ -88,11 +88,13 @@ public sealed record TokenOptions : IValidatableObject
     /// <summary>The key of tokens that are signed with HS256: at least 32 bytes of text.</summary>
     public string Secret { get; init; } = "";
 
-    /// <summary>In place of a secret: the address of an issuer that publishes its keys by OpenID discovery.</summary>
+    /// <summary>
+    /// An alternative to a secret: the address of an issuer that publishes its keys by OpenID discovery.
+    /// </summary>
     public string Authority { get; init; } = "";
 
     /// <summary>
-    /// What the claim <c>aud</c> must contain. Required, so that tokens for other services are refused.
+    /// The value that the <c>aud</c> claim must contain. Required, so that tokens for other services are refused.
     /// </summary>
     public string Audience { get; init; } = "";
 
@@ -105,12 +107,12 @@ public sealed record TokenOptions : IValidatableObject
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         if (Secret.Length > 0 && Authority.Length > 0)
-            yield return new("Secret is set, and so is Authority; keep one", [nameof(Secret)]);
+            yield return new("Secret and Authority are both set; use only one", [nameof(Secret)]);
         if (Secret.Length > 0 && Encoding.UTF8.GetByteCount(Secret) < 32)
             yield return new("Secret must have at least 32 bytes", [nameof(Secret)]);
         if (Authority.Length > 0 && !AccountOptions.IsAuthority(Authority))
             yield return new("Authority must be the issuer's address, https://…", [nameof(Authority)]);
         if (IsSet && Audience.Length == 0)
-            yield return new("Audience must be what the tokens' aud claim holds", [nameof(Audience)]);
+            yield return new("Audience must match the aud claim of the tokens", [nameof(Audience)]);
     }
 }

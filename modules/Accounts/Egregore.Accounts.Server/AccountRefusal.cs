@@ -6,9 +6,9 @@ namespace Egregore.Accounts.Server;
 /// <summary>Ends a request and rolls its transaction back. The player reads the message.</summary>
 /// <param name="status">The HTTP status.</param>
 /// <param name="code">The page's error code.</param>
-/// <param name="message">Full sentences.</param>
+/// <param name="message">The message for the player, in full sentences.</param>
 [SuppressMessage("Design", "CA1064", Justification = "Routes turn it into a response.")]
-[SuppressMessage("Naming", "CA1710", Justification = "It is an answer, not a fault.")]
+[SuppressMessage("Naming", "CA1710", Justification = "It is a response, not a fault.")]
 internal sealed class AccountRefusal(int status, string code, string message) : Exception(message)
 {
     public int Status => status;
@@ -29,6 +29,6 @@ internal sealed class AccountRefusal(int status, string code, string message) : 
         new(
             StatusCodes.Status503ServiceUnavailable,
             "provider-unavailable",
-            $"{provider} does not answer. Nothing has changed; try again later."
+            $"{provider} is not responding. Nothing has changed; try again later."
         );
 }

@@ -21,7 +21,8 @@ internal sealed partial class AccountUpkeep(
     private const int PurgeEveryMs = 600_000;
 
     /// <summary>
-    /// Deletes what has expired. A deleted account's id stays taken, or its first key would get what the id owns.
+    /// Deletes what has expired. A deleted account's id stays taken, so that its original key cannot claim the id's
+    /// assets.
     /// </summary>
     public static void Purge(Sql sql)
     {
@@ -56,7 +57,7 @@ internal sealed partial class AccountUpkeep(
         catch (Exception e)
             when (e is DbException or IOException or InvalidDataException or UnauthorizedAccessException)
         {
-            throw new EgregoreEnvironmentException($"the accounts cannot be opened: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"cannot open the account database: {e.Message}", e);
         }
         await base.StartAsync(cancellationToken);
     }
@@ -104,6 +105,6 @@ internal sealed partial class AccountUpkeep(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the upkeep of accounts is postponed: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "account maintenance is postponed: {Why}")]
     private static partial void LogPostponed(ILogger log, string why);
 }

@@ -8,7 +8,7 @@ namespace Egregore.Accounts.Server;
 /// durable when its task completes, and reaches the player's sessions on all nodes within two seconds. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Each method throws a <see cref="System.Data.Common.DbException"/> if the database does not answer.
+/// Each method throws a <see cref="System.Data.Common.DbException"/> if the database is unreachable.
 /// </remarks>
 public sealed class EgregoreAccounts
 {
@@ -27,23 +27,23 @@ public sealed class EgregoreAccounts
 
     /// <summary>
     /// Whether a device still plays as a player, and is a guest or has signed in within the last ten minutes. Require
-    /// that for anything that the thief of a device must not do.
+    /// this for any action that a stolen device must not perform.
     /// </summary>
     public Task<bool> IsFreshAsync(PeerId device, PeerId player) =>
         _store.Database.ReadAsync(sql => SignIns.IsFresh(sql, device) && AccountStore.PlayerOf(sql, device) == player);
 
-    /// <summary>Why the game's required provider or age keeps an account out; null if they do not.</summary>
+    /// <summary>Why an account fails the game's provider or account age requirement; null if it passes.</summary>
     public string? RefusalOf(AccountInfo account) => _rules?.Refusal(account.ToPlayerAccount(), _store.NowMs);
 
     /// <summary>Gives an account a role.</summary>
     /// <param name="player">It must have signed in.</param>
-    /// <param name="role">1 to 64 letters, digits and the signs <c>_ . : -</c>.</param>
+    /// <param name="role">1 to 64 letters, digits and the characters <c>_ . : -</c>.</param>
     /// <exception cref="ArgumentException">The player is a guest or has 32 roles, or the name is not valid.</exception>
     public Task GrantAsync(PeerId player, string role) => SetRoleAsync(player, role, isGranted: true);
 
     /// <summary>
-    /// Takes a role from an account, whatever has granted it. A provider or a token that still lists the role grants it
-    /// again at the next sign-in.
+    /// Removes a role from an account, whichever source granted it. A provider or a token that still lists the role
+    /// grants it again at the next sign-in.
     /// </summary>
     /// <exception cref="ArgumentException">The player is a guest, or the name is not valid.</exception>
     public Task RevokeAsync(PeerId player, string role) => SetRoleAsync(player, role, isGranted: false);
@@ -53,7 +53,7 @@ public sealed class EgregoreAccounts
     /// </summary>
     /// <param name="player">An account or a guest.</param>
     /// <param name="duration">More than zero, and at most 36,500 days. It replaces an earlier ban.</param>
-    /// <param name="reason">What the player reads. It is cut to 200 characters.</param>
+    /// <param name="reason">The reason shown to the player. It is truncated to 200 characters.</param>
     /// <exception cref="ArgumentException">The duration is out of range.</exception>
     public Task BanAsync(PeerId player, TimeSpan duration, string reason) =>
         duration.TotalDays is > 0 and <= BanDaysMax
@@ -61,9 +61,9 @@ public sealed class EgregoreAccounts
                 player,
                 new BanInfo(_store.NowMs + (long)duration.TotalMilliseconds, Proof.Clean(reason, ReasonLengthMax))
             )
-            : throw new ArgumentException($"A ban lasts more than 0 and at most {BanDaysMax} days.");
+            : throw new ArgumentException($"A ban must last more than 0 and at most {BanDaysMax} days.");
 
-    /// <summary>Ends a ban of <see cref="BanAsync"/>, if there is one.</summary>
+    /// <summary>Lifts a ban set by <see cref="BanAsync"/>, if there is one.</summary>
     public Task UnbanAsync(PeerId player) => SetBanAsync(player, null);
 
     private async Task SetBanAsync(PeerId player, BanInfo? ban) =>
@@ -79,14 +79,14 @@ public sealed class EgregoreAccounts
         await _store.ChangeAsync(sql =>
         {
             if (!Proof.IsRole(role))
-                throw new ArgumentException("A role has 1 to 64 letters, digits and the signs _ . : -");
+                throw new ArgumentException("A role name must have 1 to 64 letters, digits or the characters _ . : -");
             if (!AccountStore.IsLive(sql, player))
                 throw new ArgumentException($"{player} has no account. It must sign in before it can have roles.");
             sql.Run($"DELETE FROM account_role WHERE player = {player} AND role = {role}");
             if (isGranted)
             {
                 if (sql.Find<long>($"SELECT count(*) FROM account_role WHERE player = {player}") >= Proof.RolesMax)
-                    throw new ArgumentException($"The account has {Proof.RolesMax} roles already.");
+                    throw new ArgumentException($"The account already has {Proof.RolesMax} roles.");
                 sql.Run($"INSERT INTO account_role VALUES ({player}, {role})");
                 return [player];
             }

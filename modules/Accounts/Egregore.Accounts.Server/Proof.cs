@@ -8,19 +8,19 @@ namespace Egregore.Accounts.Server;
 /// <param name="Provider">As in <see cref="LoginInfo"/>.</param>
 /// <param name="Subject">As in <see cref="LoginInfo"/>.</param>
 /// <param name="Label">As in <see cref="LoginInfo"/>.</param>
-/// <param name="Roles">Those that the provider grants.</param>
+/// <param name="Roles">The roles that the provider grants.</param>
 internal sealed record Proof(string Provider, string Subject, string Label, IReadOnlyList<string> Roles)
 {
     public const string Passkey = "passkey";
     public const string Token = "token";
 
-    /// <summary>Roles from one source: the operator, or one login.</summary>
+    /// <summary>The maximum number of roles from one source: the operator, or one login.</summary>
     public const int RolesMax = 32;
 
     private const int SubjectLengthMax = 255;
     private const int LabelLengthMax = 64;
 
-    /// <summary>What may be used only once, and until when that has to be remembered; null: nothing.</summary>
+    /// <summary>A single-use value, and the time until which it must be remembered; null if there is none.</summary>
     public (string Text, long EndsMs)? Once { get; init; }
 
     /// <summary>A passkey's public key and counter, as JSON.</summary>
@@ -33,9 +33,7 @@ internal sealed record Proof(string Provider, string Subject, string Label, IRea
     public static bool IsRole(string role) =>
         role.Length is > 0 and <= 64 && role.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or ':' or '-');
 
-    /// <summary>
-    /// Reads verified claims; null if they have no valid subject. Roles with other names are left out.
-    /// </summary>
+    /// <summary>Reads verified claims; null if they have no valid subject. Invalid role names are ignored.</summary>
     public static Proof? Of(string provider, ClaimsIdentity claims, string rolesClaim)
     {
         var subject = claims.FindFirst("sub")?.Value;

@@ -16,7 +16,7 @@ public sealed class AccountsModule : Module, IAccountRules
     /// </summary>
     public string? RequiredProvider { get; init; }
 
-    /// <summary>How long ago every player must have signed in first. Default zero: guests can play.</summary>
+    /// <summary>The minimum time since a player's first sign-in. Default zero: guests can play.</summary>
     public TimeSpan AgeMin { get; init; }
 
     /// <inheritdoc/>

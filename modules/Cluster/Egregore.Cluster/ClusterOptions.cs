@@ -14,7 +14,7 @@ public sealed record ClusterOptions : IValidatableObject
     /// </summary>
     public string Database { get; init; } = "";
 
-    /// <summary>The address under which players reach this node, <c>http(s)://HOST[:PORT]</c>.</summary>
+    /// <summary>The address at which players reach this node, <c>http(s)://HOST[:PORT]</c>.</summary>
     /// <value>the server's <c>Url</c></value>
     public string NodeUrl { get; init; } = "";
 
@@ -58,7 +58,7 @@ public sealed record ClusterOptions : IValidatableObject
         else if (endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any))
         {
             yield return new(
-                $"Endpoint is '{Endpoint}'; other nodes need an address of this machine",
+                $"Endpoint is '{Endpoint}'; it must be an address at which other nodes can reach this one",
                 [nameof(Endpoint)]
             );
         }

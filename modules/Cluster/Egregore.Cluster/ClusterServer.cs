@@ -19,18 +19,18 @@ public sealed class ClusterServer : ServerModule
             new(
                 "--cluster",
                 "Cluster:Database",
-                "Join other nodes, which share the worlds: their PostgreSQL database, such as "
+                "Join a cluster: the connection string of its PostgreSQL database, such as "
                     + "\"Host=db.example;Database=egregore;Username=egregore\""
             ),
             new(
                 "--node-url",
                 "Cluster:NodeUrl",
-                "With --cluster: address under which players reach this node [default: that of --url]"
+                "With --cluster: address at which players reach this node [default: that of --url]"
             ),
             new(
                 "--node-endpoint",
                 "Cluster:Endpoint",
-                "With --cluster: IP:PORT under which the other nodes reach this one; keep it from the internet "
+                "With --cluster: IP:PORT at which other nodes reach this one; do not expose it to the internet "
                     + "[default: the address of --url, and its port plus 10000]"
             ),
         ];

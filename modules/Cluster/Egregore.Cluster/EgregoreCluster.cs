@@ -71,7 +71,7 @@ public static class EgregoreCluster
         catch (SocketException e)
         {
             throw new EgregoreEnvironmentException(
-                $"{endpoint}, where other nodes are to reach this one, cannot be listened on: {e.Message}; choose "
+                $"cannot listen on {endpoint} for other nodes: {e.Message}; choose "
                     + "another with --node-endpoint",
                 e
             );
@@ -114,7 +114,8 @@ public static class EgregoreCluster
             membership.ProbeTimeout = TimeSpan.FromMilliseconds(options.ProbeMs);
             membership.MaxProbeTimeout = TimeSpan.FromMilliseconds(2 * options.ProbeMs);
             membership.TableRefreshTimeout = TimeSpan.FromMilliseconds(MembershipReadMs);
-            // After all nodes were killed at once, new ones wait until the old ones have missed three of these.
+            // After all nodes were killed at once, new ones wait until the old ones have missed three of these
+            // heartbeats.
             membership.IAmAliveTablePublishTimeout = membership.TableRefreshTimeout;
         });
         silo.UseAdoNetClustering(clustering =>

@@ -16,7 +16,7 @@ internal sealed partial class NodeUpkeep(
 {
     private const int SecondMs = 1_000;
 
-    /// <summary>Sanctions are shared every second.</summary>
+    /// <summary>The interval for reputation only: sanctions are shared every second.</summary>
     private const int ReputationEverySeconds = 30;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

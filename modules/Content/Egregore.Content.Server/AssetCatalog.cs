@@ -55,7 +55,7 @@ internal sealed partial class AssetCatalog(Lazy<EgregoreWorlds> worlds, ContentC
         }
         catch (ReducerRejectedException)
         {
-            // It would not be for sale either if the game had kept it.
+            // The game rejects the asset now, so it could not be sold anyway.
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class LlmTextWriter(IChatClient model)
         + "with a better name on the first line, at most six words, and a better story on the second, at most three "
         + "sentences. Keep to the facts. Plain text only.";
 
-    /// <summary>The time that a request may take.</summary>
+    /// <summary>The timeout of a request.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Returns the rewritten asset, or null if that has failed.</summary>

@@ -27,7 +27,7 @@ internal static class ModerationApi
         routes.MapPost("/api/content/voters", SetWeightAsync).RequireApiKey(ApiRoles.Host);
     }
 
-    /// <summary>The first 16 digits of the id with a key.</summary>
+    /// <summary>The first 16 digits of the id that a key stands for.</summary>
     public static string ShortIdOf(ulong key) => $"{BinaryPrimitives.ReverseEndianness(key):x16}";
 
     private static async Task<IResult> SetWeightAsync(EgregoreWorlds worlds, Voter voter) =>
@@ -35,7 +35,9 @@ internal static class ModerationApi
             ? await CallAsync(worlds, Calls.SetVoterWeight(player, weight))
             : BadRequest("player must be a player's id, and weight a number from 0 to 1000.");
 
-    /// <summary>Reports by the weight of their senders, then the newest assets, contests and entries.</summary>
+    /// <summary>
+    /// Lists reports, sorted by their senders' weight, and then the newest assets, contests and entries.
+    /// </summary>
     internal static async Task<Queued[]> ListAsync(EgregoreWorlds worlds)
     {
         var weights = (await worlds.RowsAsync<ContentVoter>()).ToDictionary(one => one.Player, one => one.Weight);

@@ -12,8 +12,8 @@ namespace Egregore.Content;
 #pragma warning disable EGGAME105 // The catalog is complete before the world opens.
 
 /// <summary>
-/// Lets players create, rate and share assets. A game that lists a <see cref="Content{T}"/> has it already, and lists
-/// it only to set options. Without any kind, it has <see cref="StandardContent.All"/>.
+/// Lets players create, rate and share assets. A game that lists a <see cref="Content{T}"/> gets this module
+/// automatically, and lists it only to set options. If no kind is listed, it uses <see cref="StandardContent.All"/>.
 /// </summary>
 /// <param name="options">Null for the defaults.</param>
 public sealed partial class ContentModule(ContentOptions? options = null) : Module
@@ -106,7 +106,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world)
     {
-        // A record that assets cannot hold stops the server here, and not a player's page later.
+        // An unsupported record type fails here at startup, instead of later on a player's page.
         foreach (var kind in Catalog.Kinds.Except(StandardContent.All))
             _ = kind.Form;
         return new ContentWorld(world, Catalog);
@@ -145,12 +145,12 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     private void SetVoterWeight(ReducerContext ctx, PeerId player, int weight)
     {
         if (weight is < 0 or > Voters.WeightMax)
-            throw ctx.Reject($"The weight is {weight}; it may be 0 to {Voters.WeightMax}.");
+            throw ctx.Reject($"The weight is {weight}; it must be 0 to {Voters.WeightMax}.");
         ContentVoters.Put(new(player, weight, ctx.WorldTimeMs));
         ContentRules.Revise(ctx);
     }
 
-    /// <summary>Removes an asset or a contest from the server and from all libraries, for good.</summary>
+    /// <summary>Removes an asset or a contest from the server and from all libraries, permanently.</summary>
     [Reducer(Internal = true)]
     private void TakeDownAsset(ReducerContext ctx, string id)
     {
@@ -215,5 +215,5 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     private static ulong KeyOf(ReducerContext ctx, string id) =>
         id.Length >= 16 && ContentId.TryParse(id.PadRight(2 * ContentId.SizeBytes, '0'), out var parsed)
             ? parsed.A
-            : throw ctx.Reject("An id has 16 to 64 hexadecimal digits.");
+            : throw ctx.Reject("An id must have 16 to 64 hexadecimal digits.");
 }

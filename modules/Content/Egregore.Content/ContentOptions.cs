@@ -6,10 +6,14 @@ namespace Egregore.Content;
 /// <summary>The settings of a <see cref="ContentModule"/>.</summary>
 public sealed record ContentOptions
 {
-    /// <summary>The assets in a client's library. Default 2,000. Lower it for devices with little memory.</summary>
+    /// <summary>
+    /// The maximum number of assets in a client's library. Default 2,000. Lower it for devices with little memory.
+    /// </summary>
     public int LibraryMax { get; init; } = 2_000;
 
-    /// <summary>The assets that the server stores. Newcomers can fill half of that. Default 5,000.</summary>
+    /// <summary>
+    /// The maximum number of assets that the server stores. Newcomers can fill half of that. Default 5,000.
+    /// </summary>
     public int StoredMax { get; init; } = 5_000;
 
     /// <summary>
@@ -20,7 +24,7 @@ public sealed record ContentOptions
 
     /// <summary>
     /// The sub-networks that a client joins, by <see cref="ContentKind.Kind"/>. It votes on no other kinds, and stores
-    /// only those assets of them that its player makes or searches for. Default none: all.
+    /// assets of other kinds only if its player makes or searches for them. Default: empty, which joins all.
     /// </summary>
     public ImmutableArray<string> Kinds { get; init; } = [];
 

@@ -6,12 +6,12 @@ namespace Egregore.Content;
 
 #pragma warning disable EGGAME105 // The catalog is complete before the world opens.
 
-/// <summary>What reducers can do with players' assets, in any room. Only the server has them.</summary>
+/// <summary>Reducer methods for players' assets, available in any room. Only the server has the assets.</summary>
 public static class ContentRules
 {
     /// <summary>Loads a certified asset. The journal records it, so a replay does not need the store.</summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="id">Untrusted: 64 hexadecimal digits, as pages have them.</param>
+    /// <param name="id">Untrusted: 64 hexadecimal digits, as used by pages.</param>
     /// <returns>Null if it is unknown, of another kind, taken down, or invalid under the current rules.</returns>
     /// <exception cref="InvalidOperationException">The game does not list the kind.</exception>
     public static T? FindAsset<T>(this ReducerContext ctx, string id)
@@ -44,12 +44,12 @@ public static class ContentRules
     }
 
     /// <summary>
-    /// Gives a player a vote on assets and a part in contests. Call it for an achievement that takes effort, never for
+    /// Lets a player vote on assets and take part in contests. Call it for an achievement that takes effort, never for
     /// time online. It only raises a weight, and never one that the operator has set to 0.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="player">The player.</param>
-    /// <param name="weight">1 to 1,000. The 512 highest weights have a vote; of equal ones, the earliest.</param>
+    /// <param name="weight">1 to 1,000. The 512 highest weights have a vote; the earliest wins a tie.</param>
     /// <exception cref="ArgumentOutOfRangeException">The weight is out of range.</exception>
     public static void Establish(this ReducerContext ctx, PeerId player, int weight = 1)
     {

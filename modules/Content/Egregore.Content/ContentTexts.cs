@@ -7,7 +7,7 @@ namespace Egregore.Content;
 /// <summary>A text that players read.</summary>
 /// <param name="Field">Its path, such as <c>lore</c> or <c>steps.2</c>; in a dialog, the title of its node.</param>
 /// <param name="Text">The text.</param>
-/// <param name="LengthMax">The most characters that it may have.</param>
+/// <param name="LengthMax">Its maximum length in characters.</param>
 public readonly record struct ContentText(string Field, string Text, int LengthMax);
 
 /// <summary>Lists the texts of an asset. The language filter checks exactly these.</summary>

@@ -7,7 +7,7 @@ namespace Egregore.Content;
 /// <summary>Validates untrusted assets: it checks all bounds, and explores every path of a quest or a dialog.</summary>
 public static class ContentValidator
 {
-    /// <summary>The longest asset.</summary>
+    /// <summary>The maximum size of an asset.</summary>
     public const int SizeBytesMax = 16_384;
 
     private const int MarksMax = 3;
@@ -36,7 +36,7 @@ public static class ContentValidator
         var isCustom = asset.Data.Type == AssetDataType.Custom;
         var problem =
             read is null ? $"The bytes are not an asset of up to {SizeBytesMax} bytes."
-            : read.Level is 0 or > Recipe.LevelMax ? $"The level is {read.Level}; it may be 1 to {Recipe.LevelMax}."
+            : read.Level is 0 or > Recipe.LevelMax ? $"The level is {read.Level}; it must be 1 to {Recipe.LevelMax}."
             : (isCustom ? read.Theme is not "" : !ContentGenerator.Themes.Contains(read.Theme))
                 ? "The theme is unknown."
             : read.Original.Length is not (0 or Sharing.ContentId.SizeBytes) ? "The original's id is malformed."
@@ -46,7 +46,7 @@ public static class ContentValidator
             return check;
 
         check.Level = asset.Level;
-        // The standard kinds' problems quote texts, while the texts of other kinds are named by untrusted field names.
+        // Errors for standard kinds quote texts. The texts of other kinds are identified by untrusted field names.
         if (!isCustom)
             CheckTexts(asset, check);
         kind!.Check(asset.Data, check);
@@ -64,7 +64,7 @@ public static class ContentValidator
     internal static string? CheckText(string subject, string text, int lengthMax, LanguageFilter? language)
     {
         if (text.Length == 0 || text.Length > lengthMax)
-            return $"{subject} has {text.Length} characters; it may have 1 to {lengthMax}.";
+            return $"{subject} has {text.Length} characters; it must have 1 to {lengthMax}.";
         for (var at = 0; at < text.Length; at++)
         {
             if (!IsAllowed(text[at]) && !IsMarkOnLetter(text, at))

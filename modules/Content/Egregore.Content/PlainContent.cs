@@ -65,7 +65,7 @@ public static class PlainContent
         return DialogRules.Check(dialog with { Yarn = renamed }, new()) is null ? renamed : dialog.Yarn;
     }
 
-    /// <summary>The steps of one way through a valid quest, from the first to the last.</summary>
+    /// <summary>The steps of one path through a valid quest, from the first to the last.</summary>
     /// <param name="bytes">The quest.</param>
     /// <param name="seed">Picks among the open paths.</param>
     /// <param name="giver">Its first word replaces the name of the quest's giver.</param>

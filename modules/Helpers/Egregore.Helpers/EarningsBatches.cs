@@ -11,7 +11,7 @@ namespace Egregore.Helpers;
 /// helper gets a task's receipt only afterwards, so a crash loses nothing that was acknowledged.
 /// </summary>
 /// <param name="payroll">Stores the batches.</param>
-/// <param name="key">The server's key, for this object alone.</param>
+/// <param name="key">The server's key, used only by this object.</param>
 /// <param name="credits">Keeps counting the work credits that helpers are shown.</param>
 /// <param name="nowMs">Returns the Unix time.</param>
 internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, WorkCredits credits, Func<long> nowMs)

@@ -35,7 +35,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
         if (Entry is { } entry)
         {
             if (host.Receive(entry, kind, payload) is not RefusalCode.None and var code)
-                socket.Refuse(code, code == RefusalCode.Forbidden ? $"a helper may not send {kind}" : $"not a {kind}");
+                socket.Refuse(code, code == RefusalCode.Forbidden ? $"a helper may not send {kind}" : $"bad {kind}");
         }
         else if (kind != Kind.HelperHello || _hasSentHello)
         {
@@ -101,7 +101,9 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
             SendStanding();
     }
 
-    /// <summary>Hashes the /24 or /48 network. Loopback is no range, or all local helpers would share one.</summary>
+    /// <summary>
+    /// Hashes the /24 or /48 network. Loopback addresses get no range, so that local helpers do not all share one.
+    /// </summary>
     private static ulong RangeOf(string text)
     {
         if (!IPAddress.TryParse(text, out var address) || IPAddress.IsLoopback(address))
@@ -114,7 +116,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
     {
         if (hello.Protocol > ProtocolVersion)
         {
-            socket.Close(RefusalCode.VersionMismatch, $"this is protocol {ProtocolVersion}");
+            socket.Close(RefusalCode.VersionMismatch, $"the server uses protocol {ProtocolVersion}");
             return;
         }
 
@@ -122,7 +124,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
             hello.Tier == HelperTier.Cloud && socket.HasRole(hello.ApiKey, ApiRoles.Worker, "lend a cloud worker");
         if (hello.Tier != HelperTier.Peer && !isCloud)
         {
-            socket.Close(RefusalCode.Forbidden, "a cloud worker needs an API key of this server");
+            socket.Close(RefusalCode.Forbidden, "a cloud worker needs an API key for this server");
             return;
         }
 
@@ -141,7 +143,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
         {
             var (code, text) = coordinator.StandingOf(profile.Owner, nowUs) is { BannedMs: > 0 } ban
                 ? (RefusalCode.Forbidden, $"banned for {Math.Max(1, ban.BannedMs / 60_000)} minutes: {ban.Reason}")
-                : (RefusalCode.Overloaded, "no room for more helpers");
+                : (RefusalCode.Overloaded, "too many helpers are connected");
             socket.Close(code, text);
             return;
         }

@@ -73,6 +73,6 @@ internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "kernel {Kernel} does not run here: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "kernel {Kernel} cannot run on this server: {Why}")]
     private static partial void LogRefused(ILogger log, KernelHash kernel, string? why);
 }

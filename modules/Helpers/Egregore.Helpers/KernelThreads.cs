@@ -16,7 +16,9 @@ internal sealed class KernelThreads : IDisposable
 
     /// <param name="library">Runs the kernels.</param>
     /// <param name="count">The number of threads.</param>
-    /// <param name="onEnded">Gets each run with its result and its microseconds, on the run's thread.</param>
+    /// <param name="onEnded">
+    /// Receives each run with its result and its duration in microseconds, on the run's thread.
+    /// </param>
     public KernelThreads(KernelLibrary library, int count, Action<ServerRun, KernelRun, long> onEnded)
     {
         _threads = [.. Enumerable.Range(0, count).Select(i => new Thread(Loop, StackBytes) { Name = $"kernel {i}" })];

@@ -30,7 +30,7 @@ public sealed record TaskSubmitted(string Kernel, string Input, string? Class, i
 /// <param name="By">The evidence: <c>none</c>, <c>server</c>, <c>replication</c> or <c>trust</c>.</param>
 /// <param name="Level">The source: <c>peer</c>, <c>anotherpeer</c>, <c>cloud</c> or <c>server</c>.</param>
 /// <param name="Fuel">The fuel of the run.</param>
-/// <param name="Ms">The time since the submit.</param>
+/// <param name="Ms">The time since submission.</param>
 public sealed record TaskAnswer(
     string Outcome,
     string? Output,
@@ -163,7 +163,7 @@ internal static class WorkApi
         if (ParseClass(@class) is not { } kind)
             return Problem(ClassRule);
         if (price is < 0 or > 1_000_000_000 || fuel is 0 or > 1UL << 40)
-            return Problem("price must be 0 to 1000000000 millionths for a million of fuel, and fuel 1 to 2^40");
+            return Problem("price must be 0 to 1000000000 millionths per million fuel, and fuel 1 to 2^40");
         if (Math.Min(input, output) < 1 || Math.Max(input, output) > IWorkHost.TaskBytesMax)
             return Problem($"input and output must be 1 to {IWorkHost.TaskBytesMax} bytes");
 
@@ -184,7 +184,7 @@ internal static class WorkApi
             };
             return host.AddKernel(manifest, metered, isUploaded: true)
                 ? TypedResults.Ok(new KernelUploaded(manifest.Hash.ToString(), metered.Length))
-                : Problem("no room for more kernels", Status503ServiceUnavailable);
+                : Problem("the server has too many kernels", Status503ServiceUnavailable);
         }
         catch (Exception e) when (e is KernelRefusedException or BadHttpRequestException)
         {

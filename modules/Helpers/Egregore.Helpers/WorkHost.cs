@@ -22,10 +22,10 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     private const int EarningsEveryMs = 500;
     private const int RefusalsMax = 64;
 
-    // A stopping server audits pay for at most so long.
+    // A stopping server audits pay for at most this long.
     private const int LastAuditsMs = 5_000;
 
-    // The clock's longest sleep, with helpers and without.
+    // The clock thread's maximum sleep time, with and without helpers.
     private const long IdleUs = 250_000;
     private const long AloneUs = 2_000_000;
 
@@ -184,7 +184,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     {
         var hash = kernel.Manifest.Hash;
         if (Library.Find(hash) is null && !AddKernel(kernel.Manifest, kernel.Module))
-            throw new KernelRefusedException($"the server has {WorkCoordinator.KernelsMax} kernels already");
+            throw new KernelRefusedException($"the server already has {WorkCoordinator.KernelsMax} kernels");
         Library.Find(hash)?.Sample ??= sample;
         return hash;
     }

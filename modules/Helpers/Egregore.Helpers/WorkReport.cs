@@ -64,7 +64,7 @@ public sealed record WorkStats(
 /// <param name="Class"><c>critical</c>, <c>simulated</c> or <c>cosmetic</c>.</param>
 /// <param name="ByLevel">Tasks answered by the first helper, a later one, a cloud worker and the server.</param>
 /// <param name="Failed">Tasks without a result.</param>
-/// <param name="MeanMs">The mean time from submit to first result.</param>
+/// <param name="MeanMs">The mean time from submission to first result.</param>
 public sealed record KernelInfo(
     string Name,
     string Hash,
@@ -88,7 +88,7 @@ public sealed record KernelInfo(
 /// <param name="Late">Expired leases.</param>
 /// <param name="Wrong">Wrong results.</param>
 /// <param name="Credits">Its balance.</param>
-/// <param name="BannedSeconds">The rest of its ban, or 0.</param>
+/// <param name="BannedSeconds">The remaining time of its ban, or 0.</param>
 /// <param name="Reason">The reason for its last penalty.</param>
 public sealed record HelperInfo(
     string Peer,
@@ -114,5 +114,5 @@ public sealed record HelperInfo(
 /// <param name="Name">The helper's name.</param>
 /// <param name="Kernel">The kernel's name; may be empty.</param>
 /// <param name="Verdict"><c>Late</c>, <c>Wrong</c>, <c>Refused</c> or <c>Banned</c>.</param>
-/// <param name="Reason">Why.</param>
+/// <param name="Reason">The reason for the verdict.</param>
 public sealed record WorkRefusal(long TimeMs, string Peer, string Name, string Kernel, string Verdict, string Reason);

@@ -8,7 +8,7 @@ internal sealed class WorkReporter(WorkHost host, HelpersOptions options)
 {
     private const int HelpersMax = 200;
 
-    // Rates are computed from so many samples, which are at least half a second apart.
+    // Rates are computed from this many samples, which are at least half a second apart.
     private const int SamplesMax = 60;
     private const long SampleEveryUs = 500_000;
 

@@ -43,10 +43,12 @@ public readonly ref struct FlowFieldInput
     /// <summary>At most 16,384 positions (x, z), in cells from the grid's corner.</summary>
     public ReadOnlySpan<Vector2> Agents { get; }
 
-    /// <summary>For each cell: 0 for a wall, or the cost of entering it, which counts 10 or 14 times.</summary>
+    /// <summary>
+    /// For each cell: 0 for a wall, or the cost of entering it, multiplied by 10 (straight) or 14 (diagonal).
+    /// </summary>
     public ReadOnlySpan<byte> Weights { get; }
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => FuelOf(Weights.Length, Agents.Length);
 
     /// <summary>Encodes an input for a grid of 1 to 256 cells a side.</summary>
@@ -95,7 +97,7 @@ public readonly ref struct FlowFieldInput
         foreach (var goal in task.Goals)
         {
             if (task.Weights[goal] != 0 && (field.Costs[goal] != 0 || field.Directions[goal] != FlowFieldOutput.AtGoal))
-                return "a goal has a cost";
+                return "a goal has a non-zero cost";
         }
 
         var sample = Sample.Of(shared, input, salt);

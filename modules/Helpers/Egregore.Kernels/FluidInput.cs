@@ -39,7 +39,7 @@ public readonly ref struct FluidInput
     /// <summary>At <c>(y * Size.Z + z) * Size.X + x</c>: 0 to <see cref="Full"/>, or <see cref="Solid"/>.</summary>
     public ReadOnlySpan<byte> Cells { get; }
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => FuelOf(Cells.Length, Steps);
 
     /// <summary>Encodes an input.</summary>
@@ -138,7 +138,7 @@ public readonly ref struct FluidInput
         }
 
         if (before[^1] != after[^1])
-            return "water was made or lost";
+            return "water was created or lost";
         for (var y = 0; y < height; y++)
         {
             if (after[y] < before[y] || after[y] > before[Math.Min(y + task.Steps, height - 1)])

@@ -67,7 +67,9 @@ public readonly ref struct GridPathInput
 
     public GridPathRules Rules { get; }
 
-    /// <summary>For each cell: 0 for a wall, or the cost of entering it, which counts 10 or 14 times.</summary>
+    /// <summary>
+    /// For each cell: 0 for a wall, or the cost of entering it, multiplied by 10 (straight) or 14 (diagonal).
+    /// </summary>
     public ReadOnlySpan<byte> Weights { get; }
 
     public ReadOnlySpan<byte> Heights { get; }
@@ -75,10 +77,10 @@ public readonly ref struct GridPathInput
     /// <summary>The number of paths to find.</summary>
     public int Paths => _ends.Length / 2;
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => Math.Min(StandardKernels.FuelMax, 100_000 + ((ulong)(Paths * Weights.Length) * 6_000));
 
-    /// <summary>The most paths of one task on a grid with this many cells.</summary>
+    /// <summary>The maximum number of paths per task on a grid with this many cells.</summary>
     public static int PathsMax(int cells) => Math.Min(256, 4_194_304 / cells);
 
     /// <summary>Encodes the shared block. Without heights, the ground is level.</summary>
@@ -139,7 +141,7 @@ public readonly ref struct GridPathInput
             {
                 _ when (task.Weights[from] == 0 || task.Weights[goal] == 0) != (path.Status == GridPathStatus.Walled) =>
                     "the status contradicts the walls at the ends",
-                GridPathStatus.Found when path.Cells[0] != from || path.Cells[^1] != goal => "the path has other ends",
+                GridPathStatus.Found when path.Cells[0] != from || path.Cells[^1] != goal => "the path has wrong ends",
                 GridPathStatus.Found => task.CheckPath(path, ref sample),
                 GridPathStatus.Unreachable when !path.Reaches(from) || path.Reaches(goal) =>
                     "the reachable set lacks the start, or has the goal",

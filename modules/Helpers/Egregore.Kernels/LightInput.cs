@@ -8,13 +8,15 @@ namespace Egregore.Kernels;
 /// </summary>
 public readonly ref struct LightInput
 {
-    /// <summary>The brightest level. The low four bits of a look are the level that the block emits.</summary>
+    /// <summary>
+    /// The brightest level. The low four bits of a kind's flags (its "look") are the level that the block emits.
+    /// </summary>
     public const int LightMax = 15;
 
-    /// <summary>A bit of a look: the block stops light.</summary>
+    /// <summary>A flag of a kind: the block stops light.</summary>
     public const byte Opaque = 16;
 
-    /// <summary>A bit of a look: sky light loses a level as it falls through the block.</summary>
+    /// <summary>A flag of a kind: sky light loses a level as it falls through the block.</summary>
     public const byte Dims = 32;
 
     private const int CellsMax = 262_144;
@@ -43,10 +45,10 @@ public readonly ref struct LightInput
     /// <summary>The kind of each cell, at <c>(y * Size.Z + z) * Size.X + x</c>.</summary>
     public ReadOnlySpan<byte> Cells { get; }
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => FuelOf(Cells.Length);
 
-    /// <summary>Encodes an input, with the looks of at most 256 kinds.</summary>
+    /// <summary>Encodes an input, with the flags of at most 256 kinds.</summary>
     /// <exception cref="ArgumentException">A value is out of bounds.</exception>
     public static byte[] Encode(
         (int X, int Y, int Z) size,
@@ -60,7 +62,7 @@ public readonly ref struct LightInput
             .Write(cells)
             .ToArray(bytes => new LightInput(bytes));
 
-    /// <summary>The look of a cell's kind.</summary>
+    /// <summary>The lighting flags of a cell's kind.</summary>
     public int Look(int cell) => _looks[Cells[cell]];
 
     internal static KernelManifest Manifest(ulong salt) =>

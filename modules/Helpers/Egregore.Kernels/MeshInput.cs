@@ -17,9 +17,9 @@ public enum MeshLook : byte
 }
 
 /// <summary>A rectangle of merged faces, in the output of <c>voxel-mesh</c>.</summary>
-/// <param name="X">The least x of its cells.</param>
-/// <param name="Y">The least y.</param>
-/// <param name="Z">The least z.</param>
+/// <param name="X">The minimum x of its cells.</param>
+/// <param name="Y">The minimum y.</param>
+/// <param name="Z">The minimum z.</param>
 /// <param name="Face">0 +x, 1 -x, 2 +y, 3 -y, 4 +z, 5 -z.</param>
 /// <param name="Wide">Its cells along u, which is y for the faces 0 and 1, and otherwise x.</param>
 /// <param name="High">Its cells along v, which is y for the faces 4 and 5, and otherwise z.</param>
@@ -44,7 +44,7 @@ public readonly record struct MeshQuad(
 /// <summary>The input of <c>voxel-mesh</c>, a greedy mesher with ambient occlusion.</summary>
 public readonly ref struct MeshInput
 {
-    /// <summary>The most cells along a side, without the border.</summary>
+    /// <summary>The maximum number of cells along a side, without the border.</summary>
     public const int SideMax = 64;
 
     private const int CellsMax = 65_536;
@@ -69,12 +69,12 @@ public readonly ref struct MeshInput
     /// <summary>The cells along each axis without the border; at most 65,536 in all.</summary>
     public (int X, int Y, int Z) Size { get; }
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => FuelOf(Size.X * Size.Y * Size.Z);
 
     /// <summary>Encodes an input.</summary>
     /// <param name="size">The cells along each axis, without the border.</param>
-    /// <param name="looks">The looks of at most 256 kinds.</param>
+    /// <param name="looks">How to treat each of at most 256 kinds.</param>
     /// <param name="cells">The kinds, with a border of one cell on every side: x within z within y.</param>
     /// <exception cref="ArgumentException">A value is out of bounds.</exception>
     public static byte[] Encode((int X, int Y, int Z) size, ReadOnlySpan<MeshLook> looks, ReadOnlySpan<byte> cells) =>

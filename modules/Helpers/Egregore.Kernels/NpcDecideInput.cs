@@ -5,7 +5,9 @@ namespace Egregore.Kernels;
 
 /// <summary>An action that a character can choose.</summary>
 /// <param name="FirstConsideration">The index of its first consideration.</param>
-/// <param name="Considerations">Their number, at most 16. With none, its score is its weight.</param>
+/// <param name="Considerations">
+/// The number of its considerations, at most 16. With none, its score is its weight.
+/// </param>
 /// <param name="Weight">Its score if every consideration is 1; finite and not negative.</param>
 public readonly record struct DecideAction(ushort FirstConsideration, ushort Considerations, float Weight);
 
@@ -53,7 +55,7 @@ public readonly ref struct NpcDecideInput
         var reader = new LayoutReader(bytes);
         Npcs = reader.U16("number of characters", 0, NpcsMax);
         var actions = reader.U16("number of actions", 1, ActionsMax);
-        _factsEach = reader.U16("number of each character's facts", 1, FactsEachMax);
+        _factsEach = reader.U16("number of facts per character", 1, FactsEachMax);
         var considerations = reader.U16("number of considerations", 0, ConsiderationsMax);
         Actions = reader.Array<DecideAction>(actions);
         Considerations = reader.Array<DecideConsideration>(considerations);
@@ -78,13 +80,13 @@ public readonly ref struct NpcDecideInput
     /// <summary>The number of characters, at most 16,384.</summary>
     public int Npcs { get; }
 
-    /// <summary>1 to 64.</summary>
+    /// <summary>The actions, 1 to 64.</summary>
     public ReadOnlySpan<DecideAction> Actions { get; }
 
-    /// <summary>At most 512.</summary>
+    /// <summary>The considerations, at most 512.</summary>
     public ReadOnlySpan<DecideConsideration> Considerations { get; }
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax =>
         FuelOf(
             Npcs,

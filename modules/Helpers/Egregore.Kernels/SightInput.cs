@@ -45,16 +45,16 @@ public readonly ref struct SightInput
     /// <summary>Whether each viewer looks only at the target with its own index, and not at all targets.</summary>
     public bool IsPaired { get; }
 
-    /// <summary>At most 1,024, or as many as there are targets if they are paired.</summary>
+    /// <summary>The viewers: at most 1,024, or as many as there are targets if they are paired.</summary>
     public ReadOnlySpan<SightPoint> Viewers { get; }
 
-    /// <summary>At most 16,384.</summary>
+    /// <summary>The targets, at most 16,384.</summary>
     public ReadOnlySpan<SightPoint> Targets { get; }
 
     /// <summary>The number of lines, at most 65,536.</summary>
     public int Pairs => IsPaired ? Viewers.Length : Viewers.Length * Targets.Length;
 
-    /// <summary>An upper bound of the task's fuel.</summary>
+    /// <summary>An upper bound on the task's fuel.</summary>
     public ulong FuelMax => FuelOf(Pairs, Size.X + Size.Y + Size.Z, Viewers.Length + Targets.Length);
 
     private int RowBytes => (Targets.Length + 7) >> 3;
@@ -128,8 +128,8 @@ public readonly ref struct SightInput
     }
 
     /// <summary>
-    /// Voxel traversal after Amanatides and Woo, in integers. The line crosses next the border whose distance is the
-    /// least fraction of the line's length along that axis.
+    /// Voxel traversal after Amanatides and Woo, in integers. The next border that the line crosses is the one whose
+    /// distance is the smallest fraction of the line's length along that axis.
     /// </summary>
     private bool IsClear(SightPoint from, SightPoint to)
     {

@@ -57,7 +57,7 @@ public static class StandardKernels
         {
             try
             {
-                LayoutReader.Require(hasShared || shared.IsEmpty, "It has no shared block.");
+                LayoutReader.Require(hasShared || shared.IsEmpty, "It accepts no shared block.");
                 return check(shared, input, output, salt) is { } problem
                     ? InvariantVerdict.Broken(problem)
                     : InvariantVerdict.Held;

@@ -22,7 +22,7 @@ public readonly record struct TerrainShape()
     /// <summary>The blocks of soil under the topmost block, 1 to 8.</summary>
     public byte SoilDepth { get; init; } = 3;
 
-    /// <summary>The blocks under the surface that caves and ores leave alone, 1 to 32.</summary>
+    /// <summary>The blocks under the surface that never contain caves or ores, 1 to 32.</summary>
     public byte Roof { get; init; } = 4;
 
     /// <summary>The mean height of the ground, 0 to 16,383, in 1/256 of a block.</summary>
@@ -85,13 +85,13 @@ public sealed record TerrainChunk(TerrainShape Shape)
     internal const int OctavesMax = 8;
     internal const int VeinsMax = 4;
 
-    /// <summary>At most 8.</summary>
+    /// <summary>The octaves of the height noise, at most 8.</summary>
     public List<TerrainOctave> Octaves { get; } = [];
 
-    /// <summary>At most 4.</summary>
+    /// <summary>The caves and ores, at most 4.</summary>
     public List<TerrainVein> Veins { get; } = [];
 
-    /// <summary>An upper bound of the chunk's fuel.</summary>
+    /// <summary>An upper bound on the chunk's fuel.</summary>
     public ulong FuelMax => FuelOf(Octaves.Count, Veins.Count);
 
     /// <summary>Encodes an input of 1 to 64 chunks.</summary>
@@ -147,7 +147,7 @@ public sealed record TerrainChunk(TerrainShape Shape)
             MemoryPagesMax = 32,
         };
 
-    /// <summary>Generates one column from below, as the kernel does.</summary>
+    /// <summary>Generates one column from the bottom up, as the kernel does.</summary>
     internal byte[] Column(int x, int z)
     {
         var sum = Shape.Base << 8;

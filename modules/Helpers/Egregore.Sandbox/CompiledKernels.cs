@@ -109,7 +109,7 @@ public sealed class CompiledKernels : ICompiledKernels
                 return null;
             }
 
-            // Eviction goes by this time.
+            // Eviction is based on this timestamp.
             File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
             return file;
         }

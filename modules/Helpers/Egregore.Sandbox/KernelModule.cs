@@ -34,9 +34,9 @@ public static class KernelModule
         CheckSize(metered);
         var module = new WasmModule(metered);
         if (module.Imports is [var import, ..])
-            throw Refused($"imports {import.Module}.{import.Name}; a kernel imports nothing");
+            throw Refused($"imports {import.Module}.{import.Name}; a kernel must not import anything");
         if (module.Sections.Exists(section => section.Id == SectionId.Start))
-            throw Refused("has a start function; a kernel does nothing before it is called");
+            throw Refused("has a start function; a kernel must not run before it is called");
         var pages = module.Memories[Exported(module, "memory", ExternalKind.Memory)].Minimum;
         CheckFunction(module, "alloc", "(i32) -> (i32)");
         CheckFunction(module, "run", "(i32 i32) -> (i64)");

@@ -45,7 +45,7 @@ public sealed class KernelSandbox : IDisposable
         if (WasmtimeEngine.LoadError is { } error)
             throw new KernelRefusedException(error);
         if (KernelHash.Of(metered) != kernel)
-            throw new KernelRefusedException($"the bytes are not those of kernel {kernel}");
+            throw new KernelRefusedException($"the bytes do not match the hash of kernel {kernel}");
         KernelModule.Check(metered, _options);
         var bytes = metered.ToArray();
         Lazy<Module>? module;

@@ -29,7 +29,7 @@ public static class WasmtimeEngine
     public static string? LoadError =>
         IsLoaded.Value
             ? null
-            : "Wasmtime's native library is missing, so no kernel can run here. The package Wasmtime has it for Linux "
+            : "Wasmtime's native library is missing, so no kernel can run here. The Wasmtime package has it for Linux "
                 + "with glibc, macOS and Windows, on x64 and Arm64. This platform is "
                 + RuntimeInformation.RuntimeIdentifier;
 

@@ -37,7 +37,7 @@ public sealed class SharedBlock(ReadOnlyMemory<byte> bytes)
 public sealed record ComputeTask<TResult>(ReadOnlyMemory<byte> Input)
     where TResult : ITaskResult<TResult>
 {
-    /// <summary>The bytes that go before the input. Default null: there are none.</summary>
+    /// <summary>The bytes that go before the input. Default: null, for none.</summary>
     public SharedBlock? Shared { get; init; }
 
     /// <summary>
@@ -114,6 +114,8 @@ public readonly struct TaskResult<TResult>
     /// <summary>Whether a helper has computed it, and not the server.</summary>
     public bool IsFromHelper { get; }
 
-    /// <summary>Whether a helper's earlier answer was wrong. It concerns only code that takes early results.</summary>
+    /// <summary>
+    /// Whether a helper's earlier answer was wrong. This matters only to code that uses early results.
+    /// </summary>
     public bool IsCorrection { get; }
 }

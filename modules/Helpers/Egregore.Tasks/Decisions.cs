@@ -23,7 +23,7 @@ public sealed class Decisions : ITaskResult<Decisions>
     /// <param name="considerations">At most 512. Each turns one fact into a score from 0 to 1.</param>
     /// <param name="factsEach">The number of facts of each character, 1 to 32.</param>
     /// <param name="facts">Finite numbers, character by character: at most 131,072, for 16,384 characters.</param>
-    /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static ComputeTask<Decisions> Choose(
         ReadOnlySpan<DecideAction> actions,
         ReadOnlySpan<DecideConsideration> considerations,

@@ -2,7 +2,9 @@ using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
-/// <summary>For every cell of a grid, the first step towards the nearest goal. One field leads a whole crowd.</summary>
+/// <summary>
+/// For every cell of a grid, the first step towards the nearest goal. One field can steer any number of agents.
+/// </summary>
 public sealed class FlowField : ITaskResult<FlowField>
 {
     private const long CellFuel = 1_000;

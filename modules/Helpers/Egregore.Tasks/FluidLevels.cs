@@ -2,7 +2,7 @@ using Egregore.Kernels;
 
 namespace Egregore.Tasks;
 
-/// <summary>Water in a box of voxels after some steps. It falls and spreads, and none is made or lost.</summary>
+/// <summary>Water in a box of voxels after some steps. It falls and spreads, and none is created or lost.</summary>
 public sealed class FluidLevels : ITaskResult<FluidLevels>
 {
     /// <summary>The level of a full cell; 0 is a dry one.</summary>
@@ -32,7 +32,7 @@ public sealed class FluidLevels : ITaskResult<FluidLevels>
     /// At <c>(y * size.Z + z) * size.X + x</c>: 0 to <see cref="Full"/>, or <see cref="Solid"/>.
     /// </param>
     /// <param name="steps">0 to 16. In each, water falls by one cell.</param>
-    /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static ComputeTask<FluidLevels> Flow((int X, int Y, int Z) size, ReadOnlySpan<byte> cells, int steps = 1) =>
         new(FluidInput.Encode(size, steps, cells)) { FuelExpected = 1_000 + (StepFuel * cells.Length * steps) };
 

@@ -19,7 +19,7 @@ public delegate bool KernelCheck(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> i
 public sealed class Kernel
 {
     // A helper's message also holds the lease and a hash.
-    private const int OutputBytesMost = IWorkHost.TaskBytesMax - 1_024;
+    private const int OutputBytesLimit = IWorkHost.TaskBytesMax - 1_024;
 
     private readonly Lazy<(KernelManifest Manifest, ReadOnlyMemory<byte> Module)> _loaded;
 
@@ -39,7 +39,7 @@ public sealed class Kernel
     public KernelCheck? Check { get; init; }
 
     /// <summary>
-    /// The fuel limit of one task, 1 to 2^40. Default 2 billion, which takes a core a third of a second.
+    /// The fuel limit of one task, 1 to 2^40. Default 2 billion, about a third of a second on one core.
     /// </summary>
     public long FuelMax
     {
@@ -52,13 +52,13 @@ public sealed class Kernel
     {
         get;
         init =>
-            field = value is >= 1 and <= OutputBytesMost
+            field = value is >= 1 and <= OutputBytesLimit
                 ? value
-                : throw OutOfRange(nameof(OutputBytesMax), value, $"1 to {OutputBytesMost}");
+                : throw OutOfRange(nameof(OutputBytesMax), value, $"1 to {OutputBytesLimit}");
     } = 256 * 1024;
 
     /// <summary>Its hash, limits and check. The first use of this or of <see cref="Module"/> loads it.</summary>
-    /// <exception cref="KernelRefusedException">The resource is missing, or is no kernel.</exception>
+    /// <exception cref="KernelRefusedException">The resource is missing, or is not a kernel.</exception>
     public KernelManifest Manifest => _loaded.Value.Manifest;
 
     /// <summary>The metered module.</summary>
@@ -105,11 +105,11 @@ public sealed class Kernel
             {
                 return check(shared, input, output)
                     ? InvariantVerdict.Held
-                    : InvariantVerdict.Broken("the game's check has failed");
+                    : InvariantVerdict.Broken("the game's check failed");
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                return InvariantVerdict.Doubted("the game's check has thrown");
+                return InvariantVerdict.Doubted("the game's check threw an exception");
             }
         }
     }

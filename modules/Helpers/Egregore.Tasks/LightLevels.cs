@@ -4,7 +4,7 @@ namespace Egregore.Tasks;
 
 /// <summary>How one kind of block treats light. The default value is air.</summary>
 /// <param name="IsOpaque">Whether it stops light.</param>
-/// <param name="Glow">The light that it gives, 0 to 15.</param>
+/// <param name="Glow">The light that it emits, 0 to 15.</param>
 /// <param name="DimsSky">Whether sky light loses a level as it falls through, as in water.</param>
 public readonly record struct BlockLight(bool IsOpaque = false, int Glow = 0, bool DimsSky = false);
 
@@ -26,7 +26,7 @@ public sealed class LightLevels : ITaskResult<LightLevels>
     /// <param name="cells">At <c>(y * size.Z + z) * size.X + x</c>: the block's kind.</param>
     /// <param name="kinds">By kind, at most 256. Further kinds are air.</param>
     /// <param name="fade">The levels that light loses with each cell, 1 to 15.</param>
-    /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static ComputeTask<LightLevels> Spread(
         (int X, int Y, int Z) size,
         ReadOnlySpan<byte> cells,

@@ -3,7 +3,9 @@ using Egregore.Kernels;
 namespace Egregore.Tasks;
 
 /// <summary>Which viewers see which targets through a box of voxels.</summary>
-/// <remarks>Its kernel is critical, because a hidden player must never be revealed by a helper's lie.</remarks>
+/// <remarks>
+/// Its kernel is critical, because a hidden player must never be revealed by a false result from a helper.
+/// </remarks>
 public sealed class LinesOfSight : ITaskResult<LinesOfSight>
 {
     private readonly ReadOnlyMemory<byte> _output;
@@ -22,7 +24,7 @@ public sealed class LinesOfSight : ITaskResult<LinesOfSight>
     /// <param name="viewers">At most 1,024 positions, relative to the box's corner.</param>
     /// <param name="targets">At most 16,384 positions, and at most 65,536 pairs with the viewers.</param>
     /// <param name="range">How far a viewer sees, 0 to 255 units.</param>
-    /// <exception cref="ArgumentException">A number is out of its bounds, or a position is outside the box.</exception>
+    /// <exception cref="ArgumentException">A number is out of range, or a position is outside the box.</exception>
     public static ComputeTask<LinesOfSight> Between(
         (int X, int Y, int Z) size,
         ReadOnlySpan<bool> walls,

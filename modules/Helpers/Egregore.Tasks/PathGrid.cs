@@ -17,7 +17,7 @@ public sealed class PathGrid
     /// <param name="climbMax">How far a step may go up, 0 to 255.</param>
     /// <param name="dropMax">How far a step may go down, 0 to 255.</param>
     /// <param name="diagonal">Whether paths may step diagonally. They never cut a corner.</param>
-    /// <exception cref="ArgumentException">A number is out of its bounds, or a span has another length.</exception>
+    /// <exception cref="ArgumentException">A number is out of range, or a span has the wrong length.</exception>
     public PathGrid(
         int width,
         int height,
@@ -44,7 +44,9 @@ public sealed class PathGrid
     /// <summary>The number of rows.</summary>
     public int Height { get; }
 
-    /// <summary>The most paths that one task can find on this grid: 256, and fewer above 16,384 cells.</summary>
+    /// <summary>
+    /// The maximum number of paths that one task can find on this grid: 256, and fewer above 16,384 cells.
+    /// </summary>
     public int PathsMax => GridPathInput.PathsMax(Width * Height);
 
     internal SharedBlock Block { get; }
@@ -54,7 +56,7 @@ public sealed class PathGrid
     /// <summary>Makes a grid of a level. Walls and doors block, and all other tiles cost the same.</summary>
     /// <param name="map">The level.</param>
     /// <param name="isBlocked">
-    /// Takes a tile's column and row, and replaces that rule, as for towers and open doors.
+    /// Overrides that rule for a tile's column and row, for example for towers and open doors.
     /// </param>
     /// <param name="diagonal">Whether paths may step diagonally.</param>
     /// <exception cref="ArgumentException">The map is too large.</exception>

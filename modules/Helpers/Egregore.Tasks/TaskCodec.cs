@@ -13,7 +13,7 @@ internal static class TaskCodec
     // A task that was stored before this flag existed counts as secret.
     private const int Public = 2;
 
-    /// <summary>Fuel, deadline, two bytes of flags, the shared block and the input.</summary>
+    /// <summary>Writes the fuel, the deadline, two bytes of flags, the shared block and the input.</summary>
     public static byte[] Write<TResult>(ComputeTask<TResult> task)
         where TResult : ITaskResult<TResult>
     {
@@ -45,7 +45,7 @@ internal static class TaskCodec
         };
     }
 
-    /// <summary>The error or an empty text, fuel, two flags and the output.</summary>
+    /// <summary>Writes the error or an empty string, the fuel, two flags and the output.</summary>
     public static byte[] Write(TaskReport report)
     {
         using var bytes = new MemoryStream();
@@ -72,7 +72,7 @@ internal static class TaskCodec
     }
 
     /// <summary>
-    /// The length; then, in turns, a count with as many literal bytes, and a count with one repeated byte.
+    /// Writes the length, and then alternates literal runs (a count and the bytes) with repeats (a count and one byte).
     /// </summary>
     private static void Pack(BinaryWriter writer, ReadOnlySpan<byte> bytes)
     {

@@ -8,7 +8,7 @@ namespace Egregore.Tasks;
 /// Runs tasks for a <see cref="WorldModule"/>. Unlike those of <c>ctx.Compute</c>, they are not stored, and end with
 /// the world. They reach players' machines only if <see cref="ComputeTask{TResult}.IsSecret"/> is false.
 /// </summary>
-/// <remarks>For the world's thread only. Call <see cref="Poll"/> from the module's own.</remarks>
+/// <remarks>For the world's thread only. Call <see cref="Poll"/> from the module's own <c>Poll</c>.</remarks>
 public sealed class TaskQueue : IDisposable
 {
     private readonly IWorldHost _world;

@@ -88,7 +88,7 @@ public static class TaskRules
             var host = ctx.Services.GetService(typeof(IWorkHost)) as IWorkHost ?? throw ctx.Fail(TaskRun.NoHost);
             new TaskRun(host, Report).Start(TaskCodec.ReadTask<TResult>(data), ctx.Sender, ctx.Room);
         }
-        // The game's own code names the kernel.
+        // The game's own code supplies the kernel, and may throw anything.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             done.TrySetException((e as TypeInitializationException)?.InnerException ?? e);

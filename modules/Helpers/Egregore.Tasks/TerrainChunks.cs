@@ -7,7 +7,7 @@ namespace Egregore.Tasks;
 /// <summary>Procedural terrain, in chunks of 16 by 64 by 16 blocks. Neighbouring chunks fit together.</summary>
 public sealed class TerrainChunks : ITaskResult<TerrainChunks>
 {
-    // The output of one more would not fit into a helper's message.
+    // With one more chunk, the output would not fit into a helper's message.
     private const int ChunksMax = TerrainChunk.ChunksMax - 1;
     private const int Side = TerrainChunk.Side;
     private const int CaveShift = 4;
@@ -32,7 +32,7 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
     /// <param name="shape">
     /// The heights of water, sand, rock and snow, and the kinds of blocks; null for defaults.
     /// </param>
-    /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static ComputeTask<TerrainChunks> Generate(
         ulong seed,
         ReadOnlySpan<(int X, int Z)> chunks,
@@ -51,7 +51,9 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
         return new(input) { FuelExpected = chunks.Length * (ChunkFuel + (hasCaves ? CaveFuel : 0)) };
     }
 
-    /// <summary>The 64 blocks of a column, from below. Air is 0, and the task's shape has the other kinds.</summary>
+    /// <summary>
+    /// The 64 blocks of a column, from the bottom up. Air is 0, and the task's shape defines the other kinds.
+    /// </summary>
     /// <param name="chunk">An index into the task's chunks.</param>
     /// <param name="x">0 to 15.</param>
     /// <param name="z">0 to 15.</param>

@@ -8,13 +8,13 @@ namespace Egregore.Tasks;
 /// <summary>How a <see cref="TestHelper"/> answers.</summary>
 public enum TestHelperKind
 {
-    /// <summary>With the kernel's output.</summary>
+    /// <summary>Answers with the kernel's output.</summary>
     Honest,
 
-    /// <summary>With an output whose last byte is wrong.</summary>
+    /// <summary>Answers with an output whose last byte is wrong.</summary>
     Lying,
 
-    /// <summary>Never.</summary>
+    /// <summary>Never answers.</summary>
     Silent,
 }
 
@@ -38,7 +38,7 @@ public sealed class TestHelper : IHelperLink
     /// <summary>How it answers from now on.</summary>
     public TestHelperKind Kind { get; set; }
 
-    /// <summary>How many times as long as the server it takes for a run. Default 1.</summary>
+    /// <summary>The factor by which its runs are slower than the server's. Default 1.</summary>
     public int Slowdown
     {
         get;

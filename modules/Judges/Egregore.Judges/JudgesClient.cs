@@ -22,12 +22,12 @@ public sealed class JudgesClient : ClientModule
     private const int AnnounceMs = 20_000;
     private const int UpdateMs = 1_000;
 
-    /// <summary>The witnesses that a removal needs, including this client.</summary>
+    /// <summary>The number of witnesses that a removal needs, including this client.</summary>
     private const int WitnessesMin = 3;
 
     private const int WitnessesMax = 64;
 
-    /// <summary>The players that one witness can monitor, and vote against.</summary>
+    /// <summary>The number of players that one witness can monitor, and vote against.</summary>
     private const int MonitoredMax = 32;
 
     private readonly Queue<byte[]> _unsentVotes = [];
@@ -53,7 +53,7 @@ public sealed class JudgesClient : ClientModule
     /// <inheritdoc/>
     public override void OnViolation(ReadOnlySpan<byte> vote)
     {
-        // The mesh may be in the middle of an update, so the vote leaves with the next tick.
+        // The mesh may be in the middle of an update, so the vote is sent with the next tick.
         if (_unsentVotes.Count < WitnessesMax)
             _unsentVotes.Enqueue(vote.ToArray());
     }

@@ -13,7 +13,7 @@ internal static class HostSockets
 
     private const int HostsMax = 64;
 
-    // A host that lets more messages wait is too slow.
+    // A host with more queued messages than this is too slow.
     private const int QueuedMax = 256;
 
     /// <summary>Both ends ping, so that a dead connection frees its slot.</summary>
@@ -33,7 +33,7 @@ internal static class HostSockets
 
         if (pool.Hosts.Count >= HostsMax)
         {
-            await Results.Problem($"The server has {HostsMax} hosts already.", statusCode: 503).ExecuteAsync(context);
+            await Results.Problem($"The server already has {HostsMax} hosts.", statusCode: 503).ExecuteAsync(context);
             return;
         }
 

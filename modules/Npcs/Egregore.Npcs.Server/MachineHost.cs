@@ -10,7 +10,7 @@ namespace Egregore.Npcs.Server;
 /// Runs minds for all worlds of one server, on one thread, and reconnects when the server comes back.
 /// </summary>
 /// <param name="game">The class of the server's game.</param>
-/// <param name="log">Takes a line whenever the connection changes.</param>
+/// <param name="log">Receives a line whenever the connection changes.</param>
 internal sealed class MachineHost(Type game, Action<string> log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
@@ -53,7 +53,7 @@ internal sealed class MachineHost(Type game, Action<string> log)
                 if (!isConnected)
                 {
                     problem = Explain(socket.HttpStatusCode)
-                        ?? (e is WebSocketException ? e.Message : "the server does not answer");
+                        ?? (e is WebSocketException ? e.Message : "the server is not responding");
                 }
                 if (!wasConnected && socket.HttpStatusCode != HttpStatusCode.TooManyRequests)
                     throw new EgregoreEnvironmentException($"{Url}: {problem}", e);
@@ -69,10 +69,10 @@ internal sealed class MachineHost(Type game, Action<string> log)
         status switch
         {
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden =>
-                "the API key is unknown, or lacks the role worker",
+                "the API key is unknown, or lacks the worker role",
             HttpStatusCode.TooManyRequests => "too many requests came from this address",
             HttpStatusCode.NotFound => "the server's game has no NPCs",
-            HttpStatusCode.ServiceUnavailable => "the server takes no more hosts",
+            HttpStatusCode.ServiceUnavailable => "the server accepts no more hosts",
             _ => null,
         };
 

@@ -11,12 +11,12 @@ internal sealed class NpcsCommand : Command
     private readonly Game? _game;
     private readonly Argument<string?> _url = new("url")
     {
-        Description = "Address of the server [default: the option Url]",
+        Description = "Address of the server [default: the Url option]",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<int> _count = new("--count")
     {
-        Description = $"The most minds to run, 1 to {HostSockets.CapacityMax}",
+        Description = $"The maximum number of minds to run, 1 to {HostSockets.CapacityMax}",
         DefaultValueFactory = _ => 1_000,
     };
     private readonly Option<string?> _name = new("--name")
@@ -43,13 +43,13 @@ internal sealed class NpcsCommand : Command
         )
         {
             Console.Error.WriteLine(
-                $"error: the url is http://HOST:PORT and --count is 1 to {HostSockets.CapacityMax}"
+                $"error: the URL must be http://HOST:PORT, and --count 1 to {HostSockets.CapacityMax}"
             );
             return ExitCodes.Usage;
         }
 
         var game = _game?.GetType()
-            ?? throw new EgregoreEnvironmentException("which game? Name it first: egregore MyGame.dll npcs URL");
+            ?? throw new EgregoreEnvironmentException("specify the game first: egregore MyGame.dll npcs URL");
         var host = new MachineHost(game, Console.WriteLine)
         {
             Url = url,
@@ -57,7 +57,7 @@ internal sealed class NpcsCommand : Command
             Count = result.GetValue(_count),
             ApiKey = Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } key
                 ? key
-                : throw new EgregoreEnvironmentException($"set {KeyVariable} to an API key with the role worker"),
+                : throw new EgregoreEnvironmentException($"set {KeyVariable} to an API key with the worker role"),
         };
         await host.RunAsync(cancel);
         return ExitCodes.Success;

@@ -18,7 +18,7 @@ internal sealed class PathService(IServiceProvider services) : IPathService
 
     private sealed class PathTasks(TaskQueue tasks) : IPathHelpers
     {
-        // An NPC stands while it waits.
+        // Keep it short: an NPC stands still while it waits for its path.
         private const int DeadlineMs = 500;
 
         private readonly ConditionalWeakTable<GroundPatch, PathGrid> _grids = [];

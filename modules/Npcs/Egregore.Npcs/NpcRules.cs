@@ -3,7 +3,7 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-/// <summary>What reducers do with NPCs. In a prediction, the methods that write do nothing.</summary>
+/// <summary>Reducer methods for NPCs. In a prediction, the methods that write do nothing.</summary>
 /// <remarks>
 /// Each throws an <see cref="InvalidOperationException"/> if the game lacks <see cref="NpcsModule"/>.
 /// </remarks>
@@ -11,7 +11,7 @@ public static class NpcRules
 {
     /// <summary>
     /// Creates an NPC. It enters the world right after this transaction, and <c>OnJoin</c> then runs for it; a
-    /// rejection there removes it. It lives until <see cref="Despawn"/>, also through restarts.
+    /// rejection there removes it. It lives until <see cref="Despawn"/>, even across restarts.
     /// </summary>
     /// <typeparam name="TKind">One of the module's kinds.</typeparam>
     /// <param name="ctx">The reducer's context.</param>
@@ -29,7 +29,7 @@ public static class NpcRules
     public static PeerId Spawn(this ReducerContext ctx, string kind, string? name = null, Position? at = null)
     {
         var found = Of(ctx).FindKind(kind)
-            ?? throw new ArgumentException($"There is no kind of NPC named {kind}: pass it to new NpcsModule(…).");
+            ?? throw new ArgumentException($"There is no NPC kind named {kind}: pass it to new NpcsModule(…).");
         return ctx.IsPrediction ? default : Of(ctx).Spawn(ctx, found, name, at);
     }
 
@@ -79,7 +79,7 @@ public static class NpcRules
     /// <param name="seconds">How long the NPC remembers it. Default 0: for ever.</param>
     /// <param name="source">The player or NPC who told it. Default: none.</param>
     /// <returns>False if there is no such NPC.</returns>
-    /// <exception cref="ArgumentException">An argument is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">An argument is out of range.</exception>
     public static bool Remember(
         this ReducerContext ctx,
         PeerId npc,

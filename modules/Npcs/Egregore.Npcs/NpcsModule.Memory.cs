@@ -18,7 +18,7 @@ public sealed partial class NpcsModule
     /// <param name="UntilMs">The world time at which it is forgotten; 0: never.</param>
     /// <param name="Source">The player or NPC who told it, or the default value.</param>
     /// <param name="IsClaim">
-    /// Whether a mind wrote it that may run on untrusted hosts. Reducers do not get those.
+    /// Whether it was written by a mind that may run on untrusted hosts. Reducers do not see such memories.
     /// </param>
     [Table(Private = true, Name = "NpcMemories")]
     public partial record NpcMemory(
@@ -38,7 +38,7 @@ public sealed partial class NpcsModule
 
         internal static string IdOf(PeerId npc, string topic, PeerId about) => $"{npc}{about}{topic}";
 
-        /// <summary>What is wrong with these fields; null: nothing.</summary>
+        /// <summary>Describes what is wrong with these fields; null if they are valid.</summary>
         internal static string? Problem(string topic, double value, string text) =>
             topic.Length is 0 or > 64 ? "A memory's topic must have 1 to 64 characters."
             : text.Length > 200 ? "A memory's text must have at most 200 characters."
@@ -56,8 +56,8 @@ public sealed partial class NpcsModule
     }
 
     /// <summary>
-    /// The most memories of one NPC, 1 to 1,000. A new one then replaces the one that was written longest ago, but a
-    /// claim replaces only a claim, and <see cref="Deeds">deeds</see> go last. Default 64.
+    /// The maximum number of memories per NPC, 1 to 1,000. A new one then replaces the one that was written longest
+    /// ago, but a claim replaces only a claim, and <see cref="Deeds">deeds</see> go last. Default 64.
     /// </summary>
     public int MemoriesMax
     {

@@ -15,7 +15,7 @@ public sealed partial class NpcsModule : Module
 {
     private const double HourMs = 3_600_000;
 
-    // The most minds that one player may run.
+    // The maximum number of minds that one player may run.
     private const int NpcsPerPlayerMax = 32;
 
     /// <param name="kinds">The game's kinds of NPC, each with its own name.</param>
@@ -55,13 +55,13 @@ public sealed partial class NpcsModule : Module
 
     /// <summary>A player who has offered to run minds. Only that player receives the row.</summary>
     /// <param name="Player">The player.</param>
-    /// <param name="Capacity">The most minds that it runs.</param>
+    /// <param name="Capacity">The maximum number of minds that it runs.</param>
     [Table]
     public partial record NpcVolunteer([Key, Owner] PeerId Player, int Capacity);
 
     /// <summary>
-    /// An NPC's life. <c>GiftsDueMs</c> is the time at which its allowance is full again. <c>State</c> is its motion
-    /// state, which is used only while the motion has that <c>Layout</c>.
+    /// An NPC's stored state. <c>GiftsDueMs</c> is the time at which its allowance is full again. <c>State</c> is its
+    /// motion state, which is used only while the motion has that <c>Layout</c>.
     /// </summary>
     [Table(Private = true)]
     internal partial record NpcRecord(
@@ -77,7 +77,7 @@ public sealed partial class NpcsModule : Module
         uint Layout = 0
     );
 
-    /// <summary>The most NPCs in one world or room, 1 to 20,000. Default 1,024.</summary>
+    /// <summary>The maximum number of NPCs in one world or room, 1 to 20,000. Default 1,024.</summary>
     public int NpcsMax
     {
         get;
@@ -146,7 +146,7 @@ public sealed partial class NpcsModule : Module
     internal PeerId Spawn(ReducerContext ctx, NpcKind kind, string? name, Position? at)
     {
         if (Npcs.Count >= NpcsMax)
-            throw ctx.Reject($"The world has {NpcsMax} NPCs already (NpcsMax).");
+            throw ctx.Reject($"The world already has {NpcsMax} NPCs (NpcsMax).");
         var id = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
         var npc = Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
         NpcRecords.Insert(new NpcRecord(id, Home: null, at, ctx.WorldTimeMs));
@@ -170,7 +170,7 @@ public sealed partial class NpcsModule : Module
         var dueMs = Math.Max(record.GiftsDueMs, ctx.WorldTimeMs) + (value * HourMs / kind.GiftsPerHourMax);
         // The last millisecond absorbs rounding errors.
         if (dueMs - ctx.WorldTimeMs > HourMs + 1)
-            throw ctx.Reject($"{npc.Name} may give away {kind.GiftsPerHourMax} an hour (GiftsPerHourMax).");
+            throw ctx.Reject($"{npc.Name} may give away only {kind.GiftsPerHourMax} an hour (GiftsPerHourMax).");
         NpcRecords.Put(record with { GiftsDueMs = dueMs });
     }
 
@@ -201,7 +201,7 @@ public sealed partial class NpcsModule : Module
         NpcRecords.Put(NpcRecords.Find(ctx.Sender)! with { HasJoined = true, Home = ctx.Here, At = ctx.Here });
     }
 
-    /// <summary>The server calls it as the NPC; without <c>OnLeave</c> if that has failed.</summary>
+    /// <summary>The server calls it as the NPC. If <c>OnLeave</c> fails, it is called again without it.</summary>
     [Reducer(Internal = true)]
     private void LeaveAsNpc(ReducerContext ctx, bool runsOnLeave)
     {

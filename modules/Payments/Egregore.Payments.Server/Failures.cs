@@ -11,7 +11,7 @@ internal sealed partial class Failures(TimeProvider time, ILogger log)
     public IEnumerable<string> Recent =>
         _failing
             .Where(one => one.Value.LoggedAt.AddMinutes(10) > time.GetUtcNow())
-            .Select(one => $"The last attempt at {one.Key} has failed: {one.Value.Why}");
+            .Select(one => $"The last attempt at {one.Key} failed: {one.Value.Why}");
 
     /// <param name="what">One of a few fixed names.</param>
     /// <param name="work">The work.</param>

@@ -21,7 +21,7 @@ internal static class Input
             ? text
             : throw PaymentRefusal.Bad($"The {what} must be one line of {lengthMin} to {lengthMax} characters.");
 
-    /// <summary>One spelling for a bank's reference or a transaction's hash.</summary>
+    /// <summary>Normalizes a bank's reference or a transaction's hash.</summary>
     public static string Normalize(string reference) =>
         string.Concat(reference.Where(char.IsLetterOrDigit)).ToLowerInvariant().Replace("0x", "");
 

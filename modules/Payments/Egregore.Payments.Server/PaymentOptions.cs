@@ -7,7 +7,7 @@ namespace Egregore.Payments.Server;
 /// </summary>
 public sealed record PaymentOptions : IValidatableObject
 {
-    /// <summary>Who moves the money.</summary>
+    /// <summary>The provider that processes payments.</summary>
     public PaymentProvider Provider { get; init; }
 
     /// <summary>With Stripe: whether you send payouts yourself, by bank or in cryptocurrency.</summary>
@@ -75,7 +75,8 @@ public sealed record PaymentOptions : IValidatableObject
 
     /// <summary>
     /// The share of a product's price that pays helpers for the worlds' own tasks, such as physics. Players who pay
-    /// nothing can cause such tasks, and compute them for this money. With <c>HelperPercent</c>, at most 100.
+    /// nothing can cause such tasks, and compute them for this money. Its sum with <c>HelperPercent</c> must not exceed
+    /// 100.
     /// </summary>
     [Range(0, 100)]
     public int WorldHelperPercent { get; init; }
@@ -163,10 +164,10 @@ public sealed record PaymentOptions : IValidatableObject
     }
 }
 
-/// <summary>Who moves the money.</summary>
+/// <summary>The provider that processes payments.</summary>
 public enum PaymentProvider
 {
-    /// <summary>Nobody: players get free credits every day.</summary>
+    /// <summary>No provider: players get free credits every day.</summary>
     PlayMoney,
 
     /// <summary>Stripe Checkout and Stripe Connect.</summary>

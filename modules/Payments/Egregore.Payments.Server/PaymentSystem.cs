@@ -81,7 +81,7 @@ internal sealed class PaymentSystem : IDisposable
     }
 
     /// <summary>
-    /// The upkeep that needs the provider. It runs apart, so an outage of one does not delay the other.
+    /// The upkeep that needs the provider. It runs separately, so an outage of one does not delay the other.
     /// </summary>
     public async Task ServeProviderAsync()
     {
@@ -135,12 +135,12 @@ internal sealed class PaymentSystem : IDisposable
         sql.Set(ProviderSetting, $"{Options.Provider}");
         var isStripe = Options.Provider == PaymentProvider.Stripe;
         var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
-        // A checkout that the provider has refused, perhaps for its currency, settles nothing.
+        // A checkout that the provider has refused, perhaps for its currency, does not lock in the currency.
         if (!sql.Exists($"SELECT 1 FROM payment_deposit WHERE checkout <> '' LIMIT 1"))
         {
             sql.Set(CurrencySetting, currency);
         }
-        // A node with forgotten settings would hand out play money, and release earnings without asking Stripe.
+        // A node with missing settings would hand out play money, and release earnings without asking Stripe.
         else if (
             Options.Provider == PaymentProvider.PlayMoney
             || (!isStripe && sql.Exists($"SELECT 1 FROM payment_deposit WHERE provider = 'Stripe' LIMIT 1"))
@@ -151,7 +151,7 @@ internal sealed class PaymentSystem : IDisposable
         else if (sql.Setting(CurrencySetting) is var stored && stored != currency)
         {
             throw new InvalidDataException(
-                $"the ledger holds {stored}, but Payments:Currency and the key give {currency}; use new data for that"
+                $"the ledger uses {stored}, but Payments:Currency and the key select {currency}; use a new ledger"
             );
         }
     }

@@ -47,7 +47,7 @@ public sealed class PaymentsServer : ServerModule
                 await payments.Deposits.ReceiveWebhookAsync(await body.ReadToEndAsync(), request.Headers);
             })
             .WithMetadata(new RequestSizeLimitAttribute(WebhookBytesMax))
-            .WithSummary("Takes the provider's signed events");
+            .WithSummary("Receives the provider's signed events");
     }
 
     /// <returns>An empty object: the panel reads the books itself, so that the world's thread never waits.</returns>

@@ -14,7 +14,7 @@ internal sealed partial class Upkeep(
     INodes? cluster = null
 ) : BackgroundService
 {
-    /// <summary>The rows that one step handles at once.</summary>
+    /// <summary>The number of rows that one step handles.</summary>
     public const int BatchSize = 200;
 
     /// <summary>The interval of retries, releases and refunds.</summary>
@@ -25,7 +25,7 @@ internal sealed partial class Upkeep(
     public static readonly Gauge<int> OpenAlerts = Meter.CreateGauge<int>(
         "egregore.payments.alerts",
         "{alert}",
-        "Open alerts of payments"
+        "Open payment alerts"
     );
 
     private List<string> _alerts = [];

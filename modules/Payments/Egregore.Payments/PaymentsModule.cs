@@ -19,7 +19,7 @@ public sealed partial class PaymentsModule : Module
     internal const int MinuteMs = 60_000;
     internal const string NoPlayTime = "Your play time is used up. Get more in the shop, at /market.";
 
-    /// <summary>What a player owns, and how often. A page receives its own player's rows.</summary>
+    /// <summary>What a player owns, and how many times. A page receives its own player's rows.</summary>
     [Table(Scope = Scope.Game)]
     public sealed partial record Entitlement([Key] string Id, [Owner, Index] PeerId Player, string Item, int Count);
 
@@ -108,7 +108,7 @@ public sealed partial class PaymentsModule : Module
             Store(ctx, time with { Rooms = time.Rooms.Remove(room), SpareRooms = time.SpareRooms + 1 });
     }
 
-    /// <summary>Tells a page what <see cref="PaymentRules.MayUse"/> says of its player.</summary>
+    /// <summary>Returns the result of <see cref="PaymentRules.MayUse"/> for the calling player.</summary>
     [Reducer]
     [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private bool MayUseAsset(ReducerContext ctx, string asset) => ctx.MayUse(ctx.Sender, asset);
@@ -157,7 +157,7 @@ public sealed partial class PaymentsModule : Module
             ListedAssets.Put(new(asset, seller, hasPrice, version));
     }
 
-    /// <summary>Returns until when a player has paid, or removes it and returns 0.</summary>
+    /// <summary>Returns the time up to which a player has paid, or removes the player and returns 0.</summary>
     [Reducer(Internal = true)]
     private long UsePlayTime(ReducerContext ctx, PeerId player)
     {

@@ -2,7 +2,7 @@ namespace Egregore.Payments;
 
 /// <summary>Something that the game sells at <c>/market</c>.</summary>
 /// <param name="Id">1 to 32 lower-case letters, digits and hyphens. Purchases store it, so never reuse one.</param>
-/// <param name="Title">What players read.</param>
+/// <param name="Title">The title shown to players.</param>
 /// <param name="Price">0 to 1,000,000 credits. The operator can override it in <c>Payments:Prices</c>.</param>
 public sealed record Product(string Id, string Title, int Price)
 {

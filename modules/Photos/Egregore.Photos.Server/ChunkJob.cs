@@ -29,7 +29,7 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
     /// <summary>The layers that have faces, and one more below and above. Empty until it is read.</summary>
     private byte[] _region = [];
 
-    /// <summary>The chunk's layer that is the region's second.</summary>
+    /// <summary>The chunk layer that corresponds to the region's second layer.</summary>
     private int _firstY;
     private LightLevels? _light;
     private Quads? _quads;
@@ -109,7 +109,8 @@ internal sealed class ChunkJob(SceneryCaller caller, SceneryBlocks blocks, Scene
     {
         if (_light is null || _quads is null)
             return;
-        // Overlapping quads could make a small lie a huge answer. A checkerboard has three faces for each block.
+        // Overlapping quads could turn a small false result into a huge response. A checkerboard has three faces for
+        // each block.
         if (_quads.All.Sum(quad => (long)quad.Wide * quad.High) > 6 * Side * Side * (_region.Length / RegionLayer))
         {
             Fail("a helper's mesh is wrong");

@@ -20,8 +20,8 @@ internal sealed class CoarseLand(SceneryBlocks blocks)
         ChunkCells = SceneryBlocks.ChunkSide / CellBlocks;
 
     /// <summary>
-    /// A panorama has no bounced light, which would be noisy. Each kind glows with the ambient light instead. A look's
-    /// glow counts in sixteenths, which is too coarse, so all light is traced this much brighter.
+    /// A panorama has no bounced light, which would be noisy. Each kind glows with the ambient light instead. A
+    /// material's glow counts in sixteenths, which is too coarse, so all light is traced this much brighter.
     /// </summary>
     public const float Exposure = 16;
 
@@ -32,7 +32,7 @@ internal sealed class CoarseLand(SceneryBlocks blocks)
     /// <summary>A cell is filled if this many of its eight blocks are.</summary>
     private const int FilledMin = 3;
 
-    // A chunk takes 32 bytes for each layer. Panoramas show a change when it has expired.
+    // A chunk takes 32 bytes for each layer. Panoramas show a change once its cache entry has expired.
     private const int CachedChunksMax = 4_096;
     private const int CacheMs = 30_000;
 
@@ -44,7 +44,7 @@ internal sealed class CoarseLand(SceneryBlocks blocks)
     /// <summary>The layers of cells.</summary>
     public int Layers => (Source.Layers + 1) / CellBlocks;
 
-    /// <summary>By kind. Every block is solid, and has no grain.</summary>
+    /// <summary>The materials, indexed by kind. Every block is solid, and has no grain.</summary>
     public RayLook[] Looks => field ??= [.. blocks.Looks.Select(Flatten)];
 
     /// <summary>Null if the chunk is not cached and no work is left.</summary>

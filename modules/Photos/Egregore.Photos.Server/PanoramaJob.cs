@@ -7,7 +7,7 @@ namespace Egregore.Photos.Server;
 
 /// <summary>
 /// The distant view of one player, traced by <c>ray-tile</c> (<c>Panorama</c> in photos.d.ts). Each of its four faces
-/// looks from the corner of a scene of its own, a quadrant, so that a helper receives only a quarter of the land.
+/// looks from the corner of a scene of its own, a quadrant, so that a helper receives only a quarter of the terrain.
 /// </summary>
 internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, SceneryRequest request, Position feet)
     : SceneryJob(caller)
@@ -94,7 +94,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
     /// <returns>The work of cutting the scenes now, and of developing the pixels later.</returns>
     private int Trace()
     {
-        // The scenes and the faces are no higher than the land needs.
+        // The scenes and the faces are no higher than the terrain needs.
         var (low, high) = ((int)Math.Floor(_eye.Y), (int)Math.Floor(_eye.Y) + 1);
         foreach (var ((x, z), chunk) in _chunks)
         {
@@ -178,7 +178,7 @@ internal sealed class PanoramaJob(SceneryCaller caller, CoarseLand land, Scenery
         return new SharedBlock(scene);
     }
 
-    // One task of a face at a time: the helper that holds its scene is then free for the next one.
+    // Run one task per face at a time: the helper that holds its scene is then free for the next one.
     private void TraceRows(int face, SharedBlock scene, RayView view, int top)
     {
         var rows = Math.Min(_height - top, RayView.SamplesMax / Samples / request.Width);

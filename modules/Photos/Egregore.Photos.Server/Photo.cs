@@ -44,7 +44,7 @@ internal sealed class Photo
         Final,
     }
 
-    /// <summary>The client's number of it.</summary>
+    /// <summary>The number that the client chose for this photo.</summary>
     public required uint Number { get; init; }
 
     public required PeerId Player { get; init; }
@@ -101,7 +101,7 @@ internal sealed class Photo
         }
     }
 
-    /// <summary>Takes the outcome of a tile's task.</summary>
+    /// <summary>Handles the outcome of a tile's task.</summary>
     public void Settle(int index, Settlement settlement, long nowMs)
     {
         if (HasEnded)
@@ -114,7 +114,7 @@ internal sealed class Photo
             tile.State = TileState.Waiting;
             _toSubmit.Enqueue(index);
             if (!_pace.Failed(tile.SubmittedMs, nowMs, hasHelpers))
-                End(PhotoEnd.Unfinished, hasHelpers ? "the helpers do not answer in time" : "there is no helper");
+                End(PhotoEnd.Unfinished, hasHelpers ? "the helpers did not answer in time" : "there is no helper");
             return;
         }
 
@@ -137,7 +137,7 @@ internal sealed class Photo
         );
     }
 
-    /// <summary>Cancels its tasks, and tells the player, unless that has been told that the photo is whole.</summary>
+    /// <summary>Cancels its tasks, and notifies the player unless the photo was already reported as complete.</summary>
     public void End(PhotoEnd end, string text = "")
     {
         if (HasEnded)

@@ -16,7 +16,7 @@ namespace Egregore.Photos.Server;
 internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWorkHost work, IWorldHost world)
     : WorldModule
 {
-    // The photos in progress in a world, and the shortest time between the starts of one player's.
+    // The limit of photos in progress in a world, and the minimum interval between one player's photos.
     private const int PhotosMax = 16;
     private const int EverySeconds = 5;
     private const int RecentPlayersMax = 1_024;
@@ -47,7 +47,7 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
             (
                 isValid
                     ? Problem(player, request!, nowMs) ?? Start(player, request!, nowMs)
-                    : "not a request for a photo"
+                    : "invalid photo request"
             ) is
             { } problem
         )
@@ -99,7 +99,7 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
     private string? Start(PeerId player, PhotoRequest request, long nowMs)
     {
         if (PhotoScene.Cut(source, world.Transactor.Db, request) is not { } scene)
-            return "the eye is too far above or below the world";
+            return "the camera is too far above or below the world";
         _startedMs[player] = nowMs;
         _photos.Add(
             new Photo(++_serial, scene, world, work)
@@ -117,19 +117,19 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
     {
         var (shorter, longer) = (Math.Min(request.Width, request.Height), Math.Max(request.Width, request.Height));
         if (!options.Enabled)
-            return "this server takes no photos";
+            return "photos are disabled on this server";
         if (world.IsOverloaded)
             return "the world is too busy for photos";
         if (shorter < 16 || longer > options.SideMax)
-            return $"a photo has 16 to {options.SideMax} pixels a side";
+            return $"a photo must have 16 to {options.SideMax} pixels per side";
         if (longer > AspectMax * shorter)
-            return $"a photo is at most {AspectMax} times wider than high, or higher than wide";
+            return $"a photo's aspect ratio must be at most {AspectMax} to 1";
         if (request.Samples == 0 || (long)shorter * longer * request.Samples > options.SamplesMax)
-            return $"a photo has at most {options.SamplesMax} rays, and at least one for each pixel";
+            return $"a photo must have at most {options.SamplesMax} rays, and at least one per pixel";
         if (request is not { Yaw: >= -7 and <= 7, Pitch: >= -1.6f and <= 1.6f, HalfHeight: >= 0.05f and <= 1.5f })
             return "the camera's angles are out of range";
         if (RunningOf(player) is not null)
-            return "one photo at a time";
+            return "you can take only one photo at a time";
         foreach (var (recent, startedMs) in _startedMs)
         {
             if (nowMs - startedMs >= EverySeconds * 1_000)
@@ -137,15 +137,15 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
         }
 
         if (_startedMs.ContainsKey(player))
-            return $"one photo every {EverySeconds} seconds";
+            return $"you can take only one photo every {EverySeconds} seconds";
         if (_photos.Count >= PhotosMax || _startedMs.Count >= RecentPlayersMax)
             return "too many photos are in progress: try again";
         // The server's position decides, so that a photo cannot reveal distant places.
         if (world.MotionState(player).IsEmpty || world.Transactor.Definition.Motion is not { } motion)
-            return "the server does not know where you stand";
+            return "the server does not know your position";
         var feet = motion.Position(world.MotionState(player));
         return IsFar(feet.RawX, request.X) || IsFar(feet.RawY, request.Y) || IsFar(feet.RawZ, request.Z)
-            ? $"the eye is more than {CameraDistanceMax} blocks from where you stand"
+            ? $"the camera is more than {CameraDistanceMax} blocks from your position"
             : null;
 
         static bool IsFar(long raw, int camera) =>

@@ -8,7 +8,7 @@ namespace Egregore.Photos.Server;
 /// </summary>
 internal static class PhotoPixels
 {
-    /// <summary>Bytes of a pixel.</summary>
+    /// <summary>The size of a pixel in bytes.</summary>
     public const int Bytes = 4;
 
     public static byte[] Pack(in RayTile tile, int width, int height)

@@ -4,7 +4,7 @@ using Egregore.Tasks;
 
 namespace Egregore.Photos.Server;
 
-/// <summary>One world's blocks, and their looks in the forms that the kernels take.</summary>
+/// <summary>One world's blocks, and their materials in the formats that the kernels expect.</summary>
 internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
 {
     public const int ChunkSide = 16;
@@ -13,13 +13,13 @@ internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
 
     public IPhotoSource Source => source;
 
-    /// <summary>By kind, all 256.</summary>
+    /// <summary>The materials of all 256 kinds.</summary>
     public PhotoLook[] Looks => field ??= [.. Enumerable.Range(0, 256).Select(source.Looks.ElementAtOrDefault)];
 
     public BlockLight[] Lights =>
         field ??= [.. Looks.Select(look => new BlockLight(look.Form == PhotoForm.Solid, look.Lamp, look.DimsSky))];
 
-    /// <summary>The forms have the numbers of the mesher's looks.</summary>
+    /// <summary>The mesher's materials. The two enums have the same values.</summary>
     public MeshLook[] MeshLooks => field ??= [.. Looks.Select(look => (MeshLook)look.Form)];
 
     /// <summary>The kinds in a box, valid until the next call.</summary>

@@ -14,7 +14,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 {
     private const float EyeHeightMax = 8;
 
-    // The unanswered requests of a world, those of one player for chunks, and the timeout of each.
+    // The limits of pending requests per world and of chunk requests per player, and each request's timeout.
     private const int RequestsMax = 256;
     private const int ChunksPerPlayerMax = 16;
     private const int RequestSeconds = 30;
@@ -50,7 +50,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
         var isValid = SceneryRequest.TryRead(message, out var request) == VerifyError.None;
-        if ((isValid ? Start(player, request!, nowMs) : "not a request for scenery") is { } problem)
+        if ((isValid ? Start(player, request!, nowMs) : "invalid scenery request") is { } problem)
             world.Send(player, new SceneryPart { Request = request?.Request ?? 0, Problem = problem }.ToArray());
     }
 
@@ -72,7 +72,7 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
 
     public override void Tick(long nowMs)
     {
-        // What a tick has overdrawn is missing in the next one.
+        // Work that a tick has overdrawn is deducted from the next one.
         _workLeft = Math.Min(0, _workLeft) + options.WorkPerTick;
         _firstJob = (_firstJob + 1) % Math.Max(1, _jobs.Count);
         for (var i = 0; i < _jobs.Count; i++)
@@ -120,14 +120,14 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
     private string? Start(PeerId player, SceneryRequest request, long nowMs)
     {
         if (!options.Enabled)
-            return "this server computes no scenery";
+            return "scenery is disabled on this server";
         if (world.IsOverloaded || _jobs.Count >= RequestsMax)
             return "the world is too busy";
         if (Tasks.HelperCount == 0)
             return "there is no helper";
-        // The server's position decides what a player gets, so scenery is no way to look elsewhere.
+        // The server's position decides what a player gets, so scenery cannot reveal distant places.
         if (world.MotionState(player).IsEmpty || world.Transactor.Definition.Motion is not { } motion)
-            return "the server does not know where you stand";
+            return "the server does not know your position";
         var feet = motion.Position(world.MotionState(player));
         var isChunk = request.Kind == SceneryKind.Chunk;
         if ((isChunk ? ChunkProblem(player, request, feet) : PanoramaProblem(player, request)) is { } problem)
@@ -148,22 +148,22 @@ internal sealed class SceneryHost(SceneryOptions options, IPhotoSource source, I
             Math.Abs(request.ChunkZ - Math.Floor(feet.Z / SceneryBlocks.ChunkSide))
         );
         if (distance > ChunkDistanceMax)
-            return $"the chunk is more than {ChunkDistanceMax} chunks from where you stand";
+            return $"the chunk is more than {ChunkDistanceMax} chunks from your position";
         return _jobs.Count(job => job is ChunkJob && job.Player == player) >= ChunksPerPlayerMax
-            ? $"at most {ChunksPerPlayerMax} chunks at a time"
+            ? $"you can request at most {ChunksPerPlayerMax} chunks at a time"
             : null;
     }
 
     private string? PanoramaProblem(PeerId player, SceneryRequest request)
     {
         if (request.Kind != SceneryKind.Panorama)
-            return "not a request for scenery";
+            return "invalid scenery request";
         if (request.Width < WidthMin || request.Width > WidthMax)
-            return $"a panorama's faces are {WidthMin} to {WidthMax} pixels wide";
+            return $"a panorama's faces must be {WidthMin} to {WidthMax} pixels wide";
         if (request.Near < NearMin || request.Far <= request.Near || request.Far > FarMax)
-            return $"a panorama's near and far lie between {NearMin} and {FarMax} blocks";
+            return $"a panorama's near and far distances must be between {NearMin} and {FarMax} blocks";
         if (request.EyeHeight is not (>= 0 and <= EyeHeightMax))
-            return $"the eye is 0 to {EyeHeightMax} blocks high";
-        return _jobs.Exists(job => job is PanoramaJob && job.Player == player) ? "one panorama at a time" : null;
+            return $"the eye height must be 0 to {EyeHeightMax} blocks";
+        return _jobs.Exists(job => job is PanoramaJob && job.Player == player) ? "only one panorama at a time" : null;
     }
 }

@@ -6,12 +6,14 @@ namespace Egregore.Photos.Server;
 
 /// <summary>Where a request for scenery came from, and how its tasks run.</summary>
 /// <param name="Player">Pays for the tasks, and gets the answer.</param>
-/// <param name="Number">The client's number of the request.</param>
-/// <param name="AtMs">When it came, in world time.</param>
+/// <param name="Number">The number that the client chose for the request.</param>
+/// <param name="AtMs">When it arrived, in world time.</param>
 /// <param name="Tasks">The world's tasks.</param>
 internal readonly record struct SceneryCaller(PeerId Player, uint Number, long AtMs, TaskQueue Tasks);
 
-/// <summary>One request for scenery: it reads blocks, runs tasks at its player's expense, and has an answer.</summary>
+/// <summary>
+/// One request for scenery: it reads blocks, runs tasks at its player's expense, and produces a response.
+/// </summary>
 internal abstract class SceneryJob(SceneryCaller caller)
 {
     private const int PartBytesMax = 56_000;

@@ -13,7 +13,7 @@ internal sealed class TilePace
 
     private const int DeadlineMsMax = 60_000;
 
-    /// <summary>A photo is given up after this many deadlines in a row without any tile.</summary>
+    /// <summary>A photo is abandoned after this many deadlines in a row without any tile.</summary>
     private const int SilentRoundsMax = 4;
 
     private long _slowedMs = long.MinValue;
@@ -30,7 +30,7 @@ internal sealed class TilePace
     /// <summary>The deadline of the next tile.</summary>
     public int DeadlineMs { get; private set; } = 6_000;
 
-    /// <summary>A tile that was submitted at <paramref name="submittedMs"/> has its answer.</summary>
+    /// <summary>Records the result of a tile that was submitted at <paramref name="submittedMs"/>.</summary>
     public void Answered(long submittedMs, long nowMs)
     {
         (_answeredMs, _silentRounds) = (nowMs, 0);
@@ -40,8 +40,8 @@ internal sealed class TilePace
             SlowDown(submittedMs, nowMs, needsMoreTime: Window <= WindowMin);
     }
 
-    /// <summary>Such a tile has failed.</summary>
-    /// <returns>False if the photo is to be given up: no tile at all was answered in several deadlines.</returns>
+    /// <summary>Records the failure of a tile.</summary>
+    /// <returns>False if the photo should be abandoned: no tile at all was answered in several deadlines.</returns>
     public bool Failed(long submittedMs, long nowMs, bool hasHelpers)
     {
         if (SlowDown(submittedMs, nowMs, needsMoreTime: hasHelpers) && _answeredMs < submittedMs)
@@ -49,7 +49,7 @@ internal sealed class TilePace
         return _silentRounds < SilentRoundsMax;
     }
 
-    /// <returns>False if the tile was submitted before the last slowdown, which has allowed for it already.</returns>
+    /// <returns>False if the tile was submitted before the last slowdown, which already accounts for it.</returns>
     private bool SlowDown(long submittedMs, long nowMs, bool needsMoreTime)
     {
         if (submittedMs < _slowedMs)

@@ -6,7 +6,7 @@ namespace Egregore.Photos;
 /// <remarks>
 /// Its configuration section is <c>Photos</c>. A <c>TestWorld</c> has no helpers, and takes no photos.
 /// </remarks>
-/// <param name="source">What the rays see.</param>
+/// <param name="source">Supplies the blocks to trace.</param>
 [ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
 [ServerModule("Egregore.Photos.Server.PhotosServer, Egregore.Photos.Server")]
 public sealed class PhotosModule(IPhotoSource source) : Module

@@ -19,13 +19,13 @@ internal sealed class BodyRecord(ulong id, TrackedBody tracked, Database db)
     /// <inheritdoc cref="BodyState.Touched"/>
     public uint Touched { get; set; }
 
-    /// <summary>The game's changes of its velocity that the cascade has not got yet.</summary>
+    /// <summary>The game's changes of its velocity that the cascade has not received yet.</summary>
     public Func<BodyState, BodyState>? Kick { get; set; }
 
     /// <summary>The blocks around it while it is slow, and the hash of which of them were solid.</summary>
     public (BlockBounds Blocks, int Hash)? Ground { get; set; }
 
-    /// <summary>Whether it belongs to this zone, and is no copy of a neighbour's row.</summary>
+    /// <summary>Whether it belongs to this zone, and is not a copy of a neighbour's row.</summary>
     public bool IsLocal => IsLocalAs(tracked.Row);
 
     public static Vector3 Vector(Position value) => new((float)value.X, (float)value.Y, (float)value.Z);

@@ -51,7 +51,7 @@ internal readonly record struct BodyState
     /// <summary>Whether some players may not see it: a hidden row, or a player under fog of war.</summary>
     public bool IsHidden { get; init; }
 
-    /// <summary>Whether it stands for a player, which is a sleeping body that never wakes.</summary>
+    /// <summary>Whether it represents a player, which is a sleeping body that never wakes.</summary>
     public bool IsPlayer { get; init; }
 
     /// <summary>The radius of its bounding sphere, in units.</summary>

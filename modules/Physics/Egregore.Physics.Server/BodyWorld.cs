@@ -17,7 +17,7 @@ internal sealed class BodyWorld : IBodies
     // Ticks jitter. A frame that is due a moment after a tick would wait a whole one, and pages would show that.
     private const int EarlyMs = 10;
 
-    // Two contacts with one player within this time are one.
+    // Two contacts with one player within this time count as one.
     private const int ContactGapMs = 400;
 
     // Below this speed, a body may be about to fall asleep on what is around it. In units a second.
@@ -85,7 +85,7 @@ internal sealed class BodyWorld : IBodies
 
     public static bool HasBodies(Transactor transactor) => transactor.Db.Obstacles is not null;
 
-    /// <summary>Once in each tick of the world.</summary>
+    /// <summary>Call it once per world tick.</summary>
     public void Tick(long nowMs)
     {
         if (_tickMs == 0)
@@ -97,7 +97,9 @@ internal sealed class BodyWorld : IBodies
         Continue(nowMs);
     }
 
-    /// <summary>After results have arrived. It commits only a frame that the last tick had to leave.</summary>
+    /// <summary>
+    /// Call it after results have arrived. It commits only a frame that the last tick could not commit.
+    /// </summary>
     public void Poll(long nowMs)
     {
         CommitDue(nowMs);
@@ -109,7 +111,7 @@ internal sealed class BodyWorld : IBodies
     {
         if (_changedWalls.Count > 0)
             CheckGround();
-        // The rows of woken bodies make a second round.
+        // Waking a body changes its row, which causes another iteration.
         while (_changed.Count + _toWake.Count > 0)
         {
             _needsTick = true;
@@ -325,7 +327,7 @@ internal sealed class BodyWorld : IBodies
             _awake.Add(body.Id);
     }
 
-    /// <summary>Wakes what may have lain on a body that is no longer there.</summary>
+    /// <summary>Wakes the bodies that may have rested on a body that is no longer there.</summary>
     private void WakeAround(in RigidBody gone, BodyRecord except)
     {
         if (_tuning.Gravity == 0)
@@ -341,8 +343,8 @@ internal sealed class BodyWorld : IBodies
     }
 
     /// <summary>
-    /// Wakes the bodies that came to rest on something that the world has opened without: a player, or a row that was
-    /// not durable. A body that the game has inserted asleep may float on purpose.
+    /// Wakes the bodies that came to rest on something that is missing after the world has reopened: a player, or a row
+    /// that was not durable. A body that the game has inserted asleep may float on purpose.
     /// </summary>
     private void WakeUnsupported()
     {

@@ -20,13 +20,13 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
 {
     public const int FramesInFlightMax = 3;
 
-    // The contacts of one island in a frame. The rest are left out.
+    // The limit of impacts per island and frame. Further ones are dropped.
     private const int ImpactsMax = 256;
 
     // Beyond this many entries, the rest states of sleeping bodies are dropped.
     private const int RestStatesMax = 8_192;
 
-    // Changes that follow each other within this many frames are expected to go on.
+    // Changes that follow each other within this many frames are expected to continue.
     private const uint BusyFrames = 3;
 
     // How long a committed result can be corrected. Audits take about a second.
@@ -35,7 +35,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
     private readonly List<Frame> _frames = [];
     private readonly Queue<(long AtMs, IslandTask Task)> _committed = [];
 
-    // The awake bodies in the tables, and their Touched when the cascade last took note of them.
+    // The awake bodies in the tables, and their Touched counters as the cascade last saw them.
     private readonly List<BodyState> _awake = [];
     private readonly Dictionary<ulong, uint> _touched = [];
     private readonly Dictionary<ulong, Rest> _rest = [];
@@ -107,7 +107,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
         _isKicked = true;
     }
 
-    /// <summary>Takes a task's result, with its bodies in the same order. False if it is no longer awaited.</summary>
+    /// <summary>Accepts a task's result, with its bodies in the same order. False if it is no longer awaited.</summary>
     public bool Complete(ulong key, ReadOnlySpan<BodyState> solved, Impact[]? impacts = null)
     {
         if (Find(key) is not (var frame, { Result: null } job))
@@ -117,7 +117,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
         return true;
     }
 
-    /// <summary>Puts the bodies of a task to sleep that will never have a result.</summary>
+    /// <summary>Puts a task's bodies to sleep, because the task will never have a result.</summary>
     public void Freeze(ulong key)
     {
         if (Find(key) is (var frame, { Result: null } job))
@@ -205,7 +205,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
     private void Start(long nowMs)
     {
         var plannedMs = _frames is [.., var last] ? last.DueMs + tuning.FrameMs : _dueMs;
-        // A frame without the time to be computed is delayed. Otherwise it would make the next one late as well.
+        // Delay a frame if there is too little time to compute it. Otherwise it would make the next one late as well.
         var dueMs = plannedMs - nowMs >= tuning.FrameMs ? plannedMs : nowMs + tuning.LateFrameMs;
         StartingAtMs = dueMs - (tuning.FrameMs / 2);
         var islands = new Islands(bodies, tuning);
@@ -240,7 +240,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
             frame.Jobs.Add(task.Key, new Job(task));
         }
 
-        // Only now, because the game's rule for walls may throw.
+        // Add the frame last, because the game's rule for walls may throw.
         _frames.Add(frame);
         Metrics.Tasks += Metrics.Islands = frame.Missing = frame.Jobs.Count;
         // The largest first, because the frame waits for the slowest.
@@ -367,7 +367,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
 
         public bool IsComplete => Missing == 0;
 
-        /// <summary>Each dynamic body of a complete frame, with the kicks that it has got meanwhile.</summary>
+        /// <summary>Each dynamic body of a complete frame, with the kicks that it has received meanwhile.</summary>
         public IEnumerable<(BodyState Before, BodyState After)> Moves() =>
             Jobs.Values.SelectMany(job =>
                 job.Task.Bodies.Take(job.Task.Moving)
@@ -378,7 +378,7 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
     }
 }
 
-/// <summary>What a cascade has done since it began; see <see cref="PhysicsInfo"/>.</summary>
+/// <summary>A cascade's counters since it started; see <see cref="PhysicsInfo"/>.</summary>
 internal sealed class CascadeMetrics
 {
     public int Awake { get; set; }

@@ -31,6 +31,6 @@ internal interface IBodies
 /// <param name="Body">Its id.</param>
 /// <param name="Touched">Its <see cref="BodyState.Touched"/> when the frame began.</param>
 /// <param name="Other">The id of the other body or of a player; 0 for a wall.</param>
-/// <param name="Speed">Of the approach, in units a second.</param>
+/// <param name="Speed">The approach speed, in units a second.</param>
 /// <param name="Normal">Points from the other to the body.</param>
 internal readonly record struct Impact(ulong Body, uint Touched, ulong Other, float Speed, Vector3 Normal);

@@ -10,14 +10,14 @@ internal sealed record Island(List<BodyState> Bodies, int Moving)
     /// <summary>The kernel's limit of steps in a task.</summary>
     public const int StepsMax = 128;
 
-    /// <summary>Substeps raise an island's moving bodies times its steps to at most this.</summary>
+    /// <summary>The limit, when substeps are added, on an island's number of moving bodies times its steps.</summary>
     public const int BodyStepsMax = 4_096;
 
     /// <summary>The solver steps of this frame: more than usual if bodies could pass through each other.</summary>
     /// <remarks>
     /// A body is fast if it moves farther in a usual step than its least half extent. The kernel sweeps such a body,
-    /// but that is reliable only against what stands still. So the frame is divided until, in one step, a fast body and
-    /// any other moving one approach by at most the smaller of those extents. Their speeds are added whatever their
+    /// but that is reliable only against stationary objects. So the frame is divided until, in one step, a fast body
+    /// and any other moving one approach by at most the smaller of those extents. Their speeds are added whatever their
     /// directions, because either may bounce within the frame.
     /// </remarks>
     public int CountSteps(CascadeTuning tuning)

@@ -16,7 +16,7 @@ internal interface IIslandWork
 /// <param name="Moving">The number of dynamic bodies, at least one.</param>
 /// <param name="Solids">The solid blocks within the bounds, as boxes that do not overlap.</param>
 /// <param name="Steps">The solver's steps.</param>
-/// <param name="StepSeconds">The duration of one.</param>
+/// <param name="StepSeconds">The duration of one step.</param>
 /// <param name="Gravity">The acceleration along -y, in units a second squared.</param>
 /// <param name="DeadlineMs">The server's time by which the result is needed.</param>
 internal sealed record IslandTask(
@@ -35,6 +35,6 @@ internal sealed record IslandTask(
     /// <summary>Whether bodies stay in the plane z = 0.</summary>
     public bool IsFlat { get; init; }
 
-    /// <summary>The most impacts in the result; 0 if no body reports them.</summary>
+    /// <summary>The maximum number of impacts in the result; 0 if no body reports them.</summary>
     public int ImpactsMax { get; init; }
 }

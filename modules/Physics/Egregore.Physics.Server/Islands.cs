@@ -34,7 +34,9 @@ internal sealed class Islands(IBodies bodies, CascadeTuning tuning)
     public HashSet<ulong> Unsupported { get; } = [];
 
     /// <summary>Returns the islands, ordered by their lowest ids. Call it once.</summary>
-    /// <param name="newest">The awake bodies, and those that sleep since a frame that is not committed; by id.</param>
+    /// <param name="newest">
+    /// The awake bodies, and those that fell asleep in an uncommitted frame, ordered by id.
+    /// </param>
     /// <param name="vacated">The poses that resting bodies have left in the last frame.</param>
     public List<Island> Find(IReadOnlyCollection<BodyState> newest, IReadOnlyCollection<BodyState> vacated)
     {

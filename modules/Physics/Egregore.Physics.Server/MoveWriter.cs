@@ -8,7 +8,7 @@ namespace Egregore.Physics.Server;
 /// </summary>
 internal sealed class MoveWriter(Transactor transactor)
 {
-    // With these, the arguments stay below the size of a message, which the journal's reader expects.
+    // With these limits, the arguments stay below the size of a message, which the journal's reader expects.
     private const int MovesMax = 256;
     private const int KeyBytesMax = 16 * 1024;
 

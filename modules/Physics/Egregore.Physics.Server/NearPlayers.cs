@@ -3,14 +3,14 @@ using Egregore.World;
 
 namespace Egregore.Physics.Server;
 
-/// <summary>The players who are near bodies: they stop them, and push them.</summary>
+/// <summary>The players near bodies. Players block bodies, and push them.</summary>
 internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls walls, CascadeTuning tuning)
 {
     private const int NearUnits = 4;
 
     private const int FlightUnitsMax = 32;
 
-    // The farthest that a player is expected to walk on, in 1/4096 unit.
+    // The farthest that a player is assumed to keep walking, in 1/4096 unit.
     private const int LeadMax = Extent.PerUnit;
 
     // A player's state is up to a tick old, and the body that it follows has moved on meanwhile.
@@ -46,8 +46,8 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
         _near.FindIndex(player => IdOf(player.Peer) == id) is >= 0 and var at ? _near[at].Peer : null;
 
     /// <summary>
-    /// Adds the players in these blocks as boxes that nothing moves, where they will be at a later time if they walk
-    /// on.
+    /// Adds the players in these blocks as boxes that nothing moves, where they will be at a later time if they keep
+    /// walking.
     /// </summary>
     public void AddAsBodies(in BlockBounds blocks, long nowMs, long atMs, List<BodyState> bodies)
     {
@@ -108,10 +108,10 @@ internal sealed class NearPlayers(Transactor transactor, BodyIndex index, Walls 
         }
     }
 
-    /// <summary>Above the ids of all bodies.</summary>
+    /// <summary>A player's id as a body. It is higher than the ids of all real bodies.</summary>
     public static ulong IdOf(PeerId peer) => (1UL << 63) | (peer.High ^ peer.Low);
 
-    /// <summary>How much of a way along an axis the walls and the bodies leave a player, in 1/4096 unit.</summary>
+    /// <summary>How far a player can move along an axis before a wall or a body stops it, in 1/4096 unit.</summary>
     private int Lead(in Player player, in BodyState body, int axis, double units, long nowMs)
     {
         var way = (int)Math.Clamp(units * Extent.PerUnit, -LeadMax, LeadMax);

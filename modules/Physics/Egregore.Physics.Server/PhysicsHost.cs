@@ -114,7 +114,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     {
         Drain(nowMs);
         _bodies.Tick(nowMs);
-        // The world logs it, at a limited rate, and goes on.
+        // The world logs it, at a limited rate, and continues.
         if (_failure is { } failure)
         {
             _failure = null;
@@ -271,7 +271,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork
     // Stopping one island keeps the other bodies from waiting for ever.
     private void Freeze(Pending pending, string why)
     {
-        _failure = $"An island of {pending.Task.Moving} bodies stands still: {why}.";
+        _failure = $"An island of {pending.Task.Moving} bodies is frozen: {why}.";
         pending.Completed = true;
         _cascade.Freeze(pending.Task.Key);
     }

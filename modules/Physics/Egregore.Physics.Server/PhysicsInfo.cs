@@ -6,7 +6,7 @@ namespace Egregore.Physics.Server;
 /// <param name="Frames">Frames committed.</param>
 /// <param name="FramesLate">Frames committed more than a frame late.</param>
 /// <param name="LateMsMax">The longest that a frame was late.</param>
-/// <param name="LateMs">The longest over the last second.</param>
+/// <param name="LateMs">The longest that a frame was late in the last second.</param>
 /// <param name="Tasks">Tasks submitted.</param>
 /// <param name="TasksDiscarded">Tasks discarded because the game changed a body.</param>
 /// <param name="ByHelpers">Results from helpers.</param>

@@ -19,7 +19,7 @@ internal static class RapierIslands
     // A contact has the lesser friction, which is then the body's own.
     private const float WallFriction = 10;
 
-    // In 2D, boxes and walls are so deep to each side that the shortest way out of one is always within the plane.
+    // In 2D, boxes and walls are so deep along z that the shortest way out of one is always within the plane.
     private const short HalfDepth = 8;
 
     public static KernelHash Hash { get; } = KernelModules.HashOf(PhysicsTask.KernelName);
@@ -119,7 +119,7 @@ internal static class RapierIslands
         return (states, impacts);
     }
 
-    // Such a body, as a thrown one at first, passes through the player instead of being shot out.
+    // A body centred inside a player, such as one that was just thrown, passes through instead of being ejected.
     private static bool HasCentreIn(in BodyState body, in BodyState player) =>
         BodyGap.IsWithin(body with { Shape = BodyShape.Sphere, Half = default }, player, 0);
 

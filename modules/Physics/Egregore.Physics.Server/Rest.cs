@@ -32,12 +32,12 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     // Without gravity, a sleeping body that is hit at the end of a frame has not moved yet, but is faster than this.
     private const float SlowSpeed = 0.1f;
 
-    // What presses bodies onto the floor of a view from above, in units a second squared.
+    // The gravity that presses bodies onto the floor in a top-down game, in units a second squared.
     private const float FloorGravity = 10;
 
     private float Tolerance => 1 + (Age / SettleFrames);
 
-    /// <summary>Its value after a frame.</summary>
+    /// <summary>Returns the rest state after a frame.</summary>
     public Rest After(in BodyState before, in BodyState after, CascadeTuning tuning)
     {
         var speed = RestSpeed * Tolerance;
@@ -70,7 +70,7 @@ internal readonly record struct Rest(int Frames, int Age, BodyState? Support, Bo
     private static bool IsNear(in BodyState a, in BodyState b, int distance) =>
         Math.Abs(a.X - b.X) <= distance && Math.Abs(a.Y - b.Y) <= distance && Math.Abs(a.Z - b.Z) <= distance;
 
-    // Seen from above, bodies slide on a floor that the kernel does not have.
+    // In a top-down game, bodies slide on a floor that the kernel does not have.
     private static Vector3 WithFloorFriction(Vector3 velocity, float friction, CascadeTuning tuning)
     {
         if (!tuning.IsFlat || tuning.Gravity > 0)

@@ -3,7 +3,7 @@ namespace Egregore.Physics.Server;
 /// <summary>Merges solid blocks into few boxes, greedily: runs along x, grown along z, and then along y.</summary>
 internal static class SolidBoxes
 {
-    /// <summary>The boxes around one island. The highest ones beyond it are left out.</summary>
+    /// <summary>The limit of boxes around one island. If there are more, the highest ones are dropped.</summary>
     public const int BoxesMax = 2_048;
 
     /// <summary>Returns boxes that cover each solid block within the bounds once, from the bottom up.</summary>

@@ -5,8 +5,8 @@ namespace Egregore.Physics;
 
 /// <summary>All bodies of one database by position, on the server and on every client.</summary>
 /// <remarks>
-/// Steps meet a body where it was <see cref="DelayMs"/> before their tick. That is about where pages draw it, and a
-/// client has those rows already, so it predicts what the server computes.
+/// Movement steps collide with a body where it was <see cref="DelayMs"/> before their tick. That is about where pages
+/// draw it, and a client has those rows already, so it predicts what the server computes.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BodyIndex : IObstacles
@@ -16,7 +16,7 @@ public sealed class BodyIndex : IObstacles
 
     private const int SquareShift = 3;
 
-    // How far a body may have come since the pose that a step meets. A faster one may be mispredicted.
+    // How far a body may have moved since the pose that a step collides with. A faster one may be mispredicted.
     private const int TravelUnits = 4;
 
     private const int DeletedMax = 32;

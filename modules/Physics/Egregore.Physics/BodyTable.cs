@@ -48,7 +48,7 @@ public abstract class BodyTable : ITableExtension
         if (isNew && db.Obstacles is BodyIndex index && index.Count >= index.CountMax)
         {
             throw new InvalidOperationException(
-                $"The table {Name} cannot take a body, because the world has {index.Count} already. Delete the bodies "
+                $"The table {Name} cannot add a body, because the world already has {index.Count}. Delete the bodies "
                     + "that are no longer needed, or raise CascadeOptions.BodiesMax."
             );
         }

@@ -13,8 +13,8 @@ public sealed record CascadeOptions
     public int FallMax { get; init; } = 1_000;
 
     /// <summary>
-    /// The bodies of all tables in one room or zone. A reducer that inserts one more fails. 1 to 100,000; default
-    /// 4,096.
+    /// The maximum number of bodies, over all tables, in one room or zone. A reducer that inserts one more fails. 1 to
+    /// 100,000; default 4,096.
     /// </summary>
     public int BodiesMax { get; init; } = 4_096;
 }

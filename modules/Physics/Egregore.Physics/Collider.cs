@@ -72,7 +72,8 @@ internal readonly struct Collider
     }
 
     /// <summary>
-    /// A body that has moved into a player does not trap it. It stops only the move that undoes the shortest way out.
+    /// A body that has moved into a player does not trap it. It blocks only movement inwards along the axis of least
+    /// penetration.
     /// </summary>
     private bool IsInwards(Vec way, Vec half, int axis, int distance)
     {
@@ -93,7 +94,7 @@ internal readonly struct Collider
             half + (Vec.Axis(axis) * (Math.Abs(distance) / PerUnit / 2))
         );
 
-    /// <summary>Whether it overlaps a box along the axes, whose centre is that way from its own.</summary>
+    /// <summary>Whether it overlaps an axis-aligned box whose centre is at this offset from its own.</summary>
     private bool Overlaps(Vec way, Vec half)
     {
         for (var i = 0; i < 3; i++)

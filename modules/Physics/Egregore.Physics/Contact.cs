@@ -4,8 +4,8 @@ namespace Egregore.Physics;
 
 /// <summary>
 /// Marks the method that runs as a reducer when a body of one table hits something, or is hit:
-/// <c>void Name(ReducerContext ctx, Row row, Contact contact)</c>. Only the server runs it, so <c>ctx.Sender</c> is no
-/// player.
+/// <c>void Name(ReducerContext ctx, Row row, Contact contact)</c>. Only the server runs it, so <c>ctx.Sender</c> is not
+/// a player.
 /// </summary>
 /// <remarks>
 /// A contact is an approach of at least 0.5 units a second, so a body that rests or rolls makes none.

@@ -72,12 +72,12 @@ public readonly record struct RigidBody(
         init => (field, IsAsleep) = (value, false);
     } = Size;
 
-    /// <summary>0.01 to 1,000; default 1. A player pushes a body of mass 1 at half its own speed.</summary>
+    /// <summary>The mass, 0.01 to 1,000; default 1. A player pushes a body of mass 1 at half its own speed.</summary>
     public float Mass { get; init; } = Mass;
 
     /// <summary>
-    /// 0 to 10; default 0.8. A contact has the lesser friction of its two bodies. Without gravity in 2D, the floor
-    /// slows a body by ten times this many units a second squared.
+    /// The friction, 0 to 10; default 0.8. A contact has the lesser friction of its two bodies. Without gravity in 2D,
+    /// the floor slows a body by ten times this many units a second squared.
     /// </summary>
     public float Friction { get; init; } = Friction;
 
@@ -96,7 +96,9 @@ public readonly record struct RigidBody(
     /// <summary>Whether it is at rest, and costs nothing. Set it to false to wake the body.</summary>
     public bool IsAsleep { get; init; } = IsAsleep;
 
-    /// <summary>Changes when a reducer sets the velocity or the spin. Physics so tells that from a push.</summary>
+    /// <summary>
+    /// Changes when a reducer sets the velocity or the spin. This lets physics distinguish that from a push.
+    /// </summary>
     public byte Revision { get; private init; } = Revision;
 
     /// <summary>
@@ -104,7 +106,7 @@ public readonly record struct RigidBody(
     /// </summary>
     public long MovedAtMs { get; internal init; } = MovedAtMs;
 
-    /// <summary>The corners of the smallest box along the axes that contains the body.</summary>
+    /// <summary>The corners of the smallest axis-aligned box that contains the body.</summary>
     public (Position Min, Position Max) Bounds
     {
         get
@@ -173,7 +175,7 @@ public readonly record struct RigidBody(
         if (least < 0.099 || most > 8)
             return $"its Size is {Size}; each side must be 0.1 to 8. Create it with RigidBody.Box, Sphere or Capsule";
         if (Shape > BodyShape.Capsule || (Shape == BodyShape.Capsule && Size.Y <= Size.X))
-            return "it is no box, no sphere, and no capsule that is higher than twice its radius";
+            return "it must be a box, a sphere, or a capsule that is taller than twice its radius";
         if (Math.Max(Math.Abs(At.X), Math.Max(Math.Abs(At.Y), Math.Abs(At.Z))) > CoordinateMax)
             return $"it is at {At}; each coordinate must be within {CoordinateMax} of 0";
         return Rotation.LengthSquared is not (> 0.8 and < 1.2) ? "its Rotation is not a quaternion of length 1"

@@ -17,9 +17,7 @@ public sealed class TrackedBody(Table table, object row)
     /// <summary>Oldest first. Empty while the body has had only its current pose, or does not stop players.</summary>
     private readonly List<Pose> _poses = [];
 
-    /// <summary>
-    /// A thrown body stops players from its first frame on, so that it does not hang in its thrower's way.
-    /// </summary>
+    /// <summary>A thrown body stops players from its first frame on, so that it does not block its thrower.</summary>
     private long _solidSinceMs = long.MaxValue;
 
     public Table Table => table;
@@ -35,10 +33,12 @@ public sealed class TrackedBody(Table table, object row)
     /// <summary>Clients lack hidden rows, so they could not predict being stopped by one.</summary>
     public bool StopsPlayers => !Body.IgnoresPlayers && !table.Definition.IsPrivate;
 
-    /// <summary>The list of the index that it is in, and that list's key.</summary>
+    /// <summary>The index's list that contains it, and that list's key.</summary>
     internal (List<TrackedBody>? Bodies, long Key) Square { get; set; }
 
-    /// <summary>Takes over the past of a deleted body with the same key, if this is a later frame of it.</summary>
+    /// <summary>
+    /// Inherits the pose history of a deleted body with the same key, if this is a later frame of it.
+    /// </summary>
     internal void Continue(TrackedBody deleted)
     {
         if (Kind.BodyOf(Row).MovedAtMs <= deleted.Body.MovedAtMs)

@@ -4,7 +4,7 @@ namespace Egregore.Voxels;
 [Flags]
 public enum VoxelClass : byte
 {
-    /// <summary>Free.</summary>
+    /// <summary>Does not affect movement.</summary>
     Air = 0,
 
     /// <summary>Stops a player.</summary>

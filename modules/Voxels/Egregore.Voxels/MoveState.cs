@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Voxels;
 
-/// <summary>What a player holds down. The values are on the wire.</summary>
+/// <summary>The buttons that a player holds down. The values are on the wire.</summary>
 [Flags]
 public enum MoveButtons : byte
 {
@@ -22,7 +22,7 @@ public enum MoveFlags : byte
 {
     None = 0,
 
-    /// <summary>Stands on something.</summary>
+    /// <summary>The player is standing on something.</summary>
     Grounded = 1,
 
     /// <summary>The middle of the body is in a liquid.</summary>
@@ -30,8 +30,8 @@ public enum MoveFlags : byte
 }
 
 /// <summary>A player's input for one tick.</summary>
-/// <param name="Buttons">What is held down.</param>
-/// <param name="Yaw">Heading, 65,536 to the turn: 0 looks to -z, a quarter turn to -x (anticlockwise from
+/// <param name="Buttons">The buttons that are held down.</param>
+/// <param name="Yaw">Heading, 65,536 per turn: 0 faces -z, and a quarter turn faces -x (anticlockwise from
 /// above).</param>
 /// <param name="Pitch">-127 straight down to 127 straight up; -128 is not used.</param>
 public readonly record struct MoveInput(MoveButtons Buttons, ushort Yaw, sbyte Pitch);
@@ -66,7 +66,7 @@ public readonly record struct MoveState(
     /// <summary>Its size. The last byte is padding, and is 0.</summary>
     public const int SizeBytes = 24;
 
-    /// <summary>Units of a block.</summary>
+    /// <summary>The number of position units per block.</summary>
     public const int BlockUnits = 1 << BlockShift;
 
     internal const int BlockShift = 12;

@@ -80,7 +80,7 @@ public sealed class MovementLimits
     public int SwimAcceleration { get; }
 
     /// <summary>The limits for a tick rate.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Not 10 to 60.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The rate is not 10 to 60.</exception>
     public static MovementLimits For(int tickRateHz)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(tickRateHz, 10);

@@ -123,7 +123,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
             (body.Buttons & MoveButtons.Forward) != 0
             && (Math.Abs(dx) > Math.Abs(dz) ? body.VelocityX : body.VelocityZ) == 0;
         var jump = isStopped || (body.Flags & MoveFlags.Swimming) != 0 ? MoveButtons.Jump : MoveButtons.None;
-        // Yaw 0 looks to -z, and a quarter turn to -x.
+        // Yaw 0 faces -z, and a quarter turn faces -x.
         var yaw = (ushort)DeterministicMath.ToInt(DeterministicMath.Atan2(-dx, -dz) / Math.Tau * 65_536);
         MemoryMarshal.Write(input, new VoxelInput(yaw, 0, MoveButtons.Forward | jump));
     }
@@ -226,7 +226,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression, ICollidingMot
     public virtual void Keep(Transactor transactor, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
         StoredPositions.Keep(this, transactor, peer, state, timeMs);
 
-    // In a look, in this order behind the flags.
+    // In a packed state, these follow the flags, in this order.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
     private const MoveButtons Pace = MoveButtons.Sprint | MoveButtons.Crouch;
 

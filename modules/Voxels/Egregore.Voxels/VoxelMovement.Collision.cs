@@ -88,7 +88,7 @@ public static partial class VoxelMovement
             return false;
         }
 
-        /// <summary>Unknown has the bit of Solid.</summary>
+        /// <summary>Unknown includes the Solid bit, so it also stops the body.</summary>
         private readonly VoxelClass At(int x, int y, int z) => _voxels.At(x, y, z);
 
         private readonly int Low(int middle) => middle - _limits.HalfWidth;

@@ -29,7 +29,7 @@ public static class VoxelRaycast
     )
         where TVoxels : IVoxelSource
     {
-        // 127 of pitch is a quarter turn (16,384).
+        // A pitch of 127 is a quarter turn (16,384).
         var pitch = state.Pitch * 16_384 / 127;
         var sinPitch = IntegerMath.Sin((ushort)pitch);
         var cosPitch = IntegerMath.Cos((ushort)pitch);

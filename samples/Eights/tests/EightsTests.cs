@@ -40,7 +40,7 @@ public sealed class EightsTests
 
         Assert.Equal("It is not your turn.", Refusal(other, Calls.Draw()));
         Assert.Equal("The round has begun.", Refusal(other, Calls.Deal()));
-        Assert.Equal("Bots come and go between rounds.", Refusal(other, Calls.SetBot(2, true)));
+        Assert.Equal("Bots can change only between rounds.", Refusal(other, Calls.SetBot(2, true)));
         foreach (var card in Card.All.Where(card => !hand.Contains(card) || !Fits(card)))
             Assert.StartsWith("Play a card of yours", Refusal(active, Calls.Play(card, default)));
 
@@ -134,7 +134,7 @@ public sealed class EightsTests
         var ada = _world.Join("Ada", Room, options: new Rules(HandSize: 3, Bots: 5));
         _world.Join("Bob", Room);
         ada.Call(Calls.SetBot(1, false));
-        Assert.Equal("A player sits there.", Refusal(ada, Calls.SetBot(5, true)));
+        Assert.Equal("That seat is taken.", Refusal(ada, Calls.SetBot(5, true)));
         ada.Call(Calls.Deal());
         _world.Advance(seconds: 1);
 

@@ -113,7 +113,7 @@ public sealed class FootballTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The mean time from a key press until the rival's client has the disc turn.</summary>
+    /// <summary>The mean time from a key press until the disc turns on the rival's client.</summary>
     private static double OutcomeMs(bool isCentral, int linkMs)
     {
         const int Presses = 20;

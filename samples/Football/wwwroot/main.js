@@ -22,7 +22,7 @@ announce('Finding a match…', Infinity);
 const world = await join({
   name,
   ...(query.has('room') ? {} : { [way]: true }),
-  // A link to a moment of a match only watches.
+  // A link to a moment of a match joins as a spectator.
   spectate: query.has('at'),
   hideAddress: !$('#direct').checked,
 }).catch((error) => {

@@ -24,7 +24,7 @@ world.onFrame(() => {
   for (const player of world.players) dot(player, 8, player === world.me ? 'tomato' : 'steelblue');
 });
 
-// Twice a second, for whatever tree is near.
+// Twice a second, try to pick from a nearby tree.
 setInterval(() => {
   const near = world.trees.find((tree) => tree.planter !== world.self && far(tree) < 3);
   if (near) world.pick(near.id).catch(() => {});
@@ -40,7 +40,7 @@ function tell(text) {
   document.querySelector('#basket').textContent = text;
 }
 
-/** The land moves, and the own player stays in the middle. */
+/** The view scrolls, so that the local player stays in the centre. */
 function dot({ x, y }, radius, colour) {
   land.fillStyle = colour;
   land.beginPath();

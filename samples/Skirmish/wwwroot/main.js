@@ -99,7 +99,7 @@ function assist(angle, enemies) {
 }
 
 function fire(input, mine, enemies, now) {
-  // A rocket that is asked for while the rifle reloads waits for it.
+  // A rocket requested while the rifle reloads is fired once the reload ends.
   wantsRocket = mine.ammo > 0 && (wantsRocket || (input.rocket && reloadedAtMs - now <= RELOAD_MS.shoot));
   wantsGrenade = mine.grenadeAtMs <= world.timeMs && (wantsGrenade || input.grenade);
   if (now < reloadedAtMs || !(wantsRocket || wantsGrenade || input.rifle)) return;

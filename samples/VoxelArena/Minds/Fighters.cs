@@ -37,7 +37,7 @@ internal sealed class Guard : NpcKind
         );
     }
 
-    // Looking around costs more than reading a table that is usually empty.
+    // Scanning for players costs more than reading a table that is usually empty.
     private static SeenPlayer? OutlawOf(Mind npc) =>
         npc.Rows<Outlaw>() is { Count: > 0 } outlaws
             ? npc.Nearby.FirstOrDefault(other => outlaws.Any(outlaw => outlaw.Player == other.Id))
@@ -54,7 +54,7 @@ internal sealed class Guard : NpcKind
 /// <summary>Bites players and steals crops. It climbs one block, and cannot dig.</summary>
 internal sealed class Goblin : NpcKind
 {
-    // A raider is after the crops, and turns only on a player who is in its way.
+    // A raider is after the crops, and attacks only a player who is in its way.
     private const int RaiderBlocks = 6;
 
     public Goblin()
@@ -66,7 +66,7 @@ internal sealed class Goblin : NpcKind
         Goal("attack", Attack, weight: 3, [seesPrey]);
         foreach (var (index, plot) in VillagePlan.Fields.Index())
         {
-            // It tries the other field if it finds no way into the raid's target.
+            // It tries the other field if it finds no path into the raid's target.
             var isTarget = Fact($"field {index + 1} is the target", npc =>
                 npc.Find<Village>(0)?.Target == index ? 1 : 0.7
             );

@@ -18,7 +18,7 @@ internal abstract class Villager : NpcKind
         Goal("sleep", npc => npc.WalkTo(npc.Home, within: 0.8) && npc.Wait(10), weight: 3, [night]);
         Goal("have lunch", npc => npc.WalkTo(VillagePlan.Well, within: 3.5) && npc.Wait(10), weight: 2, [noon]);
         Goal(job, work, weight: 1, [!night]);
-        // It gets its turn only when the others have failed.
+        // This goal runs only when all others have failed.
         Goal("escape", npc => npc.Call(Calls.Escape(IsNight(npc) ? npc.Home : VillagePlan.At(0.5, -3.5))), 0.01);
     }
 

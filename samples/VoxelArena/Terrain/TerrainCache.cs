@@ -3,8 +3,7 @@ using System.Numerics;
 namespace VoxelArena.Terrain;
 
 /// <summary>
-/// Chunks of terrain that were looked at, a fixed number of them: a newer one takes the place of an older one. For one
-/// thread.
+/// A fixed-size cache of generated terrain chunks, in which a newer chunk evicts an older one. Not thread-safe.
 /// </summary>
 public sealed class TerrainCache
 {
@@ -14,10 +13,12 @@ public sealed class TerrainCache
     private byte[] _last = [];
     private (int X, int Z) _lastName;
 
-    /// <summary>A cache over a generator.</summary>
-    /// <param name="generator">Makes the chunks.</param>
-    /// <param name="bytesMax">For the chunks, 16 KiB each. The cache takes the largest square of them that fits, whose
-    /// side is a power of two: 16 by 16 in 4 MiB.</param>
+    /// <summary>Creates a cache for a generator.</summary>
+    /// <param name="generator">The generator of the chunks.</param>
+    /// <param name="bytesMax">
+    /// The memory limit. A chunk takes 16 KiB. The cache holds the largest square of chunks that fits and whose side is
+    /// a power of two: 16 by 16 in 4 MiB.
+    /// </param>
     public TerrainCache(TerrainGenerator generator, int bytesMax)
     {
         var chunksMax = Math.Max(1, bytesMax / TerrainGenerator.ChunkBytes);
@@ -28,15 +29,15 @@ public sealed class TerrainCache
         _mask = Width - 1;
     }
 
-    /// <summary>Makes the chunks.</summary>
+    /// <summary>The generator of the chunks.</summary>
     public TerrainGenerator Generator { get; }
 
-    /// <summary>Chunks along one side of the square that fits.</summary>
+    /// <summary>The side length of the cached square, in chunks.</summary>
     public int Width { get; }
 
     /// <summary>
-    /// A chunk's blocks, as <see cref="TerrainGenerator.Fill"/> says. Read only; valid until the next call that names
-    /// another chunk.
+    /// Returns a chunk's blocks, in the layout of <see cref="TerrainGenerator.Fill"/>. Do not modify the array. It is
+    /// valid until another chunk is requested.
     /// </summary>
     public byte[] Chunk(int chunkX, int chunkZ)
     {
@@ -56,7 +57,7 @@ public sealed class TerrainCache
         return blocks;
     }
 
-    /// <summary>The block at a place; above the world air, below it bedrock.</summary>
+    /// <summary>Returns the block at a position: air above the world, and bedrock below it.</summary>
     public BlockKind At(int x, int y, int z)
     {
         if ((uint)y >= TerrainGenerator.Height)

@@ -3,16 +3,17 @@ using Egregore;
 namespace VoxelArena.Terrain;
 
 /// <summary>
-/// The land as it was before anybody dug in it, from a seed: sea, beaches, meadows with trees, hills, snowy peaks, and
-/// a paved plaza in the middle. Pure integers; the same on every host.
+/// Generates the unmodified terrain from a seed: sea, beaches, meadows with trees, hills, snowy peaks, and a paved
+/// plaza at the centre. It uses only integers, so every host gets the same result.
 /// </summary>
 public sealed class TerrainGenerator
 {
-    /// <summary>Blocks up and down: y is 0 to 63.</summary>
+    /// <summary>The world's height in blocks: y is 0 to 63.</summary>
     public const int Height = 64;
 
     /// <summary>
-    /// Bytes of a chunk: a <see cref="BlockKind"/> for each block, column by column, at <c>((z * 16) + x) * 64 + y</c>.
+    /// The size of a chunk in bytes: a <see cref="BlockKind"/> for each block, column by column, at <c>((z * 16) + x) *
+    /// 64 + y</c>.
     /// </summary>
     public const int ChunkBytes = 16 * 16 * Height;
 
@@ -36,7 +37,7 @@ public sealed class TerrainGenerator
     private readonly uint _forest;
     private readonly uint _trees;
 
-    /// <summary>The land of a seed.</summary>
+    /// <summary>Creates a generator for a seed.</summary>
     public TerrainGenerator(ulong seed)
     {
         Seed = seed;
@@ -51,7 +52,7 @@ public sealed class TerrainGenerator
     /// <summary>The seed.</summary>
     public ulong Seed { get; }
 
-    /// <summary>The layer of the topmost block of a column, trees, water and lamps aside: 4 to 56.</summary>
+    /// <summary>The height of a column's top block, 4 to 56, ignoring trees, water and lamps.</summary>
     public int GroundAt(int x, int z) =>
         Shape(
             x,
@@ -61,10 +62,10 @@ public sealed class TerrainGenerator
             TerrainNoise.At(x, z, 4, _bumps)
         );
 
-    /// <summary>Makes a chunk.</summary>
-    /// <param name="chunkX">x / 16 of its blocks.</param>
-    /// <param name="chunkZ">z / 16 of its blocks.</param>
-    /// <param name="blocks"><see cref="ChunkBytes"/> bytes.</param>
+    /// <summary>Generates a chunk.</summary>
+    /// <param name="chunkX">The chunk's X coordinate: that of its blocks, divided by 16.</param>
+    /// <param name="chunkZ">The chunk's Z coordinate: that of its blocks, divided by 16.</param>
+    /// <param name="blocks">The destination, of <see cref="ChunkBytes"/> bytes.</param>
     public void Fill(int chunkX, int chunkZ, Span<byte> blocks)
     {
         Span<int> land = stackalloc int[256];
@@ -86,7 +87,7 @@ public sealed class TerrainGenerator
 
     private static int Shape(int x, int z, int land, int hills, int bumps)
     {
-        // Sea floor, meadows, mountains, by one slow noise; hills grow with the height.
+        // Low-frequency noise selects sea floor, meadows or mountains. Hills get larger with altitude.
         var ground =
             land < 1500 ? 8 + (land * 10 / 1500)
             : land < 2600 ? 18 + ((land - 1500) * 6 / 1100)
@@ -132,8 +133,8 @@ public sealed class TerrainGenerator
         return distance is >= 100 and <= 121 or <= 6 || x == 0 || z == 0 ? BlockKind.Cobble : BlockKind.Bricks;
     }
 
-    // One tree at most in each square of a grid, somewhere inside it; a chunk looks at the squares whose trees' leaves
-    // may reach into it.
+    // Each grid square has at most one tree, at a random position. A chunk checks every square whose tree's leaves
+    // could reach into it.
     private void PlantTrees(int x0, int z0, Span<byte> blocks)
     {
         for (var gx = Floor(x0 - 2); gx <= Floor(x0 + 17); gx++)

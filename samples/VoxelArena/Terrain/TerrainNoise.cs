@@ -1,6 +1,8 @@
 namespace VoxelArena.Terrain;
 
-/// <summary>Value noise in integers: hashed lattice points, smooth in between. The same on every host.</summary>
+/// <summary>
+/// Integer value noise: hashed lattice points with smooth interpolation. Every host gets the same result.
+/// </summary>
 internal static class TerrainNoise
 {
     /// <summary>Mixes two coordinates and a salt to 32 bits.</summary>
@@ -12,11 +14,11 @@ internal static class TerrainNoise
         return h ^ (h >> 15);
     }
 
-    /// <summary>0 to 4,095 at one place.</summary>
-    /// <param name="x">Blocks.</param>
-    /// <param name="z">Blocks.</param>
+    /// <summary>Returns the noise at one position, 0 to 4,095.</summary>
+    /// <param name="x">The X coordinate, in blocks.</param>
+    /// <param name="z">The Z coordinate, in blocks.</param>
     /// <param name="shift">Lattice points are 2^shift blocks apart, at least 16.</param>
-    /// <param name="salt">Which noise.</param>
+    /// <param name="salt">Selects an independent noise field.</param>
     public static int At(int x, int z, int shift, uint salt)
     {
         (var west, var north) = (x >> shift, z >> shift);
@@ -27,7 +29,7 @@ internal static class TerrainNoise
     }
 
     /// <summary>
-    /// The same for the 16 by 16 places of a chunk, row by row (x within z): the lattice is read once.
+    /// Computes the noise for a chunk's 16 by 16 columns, row by row (x within z), reading the lattice only once.
     /// </summary>
     public static void Chunk(int chunkX, int chunkZ, int shift, uint salt, Span<int> values)
     {
@@ -53,13 +55,14 @@ internal static class TerrainNoise
 
     private static int Point(int x, int z, uint salt) => (int)(Hash(x, z, salt) >> 20);
 
-    // Smoothstep of the place between two lattice points, 0 to 256.
+    // The smoothstep weight of a position between two lattice points, 0 to 256.
     private static int Weight(int at, int shift)
     {
         var t = (at & ((1 << shift) - 1)) << 8 >> shift;
         return t * t * (768 - (2 * t)) >> 16;
     }
 
-    // In 2^-8 of its inputs for weights in 2^-8: 12 bits become 20, 20 become 28.
+    // Interpolates with a weight of 0 to 256. The result has 8 more bits than the inputs: 12 become 20, and 20 become
+    // 28.
     private static int Mix(int a, int b, int weight) => (a << 8) + ((b - a) * weight);
 }

@@ -2,16 +2,16 @@ import { brotliCompressSync } from 'node:zlib';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
 
-/** What the game's server has: the engine's client, and what that asks for. */
+/** The game's server provides the engine's client and the files that it requests. */
 const SERVER = process.env['EGREGORE'] ?? 'http://127.0.0.1:5170';
 const CLIENT = ['/egregore.js', '/content.js', '/modules/dialogs.js', '/modules/photos.js'];
 
-/** Writes each text file's `.br` form beside it, a quarter smaller than what a server makes on the way. */
+/** Writes a `.br` file beside each text file. It is a quarter smaller than a server's on-the-fly compression. */
 const compressed: Plugin = {
   name: 'compressed',
   apply: 'build',
   generateBundle: {
-    // Behind vite's own plugins, which still change the files.
+    // Run after Vite's own plugins, which still modify the files.
     order: 'post',
     handler(_, bundle) {
       for (const file of Object.values(bundle)) {
@@ -30,7 +30,7 @@ const client: Plugin = {
   resolveId: (id) => (CLIENT.includes(id) ? { id, external: true } : null),
 };
 
-// `npm run dev` serves the page anew with each change, and passes the rest on to a running server.
+// `npm run dev` reloads the page on each change, and proxies all other requests to a running server.
 export default defineConfig({
   base: './',
   plugins: [client, compressed],

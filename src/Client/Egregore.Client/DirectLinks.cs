@@ -21,10 +21,10 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     private const int EventsMax = 8192;
     private const int CandidatesWaitingMax = 64;
 
-    // From the first signal to the open channels.
+    // The timeout from the first signal until the channels are open.
     private const int ConnectTimeoutMs = 15_000;
 
-    // A motion state that would wait behind this much is late already.
+    // A motion state that would queue behind this many bytes is already outdated.
     private const int MotionBufferBytesMax = 64 * 1024;
 
     private readonly Dictionary<PeerId, Link> _links = [];
@@ -190,7 +190,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
                 new RtcConfiguration
                 {
                     Certificate = certificate,
-                    // The server has a public address, and knows this client's already.
+                    // The server has a public address, and already knows this client's address.
                     IceServers = peer.IsNone ? [] : IceServers,
                     IceTransportPolicy =
                         HidesAddress && !peer.IsNone ? RtcIceTransportPolicy.Relay : RtcIceTransportPolicy.All,
@@ -273,7 +273,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         _failed.Enqueue((link.Peer, link.Number));
     }
 
-    /// <summary>On the host's thread.</summary>
+    /// <summary>Runs on the host's thread.</summary>
     private void Received(Link link, RtcDataChannel channel, ReadOnlySpan<byte> message)
     {
         if (message.Length <= MessageBytesMax && Volatile.Read(ref _waiting) < EventsMax)

@@ -26,7 +26,7 @@ public sealed partial class GameClient
     /// have arrived.
     /// </summary>
     /// <param name="listener">Gets each event once. In a rollback room, it may be a predicted one.</param>
-    /// <param name="cancelled">Gets a predicted event again if a rollback takes it back.</param>
+    /// <param name="cancelled">Gets a predicted event again if a rollback cancels it.</param>
     /// <returns>An action that removes the listener.</returns>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
     public Action On<TEvent>(Action<TEvent> listener, Action<TEvent>? cancelled = null)

@@ -5,7 +5,7 @@ public sealed partial class GameClient
 {
     /// <summary>Fetches a player's used save slots, in order. The player need not be in a world.</summary>
     /// <param name="server">The server's URL, including any path prefix.</param>
-    /// <param name="player">Says who the player is, as for joining.</param>
+    /// <param name="player">Identifies the player, as when joining.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
     public static Task<IReadOnlyList<SavedRoom>> ListSavesAsync(
@@ -16,11 +16,11 @@ public sealed partial class GameClient
 
     /// <summary>Fetches a slot as a sealed file, for <see cref="RoomChoice.FromFile"/>.</summary>
     /// <param name="server">The server's URL, including any path prefix.</param>
-    /// <param name="player">Says who the player is, as for joining.</param>
-    /// <param name="slot">From 0.</param>
+    /// <param name="player">Identifies the player, as when joining.</param>
+    /// <param name="slot">The slot's index, starting at 0.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="HttpRequestException">
-    /// The slot is empty, the game allows no files, or the server is away.
+    /// The slot is empty, the game allows no files, or the server is unreachable.
     /// </exception>
     public static Task<byte[]> DownloadSaveAsync(
         Uri server,

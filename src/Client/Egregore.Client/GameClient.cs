@@ -22,7 +22,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private const int JoinPollMs = 10;
     private const int JoinTimeoutMs = 20_000;
 
-    // Several checks in a row, so that a debugger or a suspended process does not count.
+    // Require several checks in a row, so that a debugger or a suspended process does not trigger it.
     private const int IdleCheckSeconds = 5;
     private const int IdleChecksMax = 4;
 
@@ -275,7 +275,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             return Task.FromException<ReadOnlyMemory<byte>>(new ReducerRejectedException(refusal));
         var request = ClientCore.Call(call, (long)NowMs);
         if (request == 0)
-            throw new InvalidOperationException("Too many calls wait for the server's answer.");
+            throw new InvalidOperationException("Too many calls are waiting for the server's answer.");
         // Continuations run inline, on the program's own thread.
         var answer = new TaskCompletionSource<ReadOnlyMemory<byte>>();
         _calls[request] = answer;
@@ -348,7 +348,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             _calls.Clear();
         }
 
-        // Last, because their continuations may call any member.
+        // Complete the calls last, because their continuations may call any member.
         while (_answered.TryDequeue(out var answer))
         {
             if (answer.Result.Code == RefusalCode.None)
@@ -422,7 +422,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         }
         catch (RtcException)
         {
-            // No OpenSSL, or no port: the server relays.
+            // OpenSSL is missing or no port is available, so the server relays.
             return null;
         }
     }
@@ -452,7 +452,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>A loop that awaits a call before its next update would wait for ever. On a timer's thread.</summary>
+    /// <summary>
+    /// A loop that awaits a call before its next update would wait forever. This runs on a timer thread.
+    /// </summary>
     private void CheckIdle()
     {
         if (Interlocked.Increment(ref _idleChecks) < IdleChecksMax)

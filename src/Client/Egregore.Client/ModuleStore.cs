@@ -2,7 +2,7 @@ using Egregore.Peer;
 
 namespace Egregore.Client;
 
-/// <summary>The saved state of client modules: one file each, replaced whole.</summary>
+/// <summary>The saved state of client modules: one file per module, which each save replaces.</summary>
 internal sealed class ModuleStore(string folder)
 {
     private const int BytesMax = 64 << 20;
@@ -40,7 +40,7 @@ internal sealed class ModuleStore(string folder)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Problem = $"{path} cannot be written, and stays as it was: {e.Message}";
+            Problem = $"{path} cannot be written, and is unchanged: {e.Message}";
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
     /// <summary>The length prefix of each message in a batch.</summary>
     private const int LengthBytes = 4;
 
-    // After a session that was live the world may go on elsewhere, so the first pause is short.
+    // After a live session ends, the world may continue on another node, so the first retry delay is short.
     private const int RetryFirstMs = 100;
     private const int RetryMaxMs = 2_000;
     private const int ConnectMsMax = 3_000;
@@ -166,7 +166,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         _reconnecting = null;
     }
 
-    /// <summary>An answer that another attempt would get as well, such as a deleted room; else null.</summary>
+    /// <summary>Returns a refusal that a retry would also get, such as for a deleted room; otherwise null.</summary>
     private static Refusal? FinalRefusal(Exception? failure) =>
         failure is not HttpRequestException { HttpRequestError: not HttpRequestError.InvalidResponse } answer
             ? null
@@ -183,7 +183,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         var next = _next is { Ticket.Length: > 0 } ? _next : null;
         _next = null;
         var socketUri = next is null ? await login.FindAsync(_path, cancel) : login.Turn(next.Node, _path);
-        // The node may hang from now on. The first login has its caller's limit.
+        // The node may hang, so a reconnect needs a timeout. The first login uses its caller's timeout.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(LoginMsMax);
         var ticket = next?.Ticket ?? await login.TicketAsync(key, _socket is null ? cancel : limit.Token);
@@ -199,7 +199,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         {
             return await DialAsync(socketUri, cancel);
         }
-        // A reconnect asks only a server that has answered: one that hangs would delay the next attempt.
+        // A reconnect asks for the reason only if the server has answered: a hung server would delay the next attempt.
         catch (Exception e)
             when (!cancel.IsCancellationRequested
                 && (
@@ -392,7 +392,7 @@ public sealed class NativeHost(string room, ServerLogin login, EcdsaP256 key, Di
         Ended(socket);
     }
 
-    /// <summary>A socket that was replaced says nothing about the one that is open.</summary>
+    /// <summary>Ignores a socket that was replaced, because its end does not affect the current one.</summary>
     private void Ended(ClientWebSocket socket)
     {
         if (socket == _socket)

@@ -15,7 +15,7 @@ public sealed class RoomChoice
         Save,
     }
 
-    /// <summary>A new public room, whose name the server draws.</summary>
+    /// <summary>A new public room, with a random name from the server.</summary>
     public static RoomChoice NewPublic { get; } = new(RoomSource.NewPublic);
 
     /// <summary>A new private room. <see cref="GameClient.Room"/> is then the code for joining it.</summary>

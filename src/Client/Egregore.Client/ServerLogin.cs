@@ -26,7 +26,7 @@ public sealed class ServerLogin(HttpClient http)
     private Uri _node = Folder(http.BaseAddress!);
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
-    /// <summary>The host name of the current node, or its IP address as a URL has it.</summary>
+    /// <summary>The host name of the current node, or its IP address in URL form.</summary>
     internal string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
 
     /// <summary>
@@ -76,7 +76,7 @@ public sealed class ServerLogin(HttpClient http)
         return SocketAt(_node, path);
     }
 
-    /// <summary>As <see cref="Turn"/>, but later tickets still come from the current node.</summary>
+    /// <summary>Like <see cref="Turn"/>, but later tickets still come from the current node.</summary>
     internal Uri SocketAt(string node, string path) => SocketAt(node.Length > 0 ? new Uri(node) : _node, path);
 
     private static Uri SocketAt(Uri node, string path) =>
@@ -170,7 +170,7 @@ public sealed class ServerLogin(HttpClient http)
         ).Room;
 
     /// <summary>
-    /// Searches until there is a match, and returns its room. It waits out an outage of half a minute.
+    /// Searches until there is a match, and returns its room. It tolerates an outage of up to half a minute.
     /// </summary>
     /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
     private async Task<string> MatchAsync(EcdsaP256 key, byte[] options, MatchParty? party, CancellationToken cancel)
@@ -305,7 +305,9 @@ public sealed class ServerLogin(HttpClient http)
         }
     }
 
-    /// <summary>RFC 9457 problem details where the server sent them; else an invalid response.</summary>
+    /// <summary>
+    /// Uses the RFC 9457 problem details if the server sent them; otherwise reports an invalid response.
+    /// </summary>
     private static async Task<HttpRequestException> FailureAsync(HttpResponseMessage reply, CancellationToken cancel)
     {
         try

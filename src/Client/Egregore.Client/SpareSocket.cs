@@ -3,10 +3,10 @@ using Egregore.Wire;
 
 namespace Egregore.Client;
 
-/// <summary>A socket to the next zone, opened before the player crosses into it. One thread.</summary>
+/// <summary>A socket to the next zone, opened before the player crosses into it. Not thread-safe.</summary>
 /// <param name="next">The zone that the server has announced.</param>
 /// <param name="opening">The handshake.</param>
-/// <param name="openedMs">When that began.</param>
+/// <param name="openedMs">The time at which the handshake began.</param>
 internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, long openedMs)
 {
     // The next zone waits five seconds for a hello.
@@ -14,13 +14,15 @@ internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, l
 
     public bool IsOld(long nowMs) => nowMs - openedMs > KeptMs;
 
-    /// <summary>The socket, if it leads there and its handshake has not failed; the caller then owns it.</summary>
+    /// <summary>
+    /// Returns the socket if it leads to that zone and its handshake has not failed. The caller then owns it.
+    /// </summary>
     public Task<ClientWebSocket>? To(Handoff moved) =>
         moved.Path == next.Path && moved.Node == next.Node && !opening.IsFaulted && !opening.IsCanceled
             ? opening
             : null;
 
-    /// <summary>Closes it, as soon as it is open.</summary>
+    /// <summary>Closes the socket as soon as it has opened.</summary>
     public async Task CloseAsync()
     {
         try
@@ -29,7 +31,7 @@ internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, l
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException or UriFormatException)
         {
-            // It was never used.
+            // The socket was never used, so errors do not matter.
         }
     }
 }

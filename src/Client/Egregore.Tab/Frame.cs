@@ -24,7 +24,7 @@ internal static partial class Frame
     /// <param name="tables">Names of the tables that the page wants; records name a table by its index here.</param>
     /// <param name="modules">Names of the game's modules; records name a module by its index here.</param>
     /// <param name="defersModules">Whether the modules' assemblies are loaded later.</param>
-    /// <param name="isSpectator">Whether to watch.</param>
+    /// <param name="isSpectator">Whether to join as a spectator.</param>
     /// <param name="roomOptions">A FlatBuffer for the game's <c>OnCreate</c>; empty for the defaults.</param>
     /// <param name="nowMs">The page's clock.</param>
     [JSExport]
@@ -86,7 +86,7 @@ internal static partial class Frame
     [JSExport]
     internal static void LookAt(double x, double y, double z) => Core.Player.LookAt(Position.At(x, y, z));
 
-    /// <summary>An upper bound of the player's speed in its current state, in units a second.</summary>
+    /// <summary>An upper bound on the player's speed in its current state, in units per second.</summary>
     [JSExport]
     internal static double TopSpeed() =>
         Core.World.Motion!.Reach(Core.Player.Now) / 256.0 * Core.World.Motion.TickRateHz;
@@ -130,7 +130,9 @@ internal static partial class Frame
     internal static byte[] RequestModule(string module, byte[] request) =>
         Flushed(Core.Modules.Request(module, request, Tab.NowMs));
 
-    /// <summary>Says goodbye to the peers and the server. The page then closes the socket.</summary>
+    /// <summary>
+    /// Notifies the peers and the server that the player is leaving. The page then closes the socket.
+    /// </summary>
     [JSExport]
     internal static void Leave(double nowMs, bool mayReturn)
     {

@@ -11,7 +11,7 @@ internal enum RecordType : byte
     /// <summary>A row as a FlatBuffer. The record's source is the index of its table.</summary>
     Row,
 
-    /// <summary>The same for a deleted row.</summary>
+    /// <summary>A deleted row, in the same format.</summary>
     RowGone,
 
     /// <summary>A <see cref="ResultHead"/>, then the return value or the reason for a refusal.</summary>
@@ -44,7 +44,7 @@ internal enum RecordType : byte
     /// <summary>A message from a module on the server. The record's source is the index of the module.</summary>
     ModuleMessage,
 
-    /// <summary>The same for an event of a module's client part.</summary>
+    /// <summary>An event of a module's client part, in the same format.</summary>
     ModuleEvent,
 
     /// <summary>An event of the game as a FlatBuffer. The record's source is the index of the event.</summary>
@@ -129,7 +129,7 @@ internal struct PlayerHead
     public double Y;
     public double Z;
 
-    /// <summary>0 for this player, for which the following fields are unused.</summary>
+    /// <summary>0 for the local player, for which the following fields are unused.</summary>
     public uint Handle;
 
     /// <summary>The round trip to the player; -1 if unknown.</summary>
@@ -148,7 +148,7 @@ internal struct SenderHead
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct SharedHead
 {
-    /// <summary>In UTF-16 code units.</summary>
+    /// <summary>The key's length, in UTF-16 code units.</summary>
     public int KeyLength;
     public bool IsRemoved;
 }

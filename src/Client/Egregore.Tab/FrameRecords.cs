@@ -23,7 +23,7 @@ internal sealed class FrameRecords
     /// <summary>Appends a record, and returns its zeroed body, which is valid until the next call.</summary>
     public Span<byte> Add(RecordType type, int source, int bodyBytes) => AddRaw((byte)type, source, bodyBytes);
 
-    /// <summary>The same for a record of any type.</summary>
+    /// <summary>Appends a record of any type, and returns its zeroed body.</summary>
     public Span<byte> AddRaw(byte type, int source, int bodyBytes)
     {
         var length = RecordReader.HeadBytes + bodyBytes;

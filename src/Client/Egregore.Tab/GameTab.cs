@@ -50,7 +50,7 @@ internal sealed class GameTab
         Host.ClientCore = Core;
         Core.Cache.Db.Meter.Clock = TimeProvider.System;
         _players = new PlayerFeed(Core, _records);
-        // A meeting code can open a link before any server has spoken.
+        // A meeting code can open a link before the server has answered.
         Rtc.Configure("", "", "", 0, game.HidesAddresses);
         Core.IceServersReceived += ice =>
             Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword, ice.StunPort, ice.RelayOnly);

@@ -14,7 +14,7 @@ internal sealed class PlayerFeed(ClientCore core, FrameRecords records)
     /// <summary>A player out of sight is shown as stale after this much silence.</summary>
     private const int StaleMs = 1_000;
 
-    /// <summary>A player is shown as corrected for so long after its inputs were found forged or too fast.</summary>
+    /// <summary>A player is shown as corrected for this long after its inputs were found forged or too fast.</summary>
     private const int CorrectedMs = 2_000;
 
     private readonly Dictionary<Neighbour, Shown> _shown = [];

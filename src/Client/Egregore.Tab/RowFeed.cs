@@ -11,9 +11,9 @@ internal sealed class RowFeed
     private readonly FrameRecords _records;
     private long _rowTimeMs;
 
-    /// <param name="cache">Has the rows.</param>
+    /// <param name="cache">The source of the rows.</param>
     /// <param name="tables">The names of the tables that the page wants. Records name a table by its index.</param>
-    /// <param name="records">Gets the changes.</param>
+    /// <param name="records">Receives the changes.</param>
     public RowFeed(ClientCache cache, string[] tables, FrameRecords records)
     {
         (_cache, _records) = (cache, records);
@@ -22,7 +22,7 @@ internal sealed class RowFeed
 
     public TableDefinition[] Tables { get; }
 
-    /// <summary>While it is true, the rows come from the page, which is not told of them again.</summary>
+    /// <summary>While true, changes are not reported, because the rows come from the page.</summary>
     public bool IsMuted { get; set; }
 
     private TableDefinition Watch(string name, int index)

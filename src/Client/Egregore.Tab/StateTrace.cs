@@ -18,7 +18,7 @@ internal sealed class StateTrace
     private readonly Queue<Sent> _sent = new();
     private readonly Queue<Heard> _heard = new();
 
-    /// <summary>A frame has sent the ticks after one, up to another.</summary>
+    /// <summary>Records that a frame has sent the ticks after <c>before</c>, up to <c>newest</c>.</summary>
     public void OnSent(uint before, uint newest, double atMs)
     {
         while (before < newest)

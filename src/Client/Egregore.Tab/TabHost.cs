@@ -20,7 +20,7 @@ internal sealed class TabHost : IClientCoreHost
     /// <summary>A longer batch is sent before the frame ends. The server accepts messages of 64 KiB.</summary>
     private const int BatchBytesMax = 32 * 1024;
 
-    /// <summary>The same for the messages of all links together.</summary>
+    /// <summary>The same limit for the combined messages of all links.</summary>
     private const int LinksBytesMax = 64 * 1024;
 
     /// <summary>The length prefix of each message in a batch.</summary>
@@ -29,7 +29,7 @@ internal sealed class TabHost : IClientCoreHost
     private readonly Dictionary<PeerId, int> _indexes = [];
     private readonly Dictionary<int, (PeerId Peer, uint Connection)> _links = [];
 
-    // Only the kernels of the game's modules.
+    // The compiled kernels. It is bounded, because only the game's modules supply them.
     private readonly Dictionary<ReadOnlyMemory<byte>, int> _kernels = [];
 
     // WebCrypto's answers since the last frame. The client core bounds its requests.
@@ -190,7 +190,7 @@ internal sealed class TabHost : IClientCoreHost
         }
         catch (System.Runtime.InteropServices.JavaScript.JSException)
         {
-            // What cannot be verified is not valid.
+            // A signature that cannot be verified counts as invalid.
         }
 
         _verified.Enqueue((request, valid));

@@ -4,8 +4,8 @@ using System.ComponentModel;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Packs envelopes one behind the other, each after its length (u32, little-endian), into the caller's buffer: the
-/// payload of <see cref="Kind.Batch"/>. A batch holds no batch.
+/// Packs envelopes one after another, each prefixed with its length (u32, little-endian), into the caller's buffer: the
+/// payload of <see cref="Kind.Batch"/>. Batches cannot be nested.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BatchWriter
@@ -24,7 +24,7 @@ public ref struct BatchWriter
     /// <summary>The batch so far.</summary>
     public readonly ReadOnlySpan<byte> Written => _buffer[..Length];
 
-    /// <summary>Adds an envelope; false, and nothing changes, when it does not fit or is empty.</summary>
+    /// <summary>Adds an envelope. Returns false, and changes nothing, if it does not fit or is empty.</summary>
     public bool TryAdd(ReadOnlySpan<byte> envelope)
     {
         if (envelope.IsEmpty || envelope.Length > _buffer.Length - Length - 4)
@@ -39,13 +39,13 @@ public ref struct BatchWriter
     }
 }
 
-/// <summary>Takes a batch from a peer apart. The envelopes within are not verified yet.</summary>
+/// <summary>Splits a peer's batch into envelopes. The envelopes within are not verified yet.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BatchReader
 {
     private ReadOnlySpan<byte> _rest;
 
-    /// <summary>Over the payload of <see cref="Kind.Batch"/>.</summary>
+    /// <summary>Creates a reader over the payload of <see cref="Kind.Batch"/>.</summary>
     public BatchReader(ReadOnlySpan<byte> batch) => _rest = batch;
 
     /// <summary><see cref="VerifyError.None"/>, or why the reading stopped before the end.</summary>

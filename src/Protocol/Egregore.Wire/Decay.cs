@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Exponential decay with the same bits on every host: square roots and multiplications alone, which IEEE 754 rounds
-/// exactly.
+/// Exponential decay with bit-identical results on every host. It uses only square roots and multiplications, which
+/// IEEE 754 rounds exactly.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Decay

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace Egregore.Wire;
 
-/// <summary>Reads and writes envelopes, the one shape of all messages, without allocating.</summary>
+/// <summary>Reads and writes envelopes, the common format of all messages, without allocating.</summary>
 /// <remarks>
 /// A header and a payload alone take 32 bytes around the payload: <c>root 4 | vtable 8 | table 16 | payload length
 /// 4</c>.
@@ -21,7 +21,7 @@ public static class EnvelopeCodec
 
     private static ReadOnlySpan<byte> SigningDomain => "egregore/env/1\0\0"u8;
 
-    /// <summary>Room that is always enough for an envelope with every field present.</summary>
+    /// <summary>A buffer size that is always enough for an envelope with every field present.</summary>
     public static int SizeMax(int payloadBytes) =>
         checked(
             FlatSize.Root
@@ -31,13 +31,13 @@ public static class EnvelopeCodec
         );
 
     /// <summary>Writes an envelope from <c>destination[0]</c> on; default values are left out.</summary>
-    /// <param name="destination">Room of at least <see cref="SizeMax"/> bytes, or exactly what is needed.</param>
+    /// <param name="destination">A buffer of at least <see cref="SizeMax"/> bytes, or exactly what is needed.</param>
     /// <param name="kind">What the payload is.</param>
-    /// <param name="sequence">Per sender and kind of stream, from 1.</param>
+    /// <param name="sequence">The sequence number, counted from 1 per sender and kind of stream.</param>
     /// <param name="payload">The message itself; may be empty.</param>
     /// <param name="ttl">Hops left.</param>
-    /// <param name="sender">None: the peer at the other end of the link.</param>
-    /// <param name="target">None: the receiving peer.</param>
+    /// <param name="sender">If none, the sender is the peer at the other end of the link.</param>
+    /// <param name="target">If none, the target is the receiving peer.</param>
     /// <param name="time">Hybrid logical clock; 0: none.</param>
     /// <param name="signature">64 bytes over <c>WriteSigningBytes</c>; empty: unsigned.</param>
     /// <returns>Bytes written.</returns>
@@ -90,8 +90,8 @@ public static class EnvelopeCodec
             );
         }
 
-        // What the generated writer writes (a test compares them), with every position known beforehand: half of its
-        // time.
+        // Produces the same bytes as the generated writer (a test compares them), in half the time, because every
+        // position is known in advance.
         var head = destination[..end];
         head[..table].Clear();
         BinaryPrimitives.WriteInt32LittleEndian(head, table);
@@ -158,7 +158,7 @@ public static class EnvelopeCodec
     /// Decrements the TTL of a verified envelope in place, so views of it stay valid. Returns false, and writes
     /// nothing, if the TTL is 0, or if the sender made it overlap other fields so that a relay would change those.
     /// </summary>
-    /// <remarks>The TTL is outside of what is signed.</remarks>
+    /// <remarks>The TTL is not covered by the signature.</remarks>
     public static bool TryDecrementTtl(Span<byte> envelope)
     {
         var table = BinaryPrimitives.ReadInt32LittleEndian(envelope);
@@ -205,8 +205,7 @@ public static class EnvelopeCodec
     }
 
     /// <summary>
-    /// The canonical bytes of a verified envelope; <paramref name="sender"/> is who it is held to be from when it names
-    /// nobody.
+    /// The canonical bytes of a verified envelope; <paramref name="sender"/> is used if the envelope names no sender.
     /// </summary>
     public static int WriteSigningBytes(Span<byte> destination, in EnvelopeView envelope, PeerId sender = default) =>
         WriteSigningBytes(

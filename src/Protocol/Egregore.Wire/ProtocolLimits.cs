@@ -9,7 +9,7 @@ public static class ProtocolLimits
     /// <summary>Longest message between a player and the server, in either direction, in bytes.</summary>
     public const int MessageBytesMax = 64 * 1024;
 
-    /// <summary>Longest message that travels as a datagram, in bytes. A longer one takes the WebSocket.</summary>
+    /// <summary>Longest message that travels as a datagram, in bytes. A longer one uses the WebSocket.</summary>
     public const int DatagramBytesMax = 1_100;
 
     /// <summary>A datagram from the server has no envelope, but only <c>u8 kind | u32 sequence</c> in front.</summary>
@@ -18,7 +18,9 @@ public static class ProtocolLimits
     /// <summary>The server acknowledges inputs that came as datagrams at least this often, in milliseconds.</summary>
     public const int InputAckMs = 200;
 
-    /// <summary>The same in a rollback room, where these confirmations are most of the server's traffic.</summary>
+    /// <summary>
+    /// The acknowledgement interval in a rollback room, where these confirmations are most of the server's traffic.
+    /// </summary>
     public const int ConfirmationMs = 250;
 
     /// <summary>A client acknowledges a snapshot within this many milliseconds.</summary>
@@ -33,10 +35,12 @@ public static class ProtocolLimits
     /// <summary>Longest chat message, in bytes of UTF-8.</summary>
     public const int ChatBytesMax = 1_024;
 
-    /// <summary>Chat messages of one player in a second, averaged.</summary>
+    /// <summary>The average number of chat messages per second that one player may send.</summary>
     public const int ChatPerSecond = 2;
 
-    /// <summary>Chat messages of one player that a receiver takes at once. A client sends half as many.</summary>
+    /// <summary>
+    /// The burst of chat messages that a receiver accepts from one player. A client sends half as many.
+    /// </summary>
     public const int ChatBurst = 8;
 
     /// <summary>The shortest time between two requests for introductions, in milliseconds.</summary>
@@ -45,10 +49,10 @@ public static class ProtocolLimits
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 
-    /// <summary>Players that one <see cref="LinkedPlayers"/> names.</summary>
+    /// <summary>The maximum number of players in one <see cref="LinkedPlayers"/> message.</summary>
     public const int LinkedPlayersMax = 32;
 
-    /// <summary>Motion ticks in one message of inputs.</summary>
+    /// <summary>The maximum number of motion ticks in one input message.</summary>
     public const int InputTicksMax = 255;
 
     /// <summary>The longest server outage for which a client keeps its inputs.</summary>
@@ -60,7 +64,9 @@ public static class ProtocolLimits
     /// <summary>The longest interval between two snapshots of a linked player who moves, in milliseconds.</summary>
     public const int AuditMsMax = 800;
 
-    /// <summary>Players for which a reducer call says when they were drawn.</summary>
+    /// <summary>
+    /// The maximum number of players for which a reducer call reports the time at which they were drawn.
+    /// </summary>
     public const int SeenPlayersMax = 16;
 
     /// <summary>The version in <see cref="Hello.Protocol"/>. Version 4 put all datagrams into envelopes.</summary>

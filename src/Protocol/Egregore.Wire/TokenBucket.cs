@@ -3,11 +3,11 @@ using System.ComponentModel;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Rate limit: <c>perSecond</c> tokens flow in, at most <c>burst</c> are kept; it starts full. A value: keep it in a
-/// field, and copy it nowhere. Not thread-safe.
+/// A rate limiter that gains <c>perSecond</c> tokens per second, holds at most <c>burst</c>, and starts full. It is a
+/// mutable struct: store it in a field, and do not copy it. Not thread-safe.
 /// </summary>
-/// <param name="perSecond">Tokens a second.</param>
-/// <param name="burst">Most tokens that are kept.</param>
+/// <param name="perSecond">The refill rate, in tokens per second.</param>
+/// <param name="burst">The bucket's capacity.</param>
 /// <param name="nowMs">The host's clock, milliseconds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct TokenBucket(int perSecond, int burst, long nowMs)
@@ -33,6 +33,6 @@ public struct TokenBucket(int perSecond, int burst, long nowMs)
         return true;
     }
 
-    /// <summary>Takes tokens that need not be there: who owes some waits until they have flowed in again.</summary>
+    /// <summary>Takes tokens even if too few are available. Later requests fail until the debt is repaid.</summary>
     public void Charge(int cost) => _milliTokens = Math.Max(-burst * 1000L, _milliTokens - (cost * 1000L));
 }

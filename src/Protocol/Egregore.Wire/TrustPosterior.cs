@@ -42,7 +42,7 @@ public struct TrustPosterior
     /// <param name="right">Good evidence, at least 0.</param>
     /// <param name="wrong">Bad evidence, at least 0.</param>
     /// <param name="nowUs">The host's time.</param>
-    /// <param name="halfLifeUs">After this time evidence weighs half.</param>
+    /// <param name="halfLifeUs">The half-life of evidence.</param>
     public void Add(double right, double wrong, long nowUs, long halfLifeUs)
     {
         Age(nowUs, halfLifeUs);

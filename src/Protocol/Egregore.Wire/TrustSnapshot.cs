@@ -4,7 +4,7 @@ namespace Egregore.Wire;
 
 public sealed partial record TrustSnapshot
 {
-    /// <summary>Most players in one snapshot.</summary>
+    /// <summary>The maximum number of players in one snapshot.</summary>
     public const int PlayersMax = 2_048;
 
     private const int PeriodMs = 600_000;

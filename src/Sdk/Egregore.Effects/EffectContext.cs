@@ -27,8 +27,8 @@ public sealed class EffectContext
     /// </summary>
     /// <remarks>
     /// A status of 400 or more throws an <see cref="HttpRequestException"/>. Unless the effect catches it, 408, 409,
-    /// 425, 429 and 5xx lead to another attempt, and any other status fails the effect at once. So does a private
-    /// or local address, unless its host and port are those of a URL in <see cref="Config"/>.
+    /// 425, 429 and 5xx lead to another attempt, and any other status fails the effect at once. A request to a private
+    /// or local address also fails the effect, unless its host and port are those of a URL in <see cref="Config"/>.
     /// </remarks>
     public HttpClient Http => _http.Value;
 
@@ -64,7 +64,7 @@ public sealed class EffectContext
 
     /// <summary>Fails the effect without further attempts. Write <c>throw ctx.Fail(…)</c>.</summary>
     /// <param name="reason">The error for <c>OnFailure</c> and the log. It is cut to 500 characters.</param>
-    [SuppressMessage("Performance", "CA1822", Justification = "Reads as what the context does.")]
+    [SuppressMessage("Performance", "CA1822", Justification = "An instance method reads better at the call site.")]
     public Exception Fail(string reason) => new EffectFailedException(reason);
 }
 
@@ -94,5 +94,5 @@ public sealed class GameConfig
     public string? Find(string key) => _find(key) is { Length: > 0 } value ? value : null;
 }
 
-/// <summary>A failure that another attempt would not cure.</summary>
+/// <summary>A failure that another attempt would not fix.</summary>
 internal sealed class EffectFailedException(string reason) : Exception(reason);

@@ -12,7 +12,7 @@ internal static class EffectData
 {
     private const string Reducer = "$effect_part";
 
-    // In the year 8307. Eleven hexadecimal digits add up to 557 years.
+    // A time in the year 8307. An offset of eleven hexadecimal digits adds at most 557 years.
     private const long FarMs = 200_000_000_000_000;
     private const int KeyDigits = 11;
 
@@ -42,7 +42,7 @@ internal static class EffectData
         }
     }
 
-    /// <summary>Empty if the effect is no task.</summary>
+    /// <summary>Reads a task's input; empty if the effect is not a task.</summary>
     public static ReadOnlyMemory<byte> Read(Database db, string key)
     {
         using var data = new MemoryStream();

@@ -13,7 +13,7 @@ public sealed class EffectDefinition
 
     private EffectDefinition() { }
 
-    /// <summary>Takes a task's input, and its encoded result or, if there is none, the error.</summary>
+    /// <summary>Receives a task's input, and its encoded result or, if there is none, the error.</summary>
     public delegate void TaskHandler<in TArgs>(
         ReducerContext ctx,
         TArgs arguments,
@@ -37,12 +37,12 @@ public sealed class EffectDefinition
 
     internal Action<ReducerContext, ReadOnlyMemory<byte>, string>? OnFailure { get; private init; }
 
-    /// <summary>The reducer that takes the outcome of a task; null for other effects.</summary>
+    /// <summary>The reducer that receives the outcome of a task; null for other effects.</summary>
     internal TaskHandler<ReadOnlyMemory<byte>>? OnTask { get; private init; }
 
     /// <summary>Registers an effect, and an internal reducer of the same name that starts it.</summary>
     /// <param name="world">The game's builder.</param>
-    /// <param name="name">As for a reducer.</param>
+    /// <param name="name">The effect's name, which follows the rules for reducer names.</param>
     /// <param name="run">One attempt. It returns the encoded result, or null.</param>
     /// <param name="onSuccess">Deterministic. Gets the encoded result.</param>
     /// <param name="onFailure">Deterministic. Gets the last error.</param>
@@ -79,8 +79,8 @@ public sealed class EffectDefinition
             : throw new EffectFailedException($"the stored bytes are not {typeof(T).Name}");
 
     /// <summary>
-    /// Registers a reducer that takes the outcome of a task. A task is an effect with one attempt, which starts on the
-    /// world's thread, and whose input is stored beside its arguments.
+    /// Registers a reducer that receives the outcome of a task. A task is an effect with one attempt, which starts on
+    /// the world's thread, and whose input is stored beside its arguments.
     /// </summary>
     public static void RegisterTask<TArgs>(
         WorldBuilder world,
@@ -104,7 +104,7 @@ public sealed class EffectDefinition
 
     /// <summary>Stores a task of <see cref="RegisterTask"/>, which starts when the transaction is durable.</summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="name">The reducer that takes the outcome.</param>
+    /// <param name="name">The reducer that receives the outcome.</param>
     /// <param name="arguments">That reducer's encoded arguments, at most 12 KiB.</param>
     /// <param name="data">The task's input. Each 12 KiB of it counts as a scheduled call.</param>
     public static void StartTask(ReducerContext ctx, string name, byte[] arguments, ReadOnlyMemory<byte> data) =>

@@ -1,7 +1,7 @@
 namespace Egregore.Effects;
 
 /// <summary>What a host supplies to run effects. Thread-safe.</summary>
-/// <param name="Start">Starts an attempt away from the world's thread.</param>
+/// <param name="Start">Starts an attempt outside the world's thread.</param>
 /// <param name="CreateHandler">Returns a handler for HTTP requests, which its user does not dispose of.</param>
 /// <param name="Config">The game's settings.</param>
 /// <param name="Services">The host's services.</param>

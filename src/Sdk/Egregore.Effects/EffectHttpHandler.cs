@@ -30,7 +30,7 @@ internal sealed class EffectHttpHandler(EffectContext context, HttpMessageHandle
         var isUnsafe = request.Method == HttpMethod.Post || request.Method == HttpMethod.Patch;
         if (isUnsafe && !request.Headers.Contains(KeyHeader))
         {
-            // A receiver would take a second request with the same key for a repetition of the first.
+            // A receiver would treat a second request with the same key as a duplicate of the first.
             var number = Interlocked.Increment(ref _keyedRequests);
             var suffix = number == 1 ? "" : "-" + number.ToString(CultureInfo.InvariantCulture);
             request.Headers.Add(KeyHeader, context.IdempotencyKey + suffix);
@@ -53,7 +53,7 @@ internal sealed class EffectHttpHandler(EffectContext context, HttpMessageHandle
             context.RetryAfterMs = (long)(response.Headers.RetryAfter?.Delta?.TotalMilliseconds ?? 0);
             // The rest of a webhook's URL is a secret.
             throw new HttpRequestException(
-                $"{request.Method} to {request.RequestUri?.Host} was answered with status {(int)response.StatusCode}",
+                $"{request.Method} to {request.RequestUri?.Host} returned status {(int)response.StatusCode}",
                 inner: null,
                 response.StatusCode
             );

@@ -12,7 +12,7 @@ namespace Egregore;
 /// </summary>
 public sealed partial class FailedEffects : Module
 {
-    // So that the list fits a return value.
+    // Keeps the list small enough for a return value.
     private const int ListedMax = 6;
     private const int ErrorLengthMax = 160;
 

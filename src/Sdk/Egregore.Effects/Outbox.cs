@@ -4,7 +4,9 @@ using Egregore.World;
 
 namespace Egregore.Effects;
 
-/// <summary>Where an effect stands, and what its scheduled call does when it is due. Stored in journals.</summary>
+/// <summary>
+/// An effect's state, which determines what its scheduled call does when it is due. Stored in journals.
+/// </summary>
 internal enum EffectState : byte
 {
     /// <summary>The host should run an attempt. The call renews itself, which wakes a world that has stopped.</summary>
@@ -20,19 +22,19 @@ internal enum EffectState : byte
 /// <summary>What <see cref="EffectUpdate"/> does to an effect. Stored in journals.</summary>
 internal enum EffectStep : byte
 {
-    /// <summary>Ends it, and runs its <c>OnSuccess</c>.</summary>
+    /// <summary>Ends the effect and runs its <c>OnSuccess</c>.</summary>
     Succeed = 0,
 
-    /// <summary>Lets it wait for its next attempt.</summary>
+    /// <summary>Schedules the effect's next attempt.</summary>
     Retry = 1,
 
-    /// <summary>Ends it, and runs its <c>OnFailure</c>.</summary>
+    /// <summary>Ends the effect and runs its <c>OnFailure</c>.</summary>
     Fail = 2,
 
-    /// <summary>Keeps it as failed.</summary>
+    /// <summary>Stores the effect as failed.</summary>
     Keep = 3,
 
-    /// <summary>Ends it.</summary>
+    /// <summary>Ends the effect without a callback.</summary>
     Drop = 4,
 }
 
@@ -47,7 +49,7 @@ internal static class Outbox
     /// <summary>Leaves room in a row for the error.</summary>
     public const int BytesMax = 12 * 1024;
 
-    /// <summary>Holds the largest output of a kernel, also if it cannot be compressed.</summary>
+    /// <summary>Holds the largest output of a kernel, even if it cannot be compressed.</summary>
     public const int TaskResultBytesMax = 2 << 20;
 
     private const int RenewMs = 60_000;

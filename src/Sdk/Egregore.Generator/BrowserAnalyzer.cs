@@ -31,8 +31,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
     private static readonly DiagnosticDescriptor Secret = Describe(
         "EGGAME203",
         "A secret would reach browsers",
-        "{0} has what looks like a secret, and any visitor could download it: move it to the configuration, and read "
-            + "it with ctx.Config in an [Effect]"
+        "{0} contains what looks like a secret, and any visitor could download it: move it to the configuration, "
+            + "and read it with ctx.Config in an [Effect]"
     );
 
     private static readonly DiagnosticDescriptor Initializer = Describe(
@@ -135,7 +135,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     private static void Report(CompilationAnalysisContext context, Body[] all)
     {
-        // Such as a project of tests, which is never sent.
+        // A project without a game or module, such as a test project, is never sent to browsers.
         if (!all.Any(body => Types(body.Owner).Any(Symbols.IsGameOrModule)))
         {
             return;
@@ -359,7 +359,9 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
         public bool HasInitializer { get; set; }
 
-        /// <summary>What it is sent with: for an initializer, a constructor or an override, its type.</summary>
+        /// <summary>
+        /// The symbol that this code is sent with. For an initializer, a constructor or an override, that is its type.
+        /// </summary>
         public ISymbol Node =>
             (HasInitializer && Owner is not IFieldSymbol { IsConst: true })
             || Owner is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor }

@@ -8,10 +8,11 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Refuses code in a game's rules that can give another result on another host, or in a replay (docs/guides/game.md).
-/// Rules may use the engine, the members in <see cref="AllowedApis"/>, and no state outside the tables. The rules are
-/// the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes, a
-/// motion's methods, those that take a module's context, and all code of the same project that they reach.
+/// Reports code in a game's rules that can give a different result on another host, or in a replay
+/// (docs/guides/game.md). Rules may use the engine, the members in <see cref="AllowedApis"/>, and no state outside the
+/// tables. The rules are the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's
+/// computed indexes, a motion's methods, those that take a module's context, and all code of the same project that they
+/// reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -62,7 +63,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             {
                 continue;
             }
-            // A function that takes a module's context is a rule, even if the method that declares it is none.
+            // A function that takes a module's context is a rule, even if the method that declares it is not.
             var function = (operation as IAnonymousFunctionOperation)?.Symbol
                 ?? (operation as ILocalFunctionOperation)?.Symbol;
             if (function is not null && Nondeterminism.ContextOf(function) is not null)

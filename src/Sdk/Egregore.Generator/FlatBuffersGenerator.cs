@@ -80,7 +80,7 @@ public sealed class FlatBuffersGenerator : IIncrementalGenerator
         {
             foreach (var (suffix, code) in DeclarationEmitter.Emit(declaration))
             {
-                // Names of types may differ in case only, names of files may not.
+                // Type names may differ only in case, but file names may not.
                 var file = $"{name}/{declaration.FullName}{suffix}";
                 while (!files.Add(file))
                 {

@@ -5,12 +5,12 @@ using Egregore.World;
 
 namespace Egregore.Testing;
 
-/// <summary>The same numbers and keys for the same seed.</summary>
+/// <summary>A random source that produces the same numbers and keys for the same seed.</summary>
 internal sealed class SeededRandom(ulong seed) : RandomSource
 {
     private readonly DeterministicRandom _random = new(seed);
 
-    /// <summary>From 0 to just below 1.</summary>
+    /// <summary>Returns a number in [0, 1).</summary>
     public double NextDouble() => (_random.NextUInt64() >> 11) / (double)(1UL << 53);
 
     public override void Fill(Span<byte> bytes)
@@ -27,7 +27,7 @@ internal sealed class SeededRandom(ulong seed) : RandomSource
     public EcdsaP256 NextKey()
     {
         var secret = NextBytes(32);
-        // Above 0, and below the order of the curve.
+        // The private key must be above 0 and below the order of the curve.
         secret[0] = (byte)((secret[0] & 0x3F) | 0x40);
         using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = secret });
         return EcdsaP256.FromPrivateKey(key.ExportPkcs8PrivateKey());

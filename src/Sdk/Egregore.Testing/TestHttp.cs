@@ -35,7 +35,9 @@ public sealed class TestHttp
 
     internal HttpMessageHandler CreateHandler() => new Handler(this);
 
-    /// <summary>Runs an attempt until it has ended or waits in vain for an answer. Virtual time stands still.</summary>
+    /// <summary>
+    /// Runs an attempt until it has ended or is waiting for a response that never comes. Virtual time does not advance.
+    /// </summary>
     internal Task<byte[]?> Start(Func<Task<byte[]?>> attempt)
     {
         var unanswered = _unanswered = new TaskCompletionSource();
@@ -90,8 +92,8 @@ public sealed class TestHttp
 /// <summary>An HTTP request of an effect.</summary>
 /// <param name="Method">Such as <c>POST</c>.</param>
 /// <param name="Url">The whole URL.</param>
-/// <param name="Headers">By name, in any case. A POST has an <c>Idempotency-Key</c>.</param>
-/// <param name="Body">As text; empty if there is none.</param>
+/// <param name="Headers">The headers, by case-insensitive name. A POST has an <c>Idempotency-Key</c>.</param>
+/// <param name="Body">The body as text; empty if there is none.</param>
 public sealed record TestRequest(string Method, string Url, IReadOnlyDictionary<string, string> Headers, string Body);
 
 /// <summary>The scripted answer to a <see cref="TestRequest"/>.</summary>

@@ -20,7 +20,8 @@ public sealed partial class TestPlayer
             : [.. _events.OfType<TEvent>()];
 
     /// <summary>
-    /// Fetches a file with at least the last seconds of a rollback room's match, and advances time until it is here.
+    /// Fetches a file with at least the last seconds of a rollback room's match, and advances time until it has
+    /// arrived.
     /// </summary>
     /// <exception cref="InvalidOperationException">The room keeps no replay.</exception>
     public byte[] FetchReplay(uint seconds = uint.MaxValue)
@@ -38,7 +39,9 @@ public sealed partial class TestPlayer
         void Keep(byte[] bytes) => file = bytes;
     }
 
-    /// <summary>Those of <see cref="Events{TEvent}"/> that a rollback has cancelled after they were played.</summary>
+    /// <summary>
+    /// The events of <see cref="Events{TEvent}"/> that a rollback has cancelled after they were played.
+    /// </summary>
     public IReadOnlyList<TEvent> CancelledEvents<TEvent>()
         where TEvent : class, IFlatTable<TEvent> => [.. _cancelledEvents.OfType<TEvent>()];
 

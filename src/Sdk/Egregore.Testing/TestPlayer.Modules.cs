@@ -4,7 +4,7 @@ using Egregore.World;
 
 namespace Egregore.Testing;
 
-// What a page does beside reducer calls: queries, and messages of modules.
+// Queries and module messages.
 public sealed partial class TestPlayer
 {
     /// <summary>Raised with a module's name and a message from its part on the server.</summary>

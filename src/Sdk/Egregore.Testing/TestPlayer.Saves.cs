@@ -12,7 +12,7 @@ public sealed partial class TestPlayer
     public IReadOnlyList<SavedRoom> Saves => [.. Slots().Select(SavedRoom.Of)];
 
     /// <summary>
-    /// Starts a private room from one of the player's slots, leaves its present room, and joins the new one. Returns
+    /// Starts a private room from one of the player's slots, leaves its current room, and joins the new one. Returns
     /// the same player with its new client. Others join by its <see cref="Room"/>.
     /// </summary>
     /// <exception cref="ReducerRejectedException">The game's <c>OnLoad</c> has rejected it.</exception>

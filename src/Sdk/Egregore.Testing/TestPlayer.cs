@@ -50,7 +50,7 @@ public sealed partial class TestPlayer
         world.Clock.After(0, _frame = Frame);
     }
 
-    /// <summary>The player's id, as <c>ctx.Sender</c> has it.</summary>
+    /// <summary>The player's id, as in <c>ctx.Sender</c>.</summary>
     public PeerId Id => ClientCore.Self;
 
     /// <summary>The name that others see.</summary>
@@ -62,7 +62,7 @@ public sealed partial class TestPlayer
     /// <summary>Whether the player has a session with the server now.</summary>
     public bool IsConnected => !Client.HasEnded && ClientCore.IsLive;
 
-    /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
+    /// <summary>Why the server has refused or removed the player permanently; null if it has not.</summary>
     public string? Refusal => _loop.Refusal;
 
     /// <summary>Where the player sees itself.</summary>
@@ -82,8 +82,8 @@ public sealed partial class TestPlayer
     public TestTraffic Traffic => Client.Traffic;
 
     /// <summary>
-    /// While it is true, the player cannot reach the server. Direct links go on. Afterwards the player reconnects, and
-    /// resumes its session if that has not expired.
+    /// While it is true, the player cannot reach the server. Direct links stay open. Afterwards the player reconnects,
+    /// and resumes its session if that has not expired.
     /// </summary>
     public bool IsOffline
     {
@@ -98,7 +98,9 @@ public sealed partial class TestPlayer
     /// <summary>The time between two runs of the client's timers. Default: one tick of the motion.</summary>
     internal double FrameMs { get; set; }
 
-    /// <summary>Makes it a modified client, whose motion advances by another clock than the rest.</summary>
+    /// <summary>
+    /// Simulates a modified client whose motion runs on a different clock from the rest of the client.
+    /// </summary>
     internal Func<double>? MotionClock { get; set; }
 
     /// <summary>Calls a reducer, and advances time until the answer and its rows have arrived.</summary>
@@ -110,11 +112,11 @@ public sealed partial class TestPlayer
     public TValue Call<TValue>(ReducerCall<TValue> call) => BeginCall(call).Wait();
 
     /// <summary>Calls a reducer without advancing time, for races and for predicted rows.</summary>
-    /// <exception cref="InvalidOperationException">The player has left, or too many calls wait.</exception>
+    /// <exception cref="InvalidOperationException">The player has left, or too many calls are pending.</exception>
     public TestCall BeginCall(ReducerCall call) => Begin(call, new TestCall(_world, call));
 
     /// <summary>Calls a reducer that returns a value, without advancing time.</summary>
-    /// <exception cref="InvalidOperationException">The player has left, or too many calls wait.</exception>
+    /// <exception cref="InvalidOperationException">The player has left, or too many calls are pending.</exception>
     public TestCall<TValue> BeginCall<TValue>(ReducerCall<TValue> call) =>
         Begin(call, new TestCall<TValue>(_world, call));
 
@@ -125,7 +127,7 @@ public sealed partial class TestPlayer
             throw new InvalidOperationException($"{Name} has left.");
         var request = ClientCore.Call(call, Client.NowMs);
         if (request == 0)
-            throw new InvalidOperationException($"Too many calls of {Name} wait for the server's answer.");
+            throw new InvalidOperationException($"{Name} has too many pending calls.");
         Client.Flush();
         _calls[request] = pending;
         return pending;
@@ -135,14 +137,14 @@ public sealed partial class TestPlayer
     /// Holds an input of the game's motion, such as a <see cref="TopDownInput"/>, until the next call. A press
     /// lasts for at least one tick.
     /// </summary>
-    /// <exception cref="ArgumentException">The game's motion takes another input.</exception>
+    /// <exception cref="ArgumentException">The game's motion takes a different input type.</exception>
     public void Move<TInput>(TInput input)
         where TInput : unmanaged => _loop.Move(input);
 
     /// <summary>
     /// The player's own motion state, such as a <see cref="TopDownState"/>, as its client predicts it.
     /// </summary>
-    /// <exception cref="ArgumentException">The game's motion has another state.</exception>
+    /// <exception cref="ArgumentException">The game's motion has a different state type.</exception>
     public TState State<TState>()
         where TState : unmanaged =>
         typeof(TState) == _motion.StateType
@@ -182,7 +184,9 @@ public sealed partial class TestPlayer
         return (TRow?)table.GetType().GetMethod(nameof(Table<,>.Find))!.Invoke(table, [key]);
     }
 
-    /// <summary>The newest position that this player has accepted of another one; null if it sees none.</summary>
+    /// <summary>
+    /// The newest position that this player has accepted for another player; null if that player is not visible.
+    /// </summary>
     public Position? PositionOf(TestPlayer other) => PositionOf(other.Id);
 
     /// <summary>The same for a player's or a bot's id.</summary>
@@ -192,7 +196,8 @@ public sealed partial class TestPlayer
             : null;
 
     /// <summary>
-    /// Where this player's screen shows another one now, after interpolation and extrapolation; null if it shows none.
+    /// Where this player's screen shows another player now, after interpolation and extrapolation; null if that player
+    /// is not shown.
     /// </summary>
     public Position? Draws(TestPlayer other) => Draws(other.Id);
 
@@ -203,12 +208,14 @@ public sealed partial class TestPlayer
             ? Position.FromRaw((int)at.X, (int)at.Y, (int)at.Z)
             : null;
 
-    /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
+    /// <summary>
+    /// Leaves permanently. The game's <c>OnLeave</c> runs when the goodbye message has reached the server.
+    /// </summary>
     public void Leave() => End(mayReturn: false);
 
     /// <summary>Leaves, and searches for a match as the same player. It does not advance time.</summary>
     /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
-    /// <param name="party">The same for all friends who want to be on one team.</param>
+    /// <param name="party">The party, shared by all friends who want to be on one team.</param>
     public TestSearch FindMatch(object? options = null, MatchParty? party = null)
     {
         Leave();

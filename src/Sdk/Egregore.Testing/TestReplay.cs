@@ -22,18 +22,20 @@ public sealed class TestReplay
     /// <summary>The server's time at the start, in milliseconds since the Unix epoch.</summary>
     public long StartMs => _viewer.StartMs;
 
-    /// <summary>The same at the end.</summary>
+    /// <summary>The server's time at the end, in milliseconds since the Unix epoch.</summary>
     public long EndMs => _viewer.EndMs;
 
-    /// <summary>Jumps to a time, forwards or backwards, and forgets the events.</summary>
-    /// <exception cref="InvalidDataException">The game's rules give another result than the recorded one.</exception>
+    /// <summary>Jumps to a time, forwards or backwards, and clears the events.</summary>
+    /// <exception cref="InvalidDataException">
+    /// The game's rules give a result that differs from the recording.
+    /// </exception>
     public void Seek(long timeMs)
     {
         _viewer.MoveTo(timeMs, isSeek: true);
         _events.Clear();
     }
 
-    /// <summary>Plays on, at most to the end.</summary>
+    /// <summary>Advances the replay, stopping at its end.</summary>
     /// <inheritdoc cref="Seek" path="/exception"/>
     public void Advance(double seconds) => _viewer.MoveTo(_viewer.TimeMs + (seconds * 1_000), isSeek: false);
 

@@ -4,7 +4,8 @@ using Egregore.Wire;
 namespace Egregore.Testing;
 
 /// <summary>
-/// A player who searches for a match. As a page does, it searches on after a restart, and joins by itself.
+/// A player who searches for a match. Like a browser client, it resumes its search after a restart and joins
+/// automatically.
 /// </summary>
 public sealed class TestSearch
 {
@@ -32,10 +33,10 @@ public sealed class TestSearch
         Ask();
     }
 
-    /// <summary>The player's id, as <c>ctx.Sender</c> has it.</summary>
+    /// <summary>The player's id, as in <c>ctx.Sender</c>.</summary>
     public PeerId Id => _request.Player;
 
-    /// <summary>The match in which the player has got a seat; null until then.</summary>
+    /// <summary>The match in which the player has a seat; null until then.</summary>
     public string? Room { get; private set; }
 
     /// <summary>Why the search has failed; null if it has not.</summary>

@@ -20,13 +20,13 @@ public sealed class TestTraffic
 
     internal TestTraffic() { }
 
-    /// <summary>What the server has sent to the player.</summary>
+    /// <summary>The bytes that the server has sent to the player.</summary>
     public long FromServerBytes { get; internal set; }
 
-    /// <summary>What the player has sent to the server.</summary>
+    /// <summary>The bytes that the player has sent to the server.</summary>
     public long ToServerBytes { get; internal set; }
 
-    /// <summary>What the player has sent over its direct links.</summary>
+    /// <summary>The bytes that the player has sent over its direct links.</summary>
     public long ToPeersBytes { get; internal set; }
 
     /// <summary>The IP bytes of one write of WebSocket frames.</summary>

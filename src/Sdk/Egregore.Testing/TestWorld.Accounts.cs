@@ -75,7 +75,7 @@ public partial class TestWorld
         Advance(AccountChangeSeconds);
     }
 
-    /// <summary>Takes a role from an account, and advances time by a second.</summary>
+    /// <summary>Removes a role from an account, and advances time by a second.</summary>
     /// <exception cref="InvalidOperationException">The player is a guest.</exception>
     public void Revoke(PeerId player, string role)
     {

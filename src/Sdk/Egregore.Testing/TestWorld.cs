@@ -103,10 +103,10 @@ public partial class TestWorld
 
     internal Signatures Signatures { get; } = new();
 
-    /// <summary>The network between two players, asked for each message. Null: nothing gets through.</summary>
+    /// <summary>The network between two players, queried for each message. A null result blocks the message.</summary>
     internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; }
 
-    /// <summary>Is given each write to a journal, with the world's name. It may drop the write, or throw.</summary>
+    /// <summary>Intercepts each write to a journal, with the world's name. It may drop the write, or throw.</summary>
     internal Action<string, Action> Disk { get; set; } = (_, write) => write();
 
     internal TestLogger Logger { get; } = new();
@@ -139,7 +139,7 @@ public partial class TestWorld
     /// <summary>Adds a player who searches for a match. It does not advance time, so that several can wait.</summary>
     /// <param name="name">The name that others see.</param>
     /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
-    /// <param name="party">The same for all friends who want to be on one team.</param>
+    /// <param name="party">The party, shared by all friends who want to be on one team.</param>
     public TestSearch FindMatch(string name, object? options = null, MatchParty? party = null) =>
         new(this, name, Random.NextKey(), options, party);
 
@@ -162,8 +162,8 @@ public partial class TestWorld
         );
 
     /// <summary>
-    /// Sets the network between two players, in both directions. That between a player and the server is its
-    /// <see cref="TestPlayer.Network"/>.
+    /// Sets the network between two players, in both directions. The network between a player and the server is that
+    /// player's <see cref="TestPlayer.Network"/>.
     /// </summary>
     public void SetNetwork(TestPlayer one, TestPlayer other, TestNetwork network) =>
         _paths[(one.Id, other.Id)] = _paths[(other.Id, one.Id)] = network;
@@ -206,7 +206,7 @@ public partial class TestWorld
             ? World(room).Definition.Motion!.Position(state)
             : null;
 
-    /// <summary>Runs a reducer as the server, also an internal one, and advances time until it is durable.</summary>
+    /// <summary>Runs a reducer as the server, even an internal one, and advances time until it is durable.</summary>
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="ReducerRejectedException">The reducer rejected the call.</exception>
@@ -241,12 +241,14 @@ public partial class TestWorld
         StartServer();
     }
 
-    /// <summary>Stops the server. Direct links between players go on.</summary>
-    /// <param name="kill">True: as by <c>kill -9</c>, so transactions that are not durable yet are lost.</param>
-    /// <exception cref="InvalidOperationException">It is down already.</exception>
+    /// <summary>Stops the server. Direct links between players stay open.</summary>
+    /// <param name="kill">
+    /// Whether to stop it as <c>kill -9</c> does, so that transactions that are not durable yet are lost.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The server is already down.</exception>
     public void StopServer(bool kill = false)
     {
-        var server = Server ?? throw new InvalidOperationException("The server is down already.");
+        var server = Server ?? throw new InvalidOperationException("The server is already down.");
         Server = null;
         _reputations = server.Services.Reputation.Export();
         if (kill)
@@ -257,12 +259,12 @@ public partial class TestWorld
     }
 
     /// <summary>Starts the server from its journals.</summary>
-    /// <exception cref="InvalidOperationException">It runs already.</exception>
+    /// <exception cref="InvalidOperationException">The server is already running.</exception>
     public void StartServer()
     {
         Server = Server is null
             ? new VirtualServer(this, _reputations)
-            : throw new InvalidOperationException("The server runs already.");
+            : throw new InvalidOperationException("The server is already running.");
         foreach (var room in _interrupted)
             Server.World(room);
     }
@@ -308,7 +310,7 @@ public partial class TestWorld
             ? journal
             : _journals[world] = new(() => IsDiskFull, write => Disk(world, write));
 
-    /// <summary>A world has stopped on an exception, which the test gets at the next event.</summary>
+    /// <summary>Reports the exception that stopped a world. It is rethrown in the test at the next event.</summary>
     internal void Fail(Exception exception) => Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);
 
     internal WorldAuthority World(string? room) =>

@@ -13,12 +13,14 @@ public sealed record TestWorldOptions
 
     /// <summary>
     /// In a rollback game, whether clients undo and repeat every tick that they predict. If the two runs differ,
-    /// advancing time throws an exception that names the field. A difference from the server always does. Default
-    /// false.
+    /// advancing time throws an exception that names the field. A difference from the server's result always throws.
+    /// Default false.
     /// </summary>
     public bool ChecksDeterminism { get; init; }
 
-    /// <summary>Services for modules and effects, beside those that modules provide for tests. Default null.</summary>
+    /// <summary>
+    /// Services for modules and effects, in addition to those that modules provide for tests. Default null.
+    /// </summary>
     public IServiceProvider? Services { get; init; }
 }
 
@@ -53,13 +55,13 @@ public sealed record TestNetwork
     }
 
     /// <summary>
-    /// Whether direct links succeed. False: the server relays, as behind a strict firewall. Default true.
+    /// Whether direct links succeed. If false, the server relays, as behind a strict firewall. Default true.
     /// </summary>
     public bool DirectLinks { get; init; } = true;
 
     /// <summary>
-    /// Whether datagrams pass between the player and the server. False: they are lost, as behind a firewall that blocks
-    /// UDP, and inputs and snapshots fall back to the WebSocket. Default true.
+    /// Whether datagrams pass between the player and the server. If false, they are lost, as behind a firewall that
+    /// blocks UDP, and inputs and snapshots fall back to the WebSocket. Default true.
     /// </summary>
     public bool Datagrams { get; init; } = true;
 

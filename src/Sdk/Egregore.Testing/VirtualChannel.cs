@@ -3,7 +3,7 @@ namespace Egregore.Testing;
 /// <summary>One direction of a connection or of a direct link.</summary>
 internal sealed class VirtualChannel(VirtualClock clock, SeededRandom random)
 {
-    // TCP's and SCTP's least retransmission timeout, as Linux and browsers set it.
+    // TCP's and SCTP's minimum retransmission timeout, as Linux and browsers set it.
     private const double RetransmitMsMin = 200;
 
     private long _lastUs;

@@ -21,7 +21,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     private const int RetryFirstMs = 250;
     private const int RetryMaxMs = 4_000;
 
-    // ICE and DTLS, after the answer has arrived.
+    // The one-way trips that ICE and DTLS need after the answer has arrived.
     private const int HandshakeOneWayTrips = 6;
 
     private readonly List<byte> _batch = [];
@@ -42,7 +42,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Null while the client is not connected.</summary>
     public VirtualConnection? Connection { get; private set; }
 
-    /// <summary>Whether it stays away from the server. Direct links go on.</summary>
+    /// <summary>Whether it stays disconnected from the server. Direct links stay open.</summary>
     public bool IsOffline { get; set; }
 
     /// <summary>Whether the program has ended.</summary>
@@ -56,7 +56,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>How far the client's clock is ahead of the server's. It may only grow once the player exists.</summary>
     public long ClockAheadMs { get; set; }
 
-    /// <summary>Makes it a modified client. Null: messages leave as they are.</summary>
+    /// <summary>Simulates a modified client. If null, messages are sent unchanged.</summary>
     public SendFilter? Filter { get; set; }
 
     /// <summary>Sees each envelope before the client core does, with the link's other end, or none.</summary>
@@ -96,7 +96,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         Flush();
     }
 
-    /// <summary>Sends the messages for the server that have been collected, as one.</summary>
+    /// <summary>Sends the batched messages to the server as one message.</summary>
     public void Flush()
     {
         if (_batched > 0)
@@ -110,7 +110,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         _batched = 0;
     }
 
-    /// <summary>The program ends: its connection and its links close.</summary>
+    /// <summary>Simulates the program's exit, which closes its connection and its links.</summary>
     public void End()
     {
         Flush();
@@ -160,7 +160,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             Filter(default, message.ToArray(), bytes => Batch(bytes));
     }
 
-    /// <summary>Adds an envelope to the next message for the server, past the <see cref="Filter"/>.</summary>
+    /// <summary>Adds an envelope to the next message for the server, bypassing the <see cref="Filter"/>.</summary>
     public void Batch(ReadOnlySpan<byte> message)
     {
         if (EnvelopeCodec.SizeMax(_batch.Count + sizeof(int) + message.Length) > ProtocolLimits.MessageBytesMax)
@@ -255,7 +255,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             link.Channel.SendReliable(path, () => other.Lose(ClientCore.Self, link.Attempt));
     }
 
-    /// <summary>The direct link fails, and both ends notice.</summary>
+    /// <summary>Breaks a direct link, and notifies both ends.</summary>
     public void BreakLink(PeerId peer)
     {
         var attempt = _links[peer].Attempt;

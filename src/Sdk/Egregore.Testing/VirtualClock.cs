@@ -103,7 +103,7 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
 
     public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Loop(this, iteration, waitMs);
 
-    /// <summary>No iteration runs any more, as in a process that was killed.</summary>
+    /// <summary>Stops all further iterations, as in a process that was killed.</summary>
     public void Kill() => _isKilled = true;
 
     private sealed class Loop(VirtualScheduler owner, Action iteration, Func<int> waitMs) : IScheduledLoop

@@ -13,11 +13,11 @@ internal interface IVirtualClient
     void ReceivedDatagram(VirtualConnection connection, byte[] message) =>
         Received(connection, Envelopes.OfDatagram(message));
 
-    /// <summary>The last call about this connection.</summary>
+    /// <summary>Called when the connection has closed. No other call follows.</summary>
     void Closed(VirtualConnection connection);
 }
 
-/// <summary>Takes the place of a WebSocket between a client and a world.</summary>
+/// <summary>Simulates a WebSocket between a client and a world.</summary>
 internal sealed class VirtualConnection : Connection
 {
     private const int MaskBytes = 4;
@@ -64,16 +64,16 @@ internal sealed class VirtualConnection : Connection
     /// <summary>The status with which the server has closed it; null if it has not.</summary>
     public CloseStatus? Status { get; private set; }
 
-    /// <summary>Where it counts its bytes.</summary>
+    /// <summary>The counters for its bytes.</summary>
     public TestTraffic Traffic { get; init; } = new();
 
-    /// <summary>The client sends one message.</summary>
+    /// <summary>Sends one message from the client.</summary>
     public void SendToServer(byte[] message) =>
         Traffic.ToServerBytes +=
             TestTraffic.OverTls(FrameBytes(message.Length) + MaskBytes)
             * _up.SendReliable(_client.Network, () => Receive(message));
 
-    /// <summary>The client sends one datagram.</summary>
+    /// <summary>Sends one datagram from the client.</summary>
     public void SendDatagram(byte[] message)
     {
         Traffic.ToServerBytes += TestTraffic.OverDataChannel(message.Length);
@@ -81,10 +81,10 @@ internal sealed class VirtualConnection : Connection
             _up.SendUnreliable(_client.Network, () => ((VirtualDatagrams)Datagrams!).Arrive(message));
     }
 
-    /// <summary>The client closes its end, after the messages that it has sent.</summary>
+    /// <summary>Closes the client's end, after the messages that it has sent.</summary>
     public void CloseFromClient() => _up.SendReliable(_client.Network, Abort);
 
-    /// <summary>The connection breaks: the send queue is lost, and both ends notice.</summary>
+    /// <summary>Breaks the connection. The send queue is lost, and both ends are notified.</summary>
     public void Break()
     {
         _queue.Clear();
@@ -149,7 +149,7 @@ internal sealed class VirtualConnection : Connection
         _down.SendReliable(_client.Network, () => _client.Closed(this));
     }
 
-    // With the header of a WebSocket frame, so that byte counts match a real server's.
+    // Includes the header of a WebSocket frame, so that byte counts match a real server's.
     private static int FrameBytes(int length) => length + (length < 126 ? 2 : 4);
 
     private bool TryQueue(byte[] message, int bytesMax)
@@ -170,7 +170,7 @@ internal sealed class VirtualConnection : Connection
         {
             Close(
                 RefusalCode.TooLarge,
-                $"a message may have {_host.Limits.MessageBytesMax} bytes",
+                $"the message limit is {_host.Limits.MessageBytesMax} bytes",
                 CloseStatus.TooLarge
             );
             return;

@@ -87,12 +87,12 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     public string Node => "";
 
-    /// <summary>The worlds that a real server would start again by itself, to finish their effects.</summary>
+    /// <summary>The worlds that a real server would restart automatically, to finish their effects.</summary>
     public string[] WorldsWithEffects =>
         [.. _worlds.Where(one => one.Value.Effects?.HasPending == true).Select(one => one.Key)];
 
-    /// <summary>Opens a world if it does not run yet.</summary>
-    /// <param name="name">Of a room or a zone; empty for the main world.</param>
+    /// <summary>Opens a world if it is not running yet.</summary>
+    /// <param name="name">The name of a room or a zone; empty for the main world.</param>
     /// <exception cref="ArgumentException">The game has no rooms.</exception>
     public WorldAuthority World(string name)
     {
@@ -142,7 +142,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             if (_test.Server == this)
                 World(zone == default ? "" : zone.ToString()).Zone!.Receive(message, done);
             else
-                done(null, "the server stops");
+                done(null, "the server is stopping");
         });
 
     /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>

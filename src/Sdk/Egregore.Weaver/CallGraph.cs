@@ -4,7 +4,7 @@ using Mono.Cecil.Cil;
 namespace Egregore.Weaver;
 
 /// <summary>
-/// Finds the methods that can recurse, so that all others stay as fast as they were. A cycle either consists of direct
+/// Finds the methods that can recurse, so that all others avoid the overhead. A cycle either consists of direct
 /// calls within the assembly, or passes through a method that is called indirectly, by a delegate or a virtual call.
 /// </summary>
 internal sealed class CallGraph

@@ -2,7 +2,7 @@ using Mono.Cecil;
 
 namespace Egregore.Weaver;
 
-/// <summary>Knows which calls into libraries can do much work in one step.</summary>
+/// <summary>Identifies library calls that can do a lot of work in one step.</summary>
 internal static class LibraryCalls
 {
     /// <summary>The names that .NET gives a parameter that is a number of items to allocate.</summary>
@@ -87,7 +87,7 @@ internal static class LibraryCalls
             || (NamespaceOf(result).StartsWith("System.Collections", StringComparison.Ordinal) && !isLazy);
     }
 
-    /// <summary>Whether the call makes a sequence of any length out of nothing.</summary>
+    /// <summary>Whether the call generates a sequence of any length without a source collection.</summary>
     public static bool Generates(MethodReference method) =>
         method.Name is "Range" or "Repeat" or "Sequence" or "InfiniteSequence"
         && method.DeclaringType.FullName == "System.Linq.Enumerable";
@@ -98,7 +98,7 @@ internal static class LibraryCalls
         && method.ReturnType.Name is "IEnumerable`1" or "IOrderedEnumerable`1"
         && method.Name is not ("AsEnumerable" or "Cast" or "Empty");
 
-    /// <summary>Whether the call can take long without allocating much.</summary>
+    /// <summary>Whether the call can take a long time without allocating much.</summary>
     public static bool IsSlow(MethodReference method) =>
         method.DeclaringType.FullName is "System.Text.RegularExpressions.Regex" or "System.Numerics.BigInteger";
 

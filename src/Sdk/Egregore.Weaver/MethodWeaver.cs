@@ -19,7 +19,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     private readonly TypeSystem _types = method.Module.TypeSystem;
     private readonly SequencePoint[] _lines = [.. method.DebugInformation.SequencePoints.Where(line => !line.IsHidden)];
 
-    /// <summary>For each original instruction that has code inserted before it: its copy behind that code.</summary>
+    /// <summary>For each original instruction that has code inserted before it: its copy after that code.</summary>
     private readonly Dictionary<Instruction, Instruction> _moved = [];
 
     public void Weave()
@@ -88,7 +88,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         if (iterations is not null)
         {
             entry.AddRange([Create(OpCodes.Ldc_I4, 0), Create(OpCodes.Stloc, iterations)]);
-            // Short loops in methods that call each other multiply, so the rest is checked too.
+            // Short loops in methods that call each other multiply, so the remaining count is reported on return too.
             foreach (var exit in returns)
             {
                 var site = SiteOfLoop(loops[0].to, loops[0].branch);
@@ -159,7 +159,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     }
 
     /// <summary>
-    /// Gives the handler a filter that fails once the budget is exceeded. Throwing again from the handler would not do:
+    /// Gives the handler a filter that fails once the budget is exceeded. Rethrowing from the handler would not work:
     /// handlers run on top of the stack, so one in each level of a recursion would overflow it.
     /// </summary>
     private void WeaveCatch(ExceptionHandler handler, VariableDefinition depth)
@@ -266,7 +266,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
             var check = result.Name == "IEnumerable`1" ? "Chained" : "Ordered";
             After(Current(at), Site(at), counter.Call(check, result.GenericArguments[0]));
         }
-        // Nothing can stand between a prefix and its call.
+        // No instruction may come between a prefix and its call.
         if (!isConstrained && LibraryCalls.IsSlow(call))
         {
             Before(at, Site(at), counter.Call("CheckTime"));
@@ -388,7 +388,7 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     private SequencePoint? LineOf(Instruction at) =>
         _lines.LastOrDefault(line => line.Offset <= at.Offset)
         ?? _lines.FirstOrDefault()
-        // Of an iterator's methods, only this one has lines.
+        // Of an iterator's methods, only this one has line information.
         ?? method
             .DeclaringType.Methods.FirstOrDefault(other => other.Name == "MoveNext")
             ?.DebugInformation.SequencePoints.FirstOrDefault(line => !line.IsHidden);

@@ -33,7 +33,7 @@ internal sealed class References(string[] paths) : IAssemblyResolver
     }
 }
 
-/// <summary>Makes calls of <c>StepCounter</c>, which documents each method.</summary>
+/// <summary>Emits calls to <c>StepCounter</c>, which documents each method.</summary>
 internal sealed class Counter(ModuleDefinition module, TypeDefinition type)
 {
     public const string TypeName = "Egregore.World.StepCounter";

@@ -9,7 +9,9 @@ internal static class AreaHooks
     private const int CountMax = 1_024;
     private const string ReducerName = "cross_area";
 
-    /// <exception cref="ArgumentException">There are too many areas, or one is empty or has another's name.</exception>
+    /// <exception cref="ArgumentException">
+    /// There are too many areas, or one is empty or has a duplicate name.
+    /// </exception>
     internal static void Register(WorldBuilder world, IReadOnlyList<Area> areas, Action<ReducerContext, Area, bool> run)
     {
         if (areas.Count == 0)

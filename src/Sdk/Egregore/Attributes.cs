@@ -73,8 +73,8 @@ public sealed class RenamedFromAttribute(params string[] names) : Attribute
 }
 
 /// <summary>
-/// On a game or module: declares tables that were removed on purpose. Their rows stay in the journal, and return with a
-/// version that has the table again. Without it, the server refuses to start when a table with rows is missing.
+/// On a game or module: declares tables that were removed on purpose. Their rows stay in the journal, and come back in
+/// a version that has the table again. Without it, the server refuses to start when a table with rows is missing.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class RemovedTableAttribute(params string[] names) : Attribute
@@ -134,7 +134,7 @@ public sealed class IndexAttribute : Attribute;
 /// as <c>RecordsByWins</c>, and pages as <c>world.leaderboard("records.wins")</c>.
 /// </summary>
 /// <remarks>
-/// Unless the table is private, every player can see the field, the key and the player of its entries, also if the
+/// Unless the table is private, every player can see the field, the key and the player of its entries, even if the
 /// table has an owner or a visibility method. Scores are compared as <c>double</c>, which is exact up to 2^53.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
@@ -144,8 +144,8 @@ public sealed class RankedAttribute : Attribute
     public bool Ascending { get; init; }
 
     /// <summary>
-    /// The name of a field, such as a season or a level, whose values each have their own leaderboard. It is a whole
-    /// number, an enum or a string that is not empty. Default null: there is one leaderboard.
+    /// The name of a field, such as a season or a level, whose values each have their own leaderboard. It is an
+    /// integer, an enum or a string that is not empty. Default null: there is one leaderboard.
     /// </summary>
     public string? Per { get; init; }
 }
@@ -220,8 +220,9 @@ public sealed class ReducerAttribute : Attribute
 public sealed class EventAttribute : Attribute
 {
     /// <summary>
-    /// In a rollback room, whether clients hold the event back until the server has confirmed its tick. Set it for what
-    /// no late input may take back, such as a goal. Default false: the event plays as soon as it is predicted.
+    /// In a rollback room, whether clients hold the event back until the server has confirmed its tick. Set it for
+    /// events that a late input must not undo, such as a goal. Default false: the event plays as soon as it is
+    /// predicted.
     /// </summary>
     public bool Confirmed { get; init; }
 }

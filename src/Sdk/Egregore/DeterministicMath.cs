@@ -194,7 +194,8 @@ public static class DeterministicMath
 
     /// <summary>
     /// The sum of two doubles, which has about 100 significant bits (Dekker, "A floating-point technique for extending
-    /// the available precision", 1971). <see cref="Pow"/> needs them, since the power multiplies the logarithm's error.
+    /// the available precision", 1971). <see cref="Pow"/> needs this precision, since the power multiplies the
+    /// logarithm's error.
     /// </summary>
     private readonly struct Wide(double high, double low = 0)
     {

@@ -41,7 +41,9 @@ public abstract partial class Game
     protected void RegisterMatch<TOptions>(Func<ReducerContext, TOptions, MatchRules> onMatch)
         where TOptions : class, IFlatTable<TOptions> => _onMatch = (ctx, options) => onMatch(ctx, (TOptions)options);
 
-    /// <summary>As <see cref="EncodeOptions"/>, for a game that cannot be defined yet, since it has no room.</summary>
+    /// <summary>
+    /// Like <see cref="EncodeOptions"/>, for a game that cannot be defined yet, since it has no room.
+    /// </summary>
     internal byte[] EncodeMatchOptions(object? options)
     {
         if (options is not null)
@@ -66,7 +68,7 @@ public abstract partial class Game
             // Clients encode equal options in different ways.
             var encoded = OptionsRecord?.Encode(options) ?? [];
             if (encoded.Length > MatchOptionsBytesMax)
-                throw ctx.Reject($"The options of a match take at most {MatchOptionsBytesMax} bytes.");
+                throw ctx.Reject($"Match options must not exceed {MatchOptionsBytesMax} bytes.");
             return (_onMatch is null ? OnMatch(ctx) : _onMatch(ctx, options)).ToTerms(encoded, PlayersMax).ToArray();
         });
     }

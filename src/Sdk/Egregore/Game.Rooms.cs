@@ -5,7 +5,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-// The life of a room: its options, its entry in the room list, reconnects, spectators and chat.
+// The lifecycle of a room: its options, its entry in the room list, reconnects, spectators and chat.
 public abstract partial class Game
 {
     internal const string CreateName = "$create";
@@ -25,7 +25,7 @@ public abstract partial class Game
 
     /// <summary>
     /// How long an empty room is stored, in minutes, unless it is <see cref="Rooms.KeepRoom">marked to keep</see> or
-    /// has a scheduled call. With 0, it is deleted when it falls asleep. Default null: the server's
+    /// has a scheduled call. With 0, it is deleted when it goes to sleep. Default null: the server's
     /// <c>RoomKeepDays</c>, which is also the upper limit.
     /// </summary>
     public virtual int? RoomKeepMinutes => null;
@@ -45,7 +45,7 @@ public abstract partial class Game
     /// <summary>Runs the listing method. The caller opens the tables.</summary>
     internal Func<object?>? DescribeRoom { get; private set; }
 
-    // A game pays for these transactions only if it uses them.
+    // These transactions run only in games that use them.
     internal bool HandlesCreate => OptionsRecord is not null || IsOverridden(new Action<ReducerContext>(OnCreate));
 
     internal bool HandlesDrops => IsOverridden(OnDrop) || IsOverridden(OnReturn);
@@ -53,9 +53,10 @@ public abstract partial class Game
     internal bool FiltersChat => IsOverridden(OnChat);
 
     /// <summary>
-    /// Runs as a reducer once in the life of a room or of the main world, before its first <see cref="OnJoin"/>, call
-    /// or loop. <c>ctx.Sender</c> is the player who creates it, or no player if the server does. A rejection reaches
-    /// the creator. After a restart, it <see cref="ReducerContext.IsRebuild">rebuilds</see> its non-durable rows.
+    /// Runs as a reducer once in the lifetime of a room or of the main world, before its first <see cref="OnJoin"/>,
+    /// call or loop. <c>ctx.Sender</c> is the player who creates it, or no player if the server does. A rejection
+    /// reaches the creator. After a restart, it <see cref="ReducerContext.IsRebuild">rebuilds</see> its non-durable
+    /// rows.
     /// </summary>
     /// <remarks>
     /// To take options, declare a nested partial record, and write <c>void OnCreate(ReducerContext ctx, Rules
@@ -73,7 +74,9 @@ public abstract partial class Game
     /// <summary>Runs as a reducer when a dropped player has reconnected within the grace period.</summary>
     protected virtual void OnReturn(ReducerContext ctx) { }
 
-    /// <summary>Runs as a reducer in place of <see cref="OnJoin"/> for a spectator. A rejection refuses it.</summary>
+    /// <summary>
+    /// Runs as a reducer in place of <see cref="OnJoin"/> for a spectator. A rejection refuses the spectator.
+    /// </summary>
     protected virtual void OnSpectatorJoin(ReducerContext ctx) { }
 
     /// <summary>Runs as a reducer when a spectator leaves or loses its connection. There is no grace period.</summary>

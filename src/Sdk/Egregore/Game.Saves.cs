@@ -4,7 +4,8 @@ namespace Egregore;
 public abstract partial class Game
 {
     /// <summary>
-    /// How many slots each player has for <see cref="Saves.Save"/>, 0 to 100. Not in a game with zones. Default 0.
+    /// How many slots each player has for <see cref="Saves.Save"/>, 0 to 100. A game with zones cannot have slots.
+    /// Default 0.
     /// </summary>
     public virtual int SaveSlots => 0;
 
@@ -22,8 +23,8 @@ public abstract partial class Game
 
     /// <summary>
     /// Runs as a reducer in place of <c>OnCreate</c> when a room starts from a save, before anybody joins. The saved
-    /// rows are there, and scheduled calls have the time left that they had. <c>ctx.Sender</c> is the player who loads
-    /// it, or no player for an operator. A rejection refuses the load. The room can change shared rows only after
+    /// rows are already loaded, and scheduled calls keep their remaining time. <c>ctx.Sender</c> is the player who
+    /// loads it, or no player for an operator. A rejection refuses the load. The room can change shared rows only after
     /// <see cref="Saves.AllowSharedChanges"/>.
     /// </summary>
     protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }

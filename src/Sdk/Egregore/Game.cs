@@ -58,13 +58,14 @@ public abstract partial class Game
     public virtual int SmoothDelayMs => 150;
 
     /// <summary>
-    /// The limits of one reducer call: steps, depth of recursion, memory and time. They stop endless code.
+    /// The limits of one reducer call: steps, depth of recursion, memory and time. They stop runaway code.
     /// </summary>
     public virtual StepBudget Budget => new();
 
     /// <summary>
-    /// Whether players link to each other although they do not move. A page's <c>broadcast</c> and <c>shared</c> need
-    /// that. Default false: a game without motion makes links only for a <see cref="Module.NeedsMesh">module</see>.
+    /// Whether players link to each other even in a game without motion. A page's <c>broadcast</c> and <c>shared</c>
+    /// need that. Default false: a game without motion makes links only for a
+    /// <see cref="Module.NeedsMesh">module</see>.
     /// </summary>
     public virtual bool NeedsMesh => false;
 
@@ -79,7 +80,7 @@ public abstract partial class Game
     /// </summary>
     protected WorldOptions Options { get; private set; } = new();
 
-    /// <summary>How clients follow the server. Default: <see cref="Netcode.Replicated"/>.</summary>
+    /// <summary>How clients stay in sync with the server. Default: <see cref="Netcode.Replicated"/>.</summary>
     /// <remarks>
     /// With <see cref="Netcode.Rollback"/>, browsers get the code of <see cref="OnTick"/>, <see cref="OnEnter"/> and
     /// <see cref="OnExit"/>, and run it as they run predicted reducers.
@@ -139,8 +140,8 @@ public abstract partial class Game
     internal bool AreModulesDeferred { get; set; }
 
     /// <summary>
-    /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses it. After a page
-    /// reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
+    /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses the player. After a
+    /// page reload or a reconnect, <see cref="OnReturn"/> runs instead. After a restart, it
     /// <see cref="ReducerContext.IsRebuild">rebuilds</see> the non-durable rows of each player who still has a seat.
     /// </summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
@@ -185,7 +186,7 @@ public abstract partial class Game
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Rooms.Register(world);
-        // The trimmer evaluates this condition, and leaves what only the server runs out of a published page.
+        // The trimmer evaluates this condition, and removes the server-only code from a published browser client.
         if (!OperatingSystem.IsBrowser())
             KeyedCalls.Register(world);
         Sanctions.Register(world, OnSanction);

@@ -8,7 +8,7 @@ namespace Egregore;
 /// </summary>
 public interface ICollidingMotion
 {
-    /// <summary>The default gravity of obstacles, in units a second squared; 0 in a view from above.</summary>
+    /// <summary>The default gravity of obstacles, in units per second squared; 0 in a top-down game.</summary>
     int ObstacleGravity { get; }
 
     /// <summary>Called once if the game has obstacles.</summary>
@@ -20,6 +20,6 @@ public interface ICollidingMotion
     /// <summary>A player's bounding box.</summary>
     Extent BoxOf(ReadOnlySpan<byte> state);
 
-    /// <summary>The velocity along the ground that a player's last input asks for, in units a second.</summary>
+    /// <summary>The velocity along the ground that a player's last input asks for, in units per second.</summary>
     Position WishOf(ReadOnlySpan<byte> state);
 }

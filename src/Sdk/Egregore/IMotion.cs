@@ -54,7 +54,7 @@ public interface IMotion : IMotionRules, IMotionStore
 /// <summary>A motion with settings that its constructor cannot check, because they are not initialized yet.</summary>
 internal interface IValidatedMotion
 {
-    /// <summary>Checks the settings, and takes the budget within which the game's overrides run.</summary>
+    /// <summary>Checks the settings, and sets the budget within which the game's overrides run.</summary>
     /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
     void Prepare(StepBudget budget);
 }

@@ -2,10 +2,10 @@ namespace Egregore;
 
 /// <summary>
 /// Turns inputs that change at any time into one input for each tick, without losing a press. A client feeds it the
-/// samples between two ticks, and the server the inputs that came too late for theirs.
+/// samples between two ticks, and the server feeds it the inputs that arrived too late for their tick.
 /// </summary>
 /// <remarks>
-/// A field is pressed while it is not 0, and each bit of an enum of flags counts by itself. Every change between
+/// A field is pressed while it is not 0, and each bit of an enum of flags is tracked separately. Every change between
 /// pressed and released lasts for at least one tick, so two taps within a tick become press, release, press. Signed
 /// fields are axes: a tap counts there too, but a short release does not, since it would delay a change of direction.
 /// Pages do the same in <c>web/src/client/latch.ts</c>.
@@ -73,10 +73,10 @@ internal sealed class InputLatch
     {
         public bool IsAxis => isAxis;
 
-        /// <summary>In the newest sample.</summary>
+        /// <summary>Whether it is pressed in the newest sample.</summary>
         public bool IsDown { get; set; }
 
-        /// <summary>In the last tick.</summary>
+        /// <summary>Whether it was pressed in the last tick.</summary>
         public bool WasDown { get; set; }
 
         /// <summary>The changes that no tick has shown yet.</summary>

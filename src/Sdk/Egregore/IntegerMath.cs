@@ -6,8 +6,8 @@ public static class IntegerMath
     /// <summary>The fixed-point value of 1 in the results of <see cref="Sin"/> and <see cref="Cos"/>.</summary>
     public const int One = 1 << 14;
 
-    // A quarter turn in 1,024 steps, made by the Taylor series to the 9th power in 2^-28; the largest error is half of
-    // 2^-14.
+    // A quarter turn in 1,024 steps, computed with the Taylor series to the 9th power in units of 2^-28; the largest
+    // error is half of 2^-14.
     private static readonly short[] Quarter = MakeQuarter();
 
     /// <summary>

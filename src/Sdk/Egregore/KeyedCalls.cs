@@ -41,7 +41,7 @@ internal static class KeyedCalls
             }.ToArray()
         );
 
-    /// <summary>The reducer that a call runs, also if it is wrapped.</summary>
+    /// <summary>The reducer that a call runs, even if it is wrapped.</summary>
     public static string ReducerOf(ReducerCall call) =>
         call.Reducer == ReducerName && KeyedCall.TryRead(call.Arguments.Span, out var keyed) == VerifyError.None
             ? keyed!.Reducer

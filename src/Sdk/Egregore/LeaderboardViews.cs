@@ -5,14 +5,15 @@ namespace Egregore;
 
 /// <summary>
 /// The parts of leaderboards that players watch. A client calls a reducer, which adds a row that only this client
-/// receives, and the server keeps the row up to date. The rows are not durable, so a client asks again if its row goes.
+/// receives, and the server keeps the row up to date. The rows are not durable, so a client asks again if its row
+/// disappears.
 /// </summary>
 internal static class LeaderboardViews
 {
     public const string TableName = "leaderboard_views";
     public const string ReducerName = "watch_leaderboard";
 
-    // With these, a row fits into one message.
+    // These limits keep a row small enough for one message.
     public const int SlotsMax = 8;
     public const int TopMax = 100;
     public const int AroundMax = 10;
@@ -40,7 +41,9 @@ internal static class LeaderboardViews
             .Tables.Where(table => !table.IsHidden)
             .SelectMany(table => table.Rankings.Select((field, i) => ($"{table.Name}.{field.Name}", table, i)));
 
-    /// <summary>Finds a leaderboard by its name in C#, on a page or in the schema. The table is null if none.</summary>
+    /// <summary>
+    /// Finds a leaderboard by its name in C#, on a page or in the schema. The table is null if there is no match.
+    /// </summary>
     public static (string Name, TableDefinition? Table, int Index) Find(WorldDefinition world, string board)
     {
         return Of(world)
@@ -61,9 +64,9 @@ internal static class LeaderboardViews
         }
 
         var isGrouped = table.Rankings[index].IsGrouped;
-        return watch.Top is < 0 or > TopMax ? $"A leaderboard's top is 0 to {TopMax}."
-            : watch.Around is < 0 or > AroundMax ? $"A leaderboard's around is 0 to {AroundMax}."
-            : watch.Per.Length > KeyBytesMax ? $"A leaderboard's per has at most {KeyBytesMax} characters."
+        return watch.Top is < 0 or > TopMax ? $"A leaderboard's top must be 0 to {TopMax}."
+            : watch.Around is < 0 or > AroundMax ? $"A leaderboard's around must be 0 to {AroundMax}."
+            : watch.Per.Length > KeyBytesMax ? $"A leaderboard's per must have at most {KeyBytesMax} characters."
             : isGrouped == watch.Per.Length > 0 ? null
             : isGrouped ? $"The leaderboard {name} is declared with Per: pass that field's value as per."
             : $"The leaderboard {name} is not declared with Per: leave per out.";

@@ -4,10 +4,10 @@ namespace Egregore;
 
 /// <summary>A public room that has players.</summary>
 /// <param name="Room">The name by which players join it.</param>
-/// <param name="Players">Its taken seats, including those of dropped players.</param>
-/// <param name="PlayersMax">Its seats.</param>
-/// <param name="Spectators">How many watch it.</param>
-/// <param name="SpectatorsMax">How many may.</param>
+/// <param name="Players">The number of occupied seats, including those of dropped players.</param>
+/// <param name="PlayersMax">The number of seats.</param>
+/// <param name="Spectators">The number of spectators.</param>
+/// <param name="SpectatorsMax">The maximum number of spectators.</param>
 /// <param name="IsLocked">Whether it refuses new players.</param>
 public record ListedRoom(string Room, int Players, int PlayersMax, int Spectators, int SpectatorsMax, bool IsLocked)
 {
@@ -31,6 +31,6 @@ public sealed record ListedRoom<TListing> : ListedRoom
     internal ListedRoom(ListedRoom room, TListing listing)
         : base(room) => Listing = listing;
 
-    /// <summary>The game's description of the room. Players may have written its texts.</summary>
+    /// <summary>The game's description of the room. Its strings may have been written by players.</summary>
     public TListing Listing { get; }
 }

@@ -1,13 +1,13 @@
 namespace Egregore;
 
 /// <summary>
-/// The match that a player waits for, as the game's <c>OnMatch</c> returns it. Players meet only if their room options
-/// are equal, and so are these rules, apart from <see cref="Skill"/>.
+/// The match that a player waits for, as the game's <c>OnMatch</c> returns it. Players are matched only if they have
+/// equal room options and equal rules, apart from <see cref="Skill"/>.
 /// </summary>
 public sealed record MatchRules
 {
     /// <summary>
-    /// The players of a full match, a multiple of <see cref="Teams"/>. Default: the game's PlayersMax.
+    /// The number of players in a full match, a multiple of <see cref="Teams"/>. Default: the game's PlayersMax.
     /// </summary>
     public int? Players { get; init; }
 
@@ -34,7 +34,7 @@ public sealed record MatchRules
     /// <summary>How much that window widens in each second of waiting. Default 0.</summary>
     public double SkillWindowPerSecond { get; init; }
 
-    /// <summary>The width at which it stops. Default: none.</summary>
+    /// <summary>The maximum width of the skill window. Default: none.</summary>
     public double SkillWindowMax { get; init; } = double.PositiveInfinity;
 
     /// <summary>
@@ -46,11 +46,12 @@ public sealed record MatchRules
     public bool Backfill { get; init; }
 
     /// <summary>
-    /// Whether anybody who knows the room's code may take a free seat, without <c>OnMatch</c>. Not with teams.
+    /// Whether anybody who knows the room's code may take a free seat, without <c>OnMatch</c>. It cannot be used with
+    /// teams.
     /// </summary>
     public bool AllowInvites { get; init; }
 
-    /// <summary>After how long a search fails, 1 to 3,600 seconds. Default 120.</summary>
+    /// <summary>The time after which a search fails, 1 to 3,600 seconds. Default 120.</summary>
     public double TimeoutSeconds { get; init; } = 120;
 
     /// <exception cref="InvalidOperationException">A rule is out of its bounds.</exception>
@@ -68,7 +69,7 @@ public sealed record MatchRules
         Require(SkillWindowMax >= SkillWindow, nameof(SkillWindowMax), SkillWindowMax, "at least SkillWindow");
         var growth = SkillWindowPerSecond;
         Require(growth >= 0 && double.IsFinite(growth), nameof(SkillWindowPerSecond), growth, "at least 0, and finite");
-        Require(Pool is { Length: <= 64 }, nameof(Pool), Pool, "a text of at most 64 characters");
+        Require(Pool is { Length: <= 64 }, nameof(Pool), Pool, "a string of at most 64 characters");
         Require(!AllowInvites || Teams == 1, nameof(AllowInvites), AllowInvites, "false in a match with teams");
         return new MatchTerms
         {
@@ -91,7 +92,7 @@ public sealed record MatchRules
     private static void Require(bool holds, string name, object? value, string rule)
     {
         if (!holds)
-            throw new InvalidOperationException($"OnMatch has returned {name} = {value}; it must be {rule}.");
+            throw new InvalidOperationException($"OnMatch returned {name} = {value}; it must be {rule}.");
     }
 }
 
@@ -99,11 +100,11 @@ public sealed record MatchRules
 /// <param name="Code">
 /// A secret that they share, 8 to 64 characters, such as the code of the private room in which they have met.
 /// </param>
-/// <param name="Size">How many they are. The search begins when all have asked.</param>
+/// <param name="Size">The number of members. The search begins when all of them have requested it.</param>
 public sealed record MatchParty(string Code, int Size);
 
 /// <summary>A player that matchmaking has placed in this room.</summary>
 /// <param name="Player">Its id.</param>
-/// <param name="Team">From 0.</param>
+/// <param name="Team">Its zero-based team number.</param>
 /// <param name="HasJoined">False while its seat is only reserved. It stays true when the player leaves.</param>
 public readonly record struct MatchedPlayer(PeerId Player, int Team, bool HasJoined);

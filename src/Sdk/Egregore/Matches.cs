@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>Gives reducers the matched players of their room. A prediction finds nobody.</summary>
+/// <summary>Gives reducers the matched players of their room. A prediction sees no matched players.</summary>
 public static class Matches
 {
     internal const string ReserveName = "$reserve";
@@ -11,8 +11,9 @@ public static class Matches
     private const string NoShowName = "$no_show";
 
     /// <summary>
-    /// The players of this match, in the order in which matchmaking placed them; already in <c>OnCreate</c>. No-shows
-    /// are removed, and so are players who have left, once backfill adds another. Empty in other rooms.
+    /// The players of this match, in the order in which matchmaking placed them. The list is already available in
+    /// <c>OnCreate</c>. No-shows are removed, and so are players who have left, once backfill adds another. Empty in
+    /// other rooms.
     /// </summary>
     public static IReadOnlyList<MatchedPlayer> MatchedPlayers(this ReducerContext ctx) =>
         [
@@ -25,7 +26,9 @@ public static class Matches
                 )),
         ];
 
-    /// <summary>The team that matchmaking has chosen for a player, from 0; null if it has not placed it here.</summary>
+    /// <summary>
+    /// The team that matchmaking has chosen for a player, from 0; null if the player was not matched into this room.
+    /// </summary>
     public static int? TeamOf(this ReducerContext ctx, PeerId player) => Members(ctx.Db).Find(player)?.Team;
 
     internal static void RegisterTables(WorldBuilder world)
@@ -56,7 +59,7 @@ public static class Matches
 
     internal static PeerId IdOf(MatchMember member) => new(member.High, member.Low);
 
-    /// <summary>The sender takes its reserved seat, if it has one.</summary>
+    /// <summary>Gives the sender its reserved seat, if it has one.</summary>
     internal static void Arrive(ReducerContext ctx)
     {
         if (Reservations(ctx.Db).Find(ctx.Sender) is not { } seat)
@@ -91,11 +94,11 @@ public static class Matches
         ctx.Db.Table<MatchTerms, int>().Put(terms);
         var create = ctx.Db.Definition.FindReducer(Game.CreateName)!;
         var options = create.ReadArguments(terms.Options.Span)
-            ?? throw ctx.Reject("The server runs another version of the game now. Search again.");
+            ?? throw ctx.Reject("The server now runs a different version of the game. Search again.");
         return create.Run(ctx, options);
     }
 
-    // The game's part is another transaction, so that its failure cannot keep the seat taken.
+    // The game's hook runs in a separate transaction, so that its failure cannot keep the seat taken.
     private static byte[]? Expire(ReducerContext ctx, MatchMember member)
     {
         Reservations(ctx.Db).Delete(IdOf(member));

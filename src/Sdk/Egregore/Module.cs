@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// An optional feature that a game lists in <see cref="Game.Modules"/>. It works alike in the main world, in rooms and
-/// in zones; each world has its own instance.
+/// An optional feature that a game lists in <see cref="Game.Modules"/>. It works the same way in the main world, in
+/// rooms and in zones; each world has its own instance.
 /// </summary>
 /// <remarks>
 /// A module has up to four parts:
@@ -32,7 +32,9 @@ public abstract class Module
     /// </summary>
     public virtual bool NeedsMesh => false;
 
-    /// <summary>The most bots that it adds to one world with <see cref="IWorldHost.AddBot"/>. Default 0.</summary>
+    /// <summary>
+    /// The maximum number of bots that it adds to one world with <see cref="IWorldHost.AddBot"/>. Default 0.
+    /// </summary>
     public virtual int BotsMax => 0;
 
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
@@ -46,7 +48,7 @@ public abstract class Module
     /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
-    /// <summary>Runs when a player has left for good, after the game's <c>OnLeave</c>.</summary>
+    /// <summary>Runs when a player has left permanently, after the game's <c>OnLeave</c>.</summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
@@ -58,7 +60,7 @@ public abstract class Module
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
     public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
-    /// <summary>Whether a player is not a person, but run by this module.</summary>
+    /// <summary>Whether a player is controlled by this module rather than by a person.</summary>
     public virtual bool Controls(ReducerContext ctx, PeerId player) => false;
 
     /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>

@@ -32,7 +32,9 @@ public abstract class Motion<
     /// <summary>Null for the engine's own motions.</summary>
     private StepMeter? _meter;
 
-    /// <exception cref="ArgumentException">The state or the input has padding, or a field of another type.</exception>
+    /// <exception cref="ArgumentException">
+    /// The state or the input has padding, or a field of an unsupported type.
+    /// </exception>
     protected Motion() => _smoothFields = SmoothField.Of(typeof(TState), StateFields);
 
     /// <inheritdoc/>
@@ -83,7 +85,7 @@ public abstract class Motion<
 
     /// <summary>Simulates one tick. Both arguments are untrusted: return a legal state for any values.</summary>
     protected virtual TState Step(TState state, TInput input) =>
-        throw new NotSupportedException($"{GetType().Name} has to override one of the two Step methods.");
+        throw new NotSupportedException($"{GetType().Name} must override one of the two Step methods.");
 
     /// <summary>Simulates one tick that depends on rows or on the time, as for doors and moving platforms.</summary>
     protected virtual TState Step(TState state, TInput input, in StepContext step) => Step(state, input);

@@ -10,10 +10,11 @@ internal static class MotionEffects
 
     private const int BoostPercentMax = 400;
 
-    // In 2D, a player reaches through every body's depth.
+    // In 2D, a player's box spans the depth of every body.
     private const int Depth = 16 * Extent.PerUnit;
 
-    // A push loses this many times its velocity per second, and ends below a quarter unit per second.
+    // The drag on a push, per second, as a multiple of its velocity. A push ends when it falls below a quarter unit per
+    // second.
     private const int Drag = 6;
     private const int PushMin = 64;
 

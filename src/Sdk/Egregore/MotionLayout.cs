@@ -8,7 +8,7 @@ namespace Egregore;
 /// <summary>Finds the fields of a motion's state or input, also in trimmed and native code.</summary>
 internal static class MotionLayout
 {
-    /// <summary>What the trimmer has to keep of these structs.</summary>
+    /// <summary>The members of these structs that the trimmer must preserve.</summary>
     public const DynamicallyAccessedMemberTypes Members =
         DynamicallyAccessedMemberTypes.PublicFields
         | DynamicallyAccessedMemberTypes.NonPublicFields
@@ -19,7 +19,7 @@ internal static class MotionLayout
         where T : unmanaged
     {
         var type = typeof(T);
-        // A number alone has no name.
+        // A primitive type has no named fields.
         if (type.IsPrimitive)
             return NameOf(type) is null ? throw Unsupported("A motion's state or input", type) : [];
         var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)

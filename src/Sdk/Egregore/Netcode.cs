@@ -1,6 +1,6 @@
 namespace Egregore;
 
-/// <summary>How a game's clients follow the server. See the guide "Choose your netcode".</summary>
+/// <summary>How a game's clients stay in sync with the server. See the guide "Choose your netcode".</summary>
 public enum Netcode
 {
     /// <summary>
@@ -10,8 +10,8 @@ public enum Netcode
     Replicated,
 
     /// <summary>
-    /// Every client simulates the whole public world from all players' inputs, and rolls back when it has guessed one
-    /// wrongly. The server runs the same ticks, and decides which inputs count. It suits sports, fighting, racing and
+    /// Every client simulates the whole public world from all players' inputs, and rolls back when it has mispredicted
+    /// an input. The server runs the same ticks, and decides which inputs count. It suits sports, fighting, racing and
     /// strategy games in rooms of up to 16 players. It needs a motion, and allows neither zones nor fog of war.
     /// </summary>
     Rollback,

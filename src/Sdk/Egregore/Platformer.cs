@@ -78,10 +78,10 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IColl
 
     int ICollidingMotion.ObstacleGravity => Math.Min(Gravity, 100);
 
-    // All speeds are in 1/256 unit a tick.
+    // All speeds are in 1/256 unit per tick.
     private int GravityPerTick => Math.Max(1, Gravity * Unit / (TickRateHz * TickRateHz));
 
-    // What v + (v - g) + (v - 2g) + ... needs to come to the height.
+    // The initial speed v for which v + (v - g) + (v - 2g) + ... reaches the jump height.
     private int JumpSpeed =>
         ((int)IntegerMath.Sqrt((ulong)(GravityPerTick * (GravityPerTick + (8L * JumpHeight * Unit)))) - GravityPerTick)
         / 2;
@@ -269,7 +269,7 @@ public readonly record struct Platform(int X, int Y, int Width);
 /// <param name="RawX">The distance of the feet from the left edge, in 1/256 unit.</param>
 /// <param name="RawY">The distance of the feet from the top edge, in 1/256 unit.</param>
 /// <param name="RawFall">The downward velocity, in 1/256 unit per tick; negative while the player rises.</param>
-/// <param name="RawPushX">What is left of horizontal pushes, in 1/256 unit per second.</param>
+/// <param name="RawPushX">The remaining velocity from horizontal pushes, in 1/256 unit per second.</param>
 /// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
 /// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
 /// <param name="CoyoteMs">For this many more milliseconds, the player can jump although it has left the ground.</param>

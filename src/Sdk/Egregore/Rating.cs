@@ -8,7 +8,7 @@ namespace Egregore;
 /// <param name="Sigma">The uncertainty of the estimate; 25/3 for a new player. It falls with each match.</param>
 public readonly record struct Rating(double Mu, double Sigma)
 {
-    // OpenSkill's defaults: the luck in one match, the drift between two, and the smallest factor of a variance.
+    // OpenSkill's defaults: the luck in one match, the drift between matches, and the smallest factor of a variance.
     private const double Beta = 25.0 / 6;
     private const double Tau = 25.0 / 300;
     private const double Kappa = 0.0001;
@@ -25,7 +25,7 @@ public readonly record struct Rating(double Mu, double Sigma)
     /// Each player's rank: lower is better, and equal is a tie. Default: the players' order.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// There is not one rank for each player, or a rating is not finite.
+    /// The number of ranks differs from the number of players, or a rating is not finite.
     /// </exception>
     public static Rating[] Update(IReadOnlyList<Rating> players, IReadOnlyList<int>? ranks = null) =>
         [.. UpdateTeams([.. players.Select(player => new[] { player })], ranks).Select(team => team[0])];
@@ -34,7 +34,7 @@ public readonly record struct Rating(double Mu, double Sigma)
     /// <param name="teams">The ratings of each team's players before the match.</param>
     /// <param name="ranks">Each team's rank: lower is better, and equal is a tie. Default: the teams' order.</param>
     /// <exception cref="ArgumentException">
-    /// There is not one rank for each team, a team is empty, or a rating is not finite.
+    /// The number of ranks differs from the number of teams, a team is empty, or a rating is not finite.
     /// </exception>
     public static Rating[][] UpdateTeams(IReadOnlyList<IReadOnlyList<Rating>> teams, IReadOnlyList<int>? ranks = null)
     {

@@ -21,11 +21,11 @@ public static class Rooms
     public static void UnlockRoom(this ReducerContext ctx) => Put(ctx, RoomLock.Open);
 
     /// <summary>
-    /// Ends the room for good. Everybody receives this transaction's rows and events, and is then disconnected, which
-    /// runs <c>OnLeave</c>. The server deletes the room with its rows. The main world only disconnects everybody.
+    /// Closes the room permanently. Everybody receives this transaction's rows and events, and is then disconnected,
+    /// which runs <c>OnLeave</c>. The server deletes the room with its rows. The main world only disconnects everybody.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="reason">What the players read. It is cut to 200 characters.</param>
+    /// <param name="reason">The reason shown to the players. It is truncated to 200 characters.</param>
     public static void CloseRoom(this ReducerContext ctx, string reason) =>
         Change(ctx, room => room with { IsClosed = true, Reason = Sanctions.Cut(reason) });
 

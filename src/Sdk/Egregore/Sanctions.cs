@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>The anti-cheat's sanction of a player. It rests on the server's own evidence, never on votes.</summary>
+/// <summary>The anti-cheat's sanction of a player. It is based on the server's own evidence, never on votes.</summary>
 /// <param name="Level">
 /// 1 to 4; each further offence raises it. From 1, other players draw the server's position of the player. From 3, its
 /// votes do not count. At 4, the server removes it.
@@ -22,8 +22,8 @@ public static class Sanctions
 
     /// <summary>Ends a player's session once the transaction has been committed. The player can join again.</summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="player">Nothing happens if it is not here.</param>
-    /// <param name="reason">What the player reads. It is cut to 200 characters.</param>
+    /// <param name="player">The player to kick. Nothing happens if it is not in this world.</param>
+    /// <param name="reason">The reason shown to the player. It is truncated to 200 characters.</param>
     public static void Kick(this ReducerContext ctx, PeerId player, string reason) => ctx.Remove(player, Cut(reason));
 
     /// <summary>
@@ -31,9 +31,9 @@ public static class Sanctions
     /// bans, the one that ends first is dropped.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="player">It need not be here.</param>
-    /// <param name="minutes">At least 1. It replaces an earlier ban.</param>
-    /// <param name="reason">What the player reads. It is cut to 200 characters.</param>
+    /// <param name="player">The player, who need not be in this world.</param>
+    /// <param name="minutes">The duration, at least 1. It replaces an earlier ban.</param>
+    /// <param name="reason">The reason shown to the player. It is truncated to 200 characters.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="minutes"/> is below 1.</exception>
     public static void Ban(this ReducerContext ctx, PeerId player, int minutes, string reason)
     {
@@ -62,8 +62,8 @@ public static class Sanctions
     /// and restarts. Beyond 10,000 mutes, the one that ends first is dropped.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="player">It need not be here.</param>
-    /// <param name="minutes">At least 1. It replaces an earlier mute.</param>
+    /// <param name="player">The player, who need not be in this world.</param>
+    /// <param name="minutes">The duration, at least 1. It replaces an earlier mute.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="minutes"/> is below 1.</exception>
     public static void Mute(this ReducerContext ctx, PeerId player, int minutes)
     {
@@ -80,7 +80,7 @@ public static class Sanctions
     public static bool Unmute(this ReducerContext ctx, PeerId player) =>
         !ctx.IsPrediction && ctx.Db.Table<KeptMute, PeerId>().Delete(player);
 
-    /// <summary>What a muted player reads; null if the player is not muted.</summary>
+    /// <summary>The message shown to a muted player; null if the player is not muted.</summary>
     internal static string? FindMute(Transactor transactor, PeerId player) =>
         transactor.Db.Table<KeptMute, PeerId>().Find(player)?.Until - transactor.WorldTimeMs is > 0 and var leftMs
             ? $"You are muted for {Duration(leftMs)}."
@@ -95,7 +95,7 @@ public static class Sanctions
             .Internal();
     }
 
-    /// <summary>What a banned player reads; null if the player is not banned.</summary>
+    /// <summary>The message shown to a banned player; null if the player is not banned.</summary>
     internal static string? FindBan(Transactor transactor, PeerId player) =>
         transactor.Db.Find(TableName) is Table<KeptBan, PeerId> bans
         && bans.Find(player) is { } ban
@@ -113,7 +113,7 @@ public static class Sanctions
     private static string TextOf(KeptBan ban, long nowMs) =>
         $"You are banned for {Duration(ban.Until - nowMs)}: {ban.Reason}";
 
-    /// <summary>Rounded up, in the unit that a player would use.</summary>
+    /// <summary>Formats a duration, rounded up, in the unit that a player would use.</summary>
     private static string Duration(long ms) =>
         ((ms + 59_999) / 60_000) switch
         {

@@ -8,7 +8,7 @@ namespace Egregore;
 /// <param name="Id">A random number. It is the same each time that this save is loaded, also from a file.</param>
 /// <param name="Owner">The player in whose slot it was saved; no player if an operator has saved it.</param>
 /// <param name="Slot">That slot, from 0.</param>
-/// <param name="Title">What the game has passed to <see cref="Saves.Save"/>.</param>
+/// <param name="Title">The title that the game passed to <see cref="Saves.Save"/>.</param>
 /// <param name="SavedAtMs">The world time of saving, in milliseconds since the Unix epoch.</param>
 public sealed record SavedRoom(long Id, PeerId Owner, int Slot, string Title, long SavedAtMs)
 {
@@ -31,9 +31,9 @@ public static class Saves
     /// It is part of the reducer's transaction, and takes time in proportion to the room's size.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="slot">From 0 to below the game's <c>SaveSlots</c>.</param>
-    /// <param name="title">For the list of saves; at most 100 characters.</param>
-    /// <param name="owner">Whose slot it is. Default: the sender's.</param>
+    /// <param name="slot">The zero-based slot number, less than the game's <c>SaveSlots</c>.</param>
+    /// <param name="title">The title shown in the list of saves; at most 100 characters.</param>
+    /// <param name="owner">The player who owns the slot. Default: the sender.</param>
     /// <exception cref="ReducerRejectedException">The slot, the title or the room's size is out of bounds.</exception>
     /// <exception cref="InvalidOperationException">The game has no slots, or there is no owner.</exception>
     public static void Save(this ReducerContext ctx, int slot, string title = "", PeerId? owner = null)
@@ -53,8 +53,8 @@ public static class Saves
 
     /// <summary>Empties a slot. Returns false if it was empty, and in a prediction.</summary>
     /// <param name="ctx">The reducer's context.</param>
-    /// <param name="slot">From 0.</param>
-    /// <param name="owner">Whose slot it is. Default: the sender's.</param>
+    /// <param name="slot">The zero-based slot number.</param>
+    /// <param name="owner">The player who owns the slot. Default: the sender.</param>
     /// <exception cref="InvalidOperationException">The game has no slots, or there is no owner.</exception>
     public static bool DeleteSave(this ReducerContext ctx, int slot, PeerId? owner = null) =>
         !ctx.IsPrediction && DeleteParts(ctx, OwnerOf(ctx, owner), slot, from: 0);
@@ -64,8 +64,8 @@ public static class Saves
     /// Without it, the room's reducers that change them are rejected.
     /// </summary>
     /// <remarks>
-    /// The saved room goes on, and a save can be loaded many times. First delete the stakes and rewards that each copy
-    /// would pay out again.
+    /// The original room keeps running, and a save can be loaded many times. First delete the stakes and rewards that
+    /// each copy would pay out again.
     /// </remarks>
     public static void AllowSharedChanges(this ReducerContext ctx) =>
         Rooms.Change(ctx, room => room with { IsCopy = false });
@@ -103,7 +103,7 @@ public static class Saves
         world.Lifecycle<SaveFile>(SaveName, (ctx, file) => Store(ctx, game, file));
     }
 
-    /// <summary>Encodes a room. Who is in it, its lock, its bans and its pending effects are left out.</summary>
+    /// <summary>Encodes a room. Its participants, its lock, its bans and its pending effects are left out.</summary>
     internal static byte[] Write(SaveFile file, Database room, ulong transaction, long worldTimeMs)
     {
         var scheduled = room.Definition.Scheduled;
@@ -120,7 +120,7 @@ public static class Saves
         return (file with { Game = room.Definition.Name, SavedAt = worldTimeMs, Image = image.Written }).ToArray();
     }
 
-    /// <summary>Puts the saves of one player together, in the order of their slots.</summary>
+    /// <summary>Reassembles the saves of one player, in the order of their slots.</summary>
     internal static IEnumerable<SaveFile> Read(IEnumerable<SavePart> parts) =>
         parts
             .GroupBy(part => part.Slot)
@@ -152,7 +152,7 @@ public static class Saves
         if (file.Slot < 0 || file.Slot >= game.SaveSlots)
             throw ctx.Reject($"There is no save slot {file.Slot}; the slots are 0 to {game.SaveSlots - 1}.");
         if (file.Title.Length > TitleMax)
-            throw ctx.Reject($"A save's title has at most {TitleMax} characters.");
+            throw ctx.Reject($"A save's title must have at most {TitleMax} characters.");
         var bytes = Write(
             file with
             {

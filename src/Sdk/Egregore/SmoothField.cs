@@ -53,6 +53,6 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps)
         return SignExtend(value);
     }
 
-    /// <summary>Cuts a value to the field's size. For a difference, that gives the shorter way around.</summary>
+    /// <summary>Truncates a value to the field's size. For a difference, that gives the shorter way around.</summary>
     private long SignExtend(long value) => value << (64 - (8 * sizeBytes)) >> (64 - (8 * sizeBytes));
 }

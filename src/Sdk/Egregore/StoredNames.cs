@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// Keeps the names of players, so that pages can show them beside scores when the players have left. Everybody is sent
-/// them.
+/// Stores players' names, so that pages can show them next to scores after the players have left. The names are sent to
+/// all clients.
 /// </summary>
 internal static class StoredNames
 {
@@ -21,7 +21,7 @@ internal static class StoredNames
         world.Reducer<KeptName>(ReducerName, (ctx, name) => Put(ctx.Table(names), name)).Internal();
     }
 
-    /// <summary>Call it before the player's session opens: then the name comes no later than other rows.</summary>
+    /// <summary>Call it before the player's session opens, so that the name arrives no later than other rows.</summary>
     public static void Keep(Transactor transactor, PeerId player, string name, long nowMs)
     {
         if (transactor.Db.Definition.FindReducer(ReducerName) is null)

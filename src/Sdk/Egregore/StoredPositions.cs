@@ -8,16 +8,16 @@ namespace Egregore;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StoredPositions
 {
-    // Finding who was seen longest ago takes a look at all rows, so a part of them goes at once.
-    private const int ForgottenParts = 16;
-    private const int ForgottenAtOnceMax = 1_000;
+    // Finding the least recently seen player scans all rows, so a fraction of the rows is evicted at once.
+    private const int EvictionDivisor = 16;
+    private const int EvictedAtOnceMax = 1_000;
 
     public const string TableName = "kept_places";
     private const string ReducerName = "keep_place";
 
     /// <param name="world">The game's world.</param>
     /// <param name="placesMax">
-    /// The number of stored positions. Above it, the player who was seen longest ago is forgotten.
+    /// The maximum number of stored positions. Above it, the least recently seen players are evicted.
     /// </param>
     internal static void Register(WorldBuilder world, int placesMax)
     {
@@ -97,7 +97,7 @@ public static class StoredPositions
     {
         if (places.Count >= placesMax && !places.Contains(PlayerOf(place)))
         {
-            var forgotten = Math.Min(places.Count - placesMax + 1 + (placesMax / ForgottenParts), ForgottenAtOnceMax);
+            var forgotten = Math.Min(places.Count - placesMax + 1 + (placesMax / EvictionDivisor), EvictedAtOnceMax);
             foreach (var old in places.Rows.OrderBy(known => known.Seen).Take(forgotten).ToArray())
                 places.Delete(PlayerOf(old));
         }

@@ -78,9 +78,9 @@ public sealed class TileMap
     public char this[int x, int y] => (uint)x < Width && (uint)y < Height ? _rows[y][x] : ' ';
 
     /// <summary>
-    /// The map of other tiles, for rules that go with a <see cref="Layout"/>. The last one is cached.
+    /// Returns this map with different tiles, for rules that use a <see cref="Layout"/>. The last result is cached.
     /// </summary>
-    /// <param name="text">As for the constructor; null returns this map.</param>
+    /// <param name="text">The tiles, in the constructor's format; null returns this map.</param>
     public TileMap With(string? text) =>
         text is null ? this
         : _replacement is { } cached && cached._text == text ? cached
@@ -174,7 +174,7 @@ public sealed class TileMap
     /// Returns how far a box can move along one axis, at most <paramref name="distance"/>. Tiles that it overlaps
     /// already do not stop it, so a player can leave a door that has closed on it. All lengths are in 1/256 unit.
     /// </summary>
-    /// <param name="step">For doors.</param>
+    /// <param name="step">The context in which doors are evaluated.</param>
     /// <param name="along">The box on the axis of movement; the end is exclusive.</param>
     /// <param name="across">The box on the other axis.</param>
     /// <param name="distance">Negative for left and up.</param>

@@ -92,7 +92,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
 
         static (int, int) Around(int centre) => (centre - HalfWidth, centre + HalfWidth);
 
-        // The way to the side is taken from the way ahead, so a corner makes nobody faster.
+        // The sideways distance is subtracted from the forward distance, so rounding a corner adds no speed.
         static (int Ahead, int Aside) RoundCorner(int distance, int shift)
         {
             var aside = Math.Clamp(shift, -Math.Abs(distance), Math.Abs(distance));
@@ -183,8 +183,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, ICollidingMoti
 /// <summary>The state of a player in a <see cref="TopDown"/> game.</summary>
 /// <param name="RawX">The distance from the left edge, in 1/256 unit.</param>
 /// <param name="RawY">The distance from the top edge, in 1/256 unit.</param>
-/// <param name="RawPushX">What is left of pushes, in 1/256 unit per second.</param>
-/// <param name="RawPushY">What is left of pushes, in 1/256 unit per second.</param>
+/// <param name="RawPushX">The remaining velocity from pushes, in 1/256 unit per second.</param>
+/// <param name="RawPushY">The remaining velocity from pushes, in 1/256 unit per second.</param>
 /// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
 /// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
 public readonly record struct TopDownState(

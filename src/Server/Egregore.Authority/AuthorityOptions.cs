@@ -41,26 +41,26 @@ public record AuthorityOptions : IValidatableObject
     public long JournalBytesMax { get; init; }
 
     /// <summary>
-    /// How often a second the server sends changes. A game with a motion ticks at the motion's rate, which caps this
-    /// one. A game without one ticks at this rate.
+    /// How many times per second the server sends changes. A game with a motion ticks at the motion's rate, which caps
+    /// this one. A game without one ticks at this rate.
     /// </summary>
     [Range(1, 60)]
     public int TickRateHz { get; init; } = 20;
 
     /// <summary>
-    /// How long a player who has lost its connection stays in the world, in seconds. Meanwhile it holds no key down,
+    /// How long a player who has lost its connection stays in the world, in seconds. Meanwhile its input is released,
     /// and rules can see and hit it, so disconnecting is no escape. A player who leaves on purpose is gone at once.
     /// </summary>
     [Range(0, 60)]
     public int LingerSeconds { get; init; } = 5;
 
-    /// <summary>The bounds of effects.</summary>
+    /// <summary>The limits for effects.</summary>
     public EffectOptions Effects { get; init; } = new();
 
     /// <summary>Account-scoped and game-scoped tables, and leaderboards.</summary>
     public SharedOptions Shared { get; init; } = new();
 
-    /// <summary>The bounds of matchmaking.</summary>
+    /// <summary>The limits for matchmaking.</summary>
     public MatchmakingOptions Matchmaking { get; init; } = new();
 
     /// <summary>Interest management.</summary>
@@ -91,7 +91,9 @@ public record AuthorityOptions : IValidatableObject
     [Range(100, 60_000)]
     public int HelloTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>A player whose connection is silent for this many seconds drops. Clients ping every five.</summary>
+    /// <summary>
+    /// A player whose connection is silent for this many seconds is disconnected. Clients ping every five.
+    /// </summary>
     [Range(10, 3_600)]
     public int SilenceSeconds { get; init; } = 15;
 
@@ -99,13 +101,13 @@ public record AuthorityOptions : IValidatableObject
     [Range(10, 3_600)]
     public int IdleSeconds { get; init; } = 60;
 
-    /// <summary>The limit of concurrent sessions, including those that can still be resumed.</summary>
+    /// <summary>The maximum number of concurrent sessions, including those that can still be resumed.</summary>
     [Range(1, ushort.MaxValue)]
     public int SessionsMax { get; init; } = 1024;
 
     /// <summary>
-    /// The limit of concurrent sessions and WebSockets from one IP address. With 0, an address may hold as many as are
-    /// still free: at most half of an empty world, and never the last slots.
+    /// The maximum number of concurrent sessions and WebSockets from one IP address. With 0, an address may hold as
+    /// many as are still free: at most half of an empty world, and never the last slots.
     /// </summary>
     [Range(0, ushort.MaxValue)]
     public int ConnectionsPerAddressMax { get; init; }

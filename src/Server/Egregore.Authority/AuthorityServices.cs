@@ -20,7 +20,7 @@ namespace Egregore.Authority;
 /// <param name="Schemas">The game's schema, which clients must match.</param>
 /// <param name="Slots">The connection slots of all worlds.</param>
 /// <param name="Zones">Carries messages between zones.</param>
-/// <param name="Game">Runs the game's effects, and takes its log lines.</param>
+/// <param name="Game">Runs the game's effects, and receives its log output.</param>
 /// <param name="ForModules">The services that modules can ask for.</param>
 internal sealed record AuthorityServices(
     AuthorityOptions Options,

@@ -6,13 +6,13 @@ using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Authority;
 
-/// <summary>Checks a game's settings at the start, before a player meets them.</summary>
+/// <summary>Checks a game's settings at startup, before any player joins.</summary>
 internal static class GameBounds
 {
     // The memory for data that the main world can regenerate, such as terrain.
     private const int CacheBytesMax = 64 << 20;
 
-    /// <summary>Has a game register its tables, reducers and motion for the main world or a room.</summary>
+    /// <summary>Lets a game register its tables, reducers and motion for the main world or a room.</summary>
     /// <exception cref="EgregoreEnvironmentException">A setting, a module or a name is invalid.</exception>
     public static WorldDefinition Define(Game game, AuthorityOptions options, string room = "")
     {

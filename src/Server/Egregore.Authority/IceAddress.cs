@@ -18,11 +18,11 @@ internal static partial class IceAddress
             || (parts.Groups["port"] is { Success: true, Value: var port } && int.Parse(port) is 0 or > ushort.MaxValue)
         )
         {
-            return $"IceServers (--ice) holds '{address}'; an address is stun:HOST[:PORT] or turn:HOST[:PORT]";
+            return $"IceServers (--ice) contains '{address}'; an address must be stun:HOST[:PORT] or turn:HOST[:PORT]";
         }
 
         return address.StartsWith("turn", StringComparison.Ordinal) && !hasTurnLogin
-            ? $"IceServers (--ice) holds '{address}'; a TURN server needs --turn-secret FILE or "
+            ? $"IceServers (--ice) contains '{address}'; a TURN server needs --turn-secret FILE or "
                 + "--turn-user NAME:PASSWORD"
             : null;
     }

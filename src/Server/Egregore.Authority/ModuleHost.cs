@@ -107,7 +107,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, AuthoritySer
             Kind.Module,
             new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray()
         );
-        // A module's messages do not use up the bytes with which the player sees others move.
+        // A module's messages do not use up the player's snapshot budget.
         session.ChargedBytes += connection.BytesQueued - before;
         return isSent;
     }

@@ -13,7 +13,7 @@ namespace Egregore.Authority;
 /// </summary>
 internal static class OptionBounds
 {
-    /// <summary>Null where the value is within its bounds, both included.</summary>
+    /// <summary>Returns null if the value is within the inclusive bounds.</summary>
     public static string? Range(int value, int min, int max, string name) =>
         value < min || value > max ? Invalid(value, $"{min} to {max}", name).ErrorMessage : null;
 
@@ -67,7 +67,7 @@ internal static class OptionBounds
         && IsBrowsable(property);
 
     /// <summary>
-    /// The bounds of a rule in words, such as <c>1 to 60</c>. Null for a rule that is no range or length.
+    /// The bounds of a rule in words, such as <c>1 to 60</c>. Null for a rule that is not a range or length.
     /// </summary>
     public static string? Describe(ValidationAttribute rule, string numberFormat = "0.###")
     {

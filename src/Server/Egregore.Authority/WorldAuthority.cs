@@ -28,7 +28,7 @@ namespace Egregore.Authority;
 /// </remarks>
 internal sealed class WorldAuthority : ILoopWork, IDisposable
 {
-    /// <summary>How far back a player may find itself after a crash.</summary>
+    /// <summary>The interval at which positions are stored, and so the most movement that a crash can lose.</summary>
     public const int StorePositionsSeconds = 10;
 
     /// <summary>The grace period of a dropped player, unless the game sets its own.</summary>
@@ -55,7 +55,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     /// <summary>Recovers the world from its journal. It runs once its <see cref="Loop"/> is started.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
-    /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot migrate the stored rows.</exception>
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
         var motion = setup.Definition.Motion is IMotion moving and not Still ? moving : null;
@@ -154,7 +154,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         }
     }
 
-    /// <summary>Reports what ended the loop against its will. With the main world's, the process ends.</summary>
+    /// <summary>
+    /// Raised with the exception that ended the loop unexpectedly. For the main world, this ends the process.
+    /// </summary>
     public event Action<Exception>? Faulted;
 
     public bool HasFaulted { get; private set; }
@@ -166,7 +168,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => _options.World;
 
-    /// <summary>How often a second it sends deltas and snapshots.</summary>
+    /// <summary>How many times per second it sends deltas and snapshots.</summary>
     public int SendRateHz { get; }
 
     public int SpectatorsMax { get; }
@@ -234,7 +236,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public long NowMs => _time.NowMs();
 
     /// <summary>
-    /// A world in which nothing moves wakes up twice a second, and for what its rules have planned. A slow room wakes
+    /// A world in which nothing moves wakes up twice a second, and for its scheduled calls. A slow room wakes
     /// up once a second, and for its deadlines.
     /// </summary>
     public int RestTicks
@@ -368,7 +370,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
             Log.LogTaken(Name, exception.Message);
         else
             Log.LogFault(exception);
-        ShutDown("the world goes on elsewhere");
+        ShutDown("the world is moving to another host");
         Faulted?.Invoke(exception);
     }
 
@@ -438,7 +440,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Sender.FlushAll(Sessions);
     }
 
-    /// <summary>Whether something that happens once in so many ticks is due. Ticks may have been skipped.</summary>
+    /// <summary>
+    /// Whether something that happens once every given number of ticks is due. Ticks may have been skipped.
+    /// </summary>
     private bool IsDue(int everyTicks) => _tick / everyTicks != _tickBefore / everyTicks;
 
     /// <summary>The ticks before the next multiple of a period, or before a call if that is due earlier.</summary>

@@ -22,8 +22,8 @@ public static class EgregoreCli
     };
 
     /// <summary>
-    /// Runs a command line, <c>[GAME.dll] COMMAND [OPTIONS]</c>. A game in front is the game of any command, and makes
-    /// <c>serve</c> the default; so does the game of a published folder. The <see cref="ServerModule"/>s of the game
+    /// Runs a command line, <c>[GAME.dll] COMMAND [OPTIONS]</c>. A leading game library, or the game of a published
+    /// folder, applies to any command and makes <c>serve</c> the default. The <see cref="ServerModule"/>s of the game
     /// and of the entry assembly add their commands and options.
     /// </summary>
     /// <param name="args">The program's arguments.</param>
@@ -46,7 +46,7 @@ public static class EgregoreCli
                 new InvocationConfiguration
                 {
                     EnableDefaultExceptionHandler = false,
-                    // As long as ASP.NET Core gives a server to stop. After two seconds, the default, many rooms are
+                    // The same as ASP.NET Core's shutdown timeout. After two seconds, the default, many rooms are
                     // still being written.
                     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
                 }

@@ -5,7 +5,7 @@ using Egregore.World;
 
 namespace Egregore.Cli;
 
-/// <summary>A game in a class library of its own, and the pages beside it.</summary>
+/// <summary>Finds and loads a game's class library, and the pages beside it.</summary>
 internal static class GameLibrary
 {
     /// <summary>The environment variable that names the default game library.</summary>
@@ -27,7 +27,7 @@ internal static class GameLibrary
             Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual
                 ? usual
                 : throw new EgregoreEnvironmentException(
-                    $"which game? Name its library, such as bin/Release/net10.0/MyGame.dll, or set {Variable} to it"
+                    $"which game? Specify its library, such as bin/Release/net10.0/MyGame.dll, or set {Variable} to it"
                 )
         );
 
@@ -40,14 +40,15 @@ internal static class GameLibrary
             : null;
     }
 
-    /// <summary>Loads the library and makes its game.</summary>
-    /// <exception cref="EgregoreEnvironmentException">There is none, or it is no game; the message says what to
-    /// do.</exception>
+    /// <summary>Loads the library and creates its game.</summary>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// The library is missing or has no game. The message says what to do.
+    /// </exception>
     public static Game Load(string path)
     {
         path = Path.GetFullPath(path);
         if (!File.Exists(path))
-            throw new EgregoreEnvironmentException($"{path} is not there; build the game first: dotnet build");
+            throw new EgregoreEnvironmentException($"{path} does not exist; build the game first: dotnet build");
         Type[] games;
         try
         {
@@ -95,8 +96,9 @@ internal static class GameLibrary
         }
     }
 
-    /// <summary>The <c>wwwroot</c> beside the library, or beside the project that it was built from; empty:
-    /// none.</summary>
+    /// <summary>
+    /// The <c>wwwroot</c> beside the library, or beside the project that it was built from; empty if there is none.
+    /// </summary>
     public static string FindPages(string path)
     {
         for (var folder = Path.GetDirectoryName(Path.GetFullPath(path)); folder is not null; )

@@ -43,7 +43,7 @@ internal sealed class GameLoadContext(string library) : AssemblyLoadContext("gam
 
     private static HashSet<string> FindShared()
     {
-        // The host's folder does not show what is the host's: a published game has its modules there too.
+        // The host's folder does not identify the host's assemblies: a published game has its modules there too.
         var hosts = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator);
         var engine = hosts.Where(path => Path.GetFileName(path).StartsWith("Egregore.", StringComparison.Ordinal));
         var frameworks = new[] { typeof(object), typeof(WebApplication) }.SelectMany(type =>

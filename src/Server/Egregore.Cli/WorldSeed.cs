@@ -13,9 +13,9 @@ internal static class WorldSeed
     private const ulong Default = 1;
 
     /// <summary>The stored seed. If there is none, stores and returns the requested one.</summary>
-    /// <param name="folder">The data folder; made when it is not there.</param>
-    /// <param name="asked">The seed that the person gave, if any.</param>
-    /// <exception cref="EgregoreEnvironmentException">The world was made with another seed, or the folder cannot be
+    /// <param name="folder">The data folder, which is created if it is missing.</param>
+    /// <param name="asked">The seed that the operator specified, if any.</param>
+    /// <exception cref="EgregoreEnvironmentException">The world was created with another seed, or the folder cannot be
     /// written.</exception>
     public static ulong Keep(string folder, ulong? asked)
     {
@@ -24,7 +24,7 @@ internal static class WorldSeed
             return asked is null || asked == kept
                 ? kept
                 : throw new EgregoreEnvironmentException(
-                    $"the world in {folder} was made with --seed {kept}; leave --seed out, or choose another "
+                    $"the world in {folder} was created with --seed {kept}; leave --seed out, or choose another "
                         + $"--data for a new world"
                 );
         }
@@ -45,7 +45,7 @@ internal static class WorldSeed
         return asked ?? Default;
     }
 
-    /// <summary>The kept seed; null when none is.</summary>
+    /// <summary>The stored seed, or null if there is none.</summary>
     public static ulong? Read(string folder)
     {
         var path = Path.Combine(folder, FileName);

@@ -87,7 +87,7 @@ public sealed class EgregoreServer : IAsyncDisposable
             builder
                 .Logging.AddSimpleConsole(console => console.SingleLine = true)
                 .AddFilter("Microsoft", LogLevel.Warning)
-                // What ends the start is one line of the exception, not a stack in the log.
+                // A startup failure is reported as the exception's one-line message, not as a stack trace in the log.
                 .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         }
         // Kestrel takes the transport that was registered last: ours before its own, and the caller's before ours.
@@ -106,7 +106,8 @@ public sealed class EgregoreServer : IAsyncDisposable
                 app.Services.GetRequiredService<IJournalStore>();
             app.MapEgregore();
             // Opening the world migrates its data, and the previous version may not start after that. So everything
-            // else that can fail comes first. Listening comes last: a server that cannot keep anything has no players.
+            // else that can fail comes first. Listening comes last: a server that cannot store data must not accept
+            // players.
             if (isAlone)
             {
                 app.Services.GetRequiredService<ApiKeyring>();
@@ -165,7 +166,7 @@ public sealed class EgregoreServer : IAsyncDisposable
             foreach (var log in logs)
                 log.Dispose();
             throw new EgregoreEnvironmentException(
-                $"the server cannot stop in order: {problem}. Every acknowledged call is in the journal"
+                $"the server cannot stop cleanly: {problem}. Every acknowledged call is in the journal"
             );
         }
 
@@ -189,7 +190,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         kestrel.Limits.MaxRequestHeadersTotalSize = 16 * 1024;
         kestrel.Limits.MaxRequestHeaderCount = 64;
         kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
-        // A page asks for what it needs at once, and then speaks through its WebSocket.
+        // A page loads its files immediately, and then uses only its WebSocket.
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(10);
         // A message must fit with its frame's header.
         kestrel.Limits.MaxRequestBufferSize = Math.Max(128 * 1024, 2 * options.MessageBytesMax);
@@ -197,14 +198,14 @@ public sealed class EgregoreServer : IAsyncDisposable
         var connections = new HttpConnections(options, kestrel.ApplicationServices.GetRequiredService<RateLimits>());
         kestrel.ConfigureEndpointDefaults(endpoint =>
         {
-            // The WebSocket takes the connection over, which only HTTP/1.1 has one of for each session.
+            // A WebSocket takes over its whole connection, which is possible only with HTTP/1.1.
             endpoint.Protocols = HttpProtocols.Http1;
             endpoint.Use(connections.Bound);
         });
         if (options.LanPort is { } lanPort)
         {
             var certificate = kestrel.ApplicationServices.GetRequiredService<LanCertificate>();
-            // A storage failure must end the start, instead of failing each connection.
+            // A storage failure must abort startup, instead of failing each connection.
             certificate.Current();
             kestrel.ListenAnyIP(lanPort, endpoint =>
                 endpoint.UseHttps(
@@ -262,15 +263,15 @@ public sealed class EgregoreServer : IAsyncDisposable
     }
 
     private static string Taken(string address) =>
-        $"{address} is taken: another program listens there; choose another port with --url";
+        $"{address} is taken: another program is listening on it; choose another port with --url";
 
-    /// <summary>TLS for the server's own address, where the operator has a certificate.</summary>
+    /// <summary>Configures TLS for the server's own address, if the operator has a certificate.</summary>
     private static Action<ListenOptions> Certify(KestrelServerOptions kestrel, ServerOptions options)
     {
         if (options.CertificateFile.Length == 0)
             return _ => { };
         var certificate = kestrel.ApplicationServices.GetRequiredService<CertificateFile>();
-        // A wrong one ends the start, not each connection.
+        // An invalid certificate must abort startup, instead of failing each connection.
         certificate.Current();
         return endpoint =>
             endpoint.UseHttps(
@@ -296,10 +297,10 @@ public sealed class EgregoreServer : IAsyncDisposable
             ),
             SocketException { SocketErrorCode: SocketError.AccessDenied }
             or IOException { InnerException: SocketException { SocketErrorCode: SocketError.AccessDenied } } =>
-                $"{options.Url} may not be listened on by this user; choose a port above 1023",
+                $"this user may not listen on {options.Url}; choose a port above 1023",
             SocketException { SocketErrorCode: SocketError.AddressNotAvailable }
             or IOException { InnerException: SocketException { SocketErrorCode: SocketError.AddressNotAvailable } } =>
-                $"{options.Url} is no address of this machine",
+                $"{options.Url} is not an address of this machine",
             JournalStoreException e => e.Message,
             SchemaRefusedException e => e.Message,
             UnauthorizedAccessException e => $"{options.DataFolder} cannot be written: {e.Message}",

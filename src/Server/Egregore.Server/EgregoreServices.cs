@@ -30,7 +30,7 @@ using OpenTelemetry.Trace;
 namespace Egregore.Server;
 
 /// <summary>
-/// Puts a world into an ASP.NET Core application: <c>services.AddEgregore&lt;MyGame&gt;(configuration)</c>, then
+/// Hosts a world in an ASP.NET Core application: <c>services.AddEgregore&lt;MyGame&gt;(configuration)</c>, then
 /// <c>app.MapEgregore()</c>.
 /// </summary>
 public static class EgregoreServices
@@ -123,7 +123,7 @@ public static class EgregoreServices
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
         services.TryAddSingleton(s => new HostedWorlds(s));
-        // Null on a server that runs alone.
+        // Null on a single server.
         services.TryAddSingleton(s =>
             s.GetService<INodes>() is { } nodes ? new SharedRooms(nodes, s.GetRequiredService<GameRooms>()) : null!
         );
@@ -160,7 +160,7 @@ public static class EgregoreServices
     public static WebApplication MapEgregore(this WebApplication app)
     {
         var options = app.Services.GetRequiredService<ServerOptions>();
-        // Also options that the application has registered in place of those from the configuration.
+        // This includes options that the application has registered in place of those from the configuration.
         foreach (var section in app.Services.GetServices<ModuleSection>())
         {
             if (OptionBounds.Check(app.Services.GetRequiredService(section.Type), section.Name + ":") is { } problem)
@@ -241,7 +241,7 @@ public static class EgregoreServices
         return app;
     }
 
-    // The client is the last address that no known proxy has: what it wrote before itself is believed by nobody.
+    // The client is the last address that is not a known proxy. Earlier entries come from the client, and are ignored.
     internal static ForwardedHeadersOptions Forwarded(IReadOnlyList<string> proxies)
     {
         var options = new ForwardedHeadersOptions
@@ -260,7 +260,7 @@ public static class EgregoreServices
         return options;
     }
 
-    /// <summary>Exports only where an endpoint is named in the environment, as the OTLP exporter reads it.</summary>
+    /// <summary>Exports only if the OTLP exporter's environment variables specify an endpoint.</summary>
     private static void AddTelemetry(IServiceCollection services)
     {
         if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT")))

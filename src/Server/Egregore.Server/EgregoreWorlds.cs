@@ -27,8 +27,8 @@ public sealed partial class EgregoreWorlds
         (_calls, _shared, _saves) = (calls, shared, saves);
 
     /// <summary>
-    /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> is no player, and
-    /// internal reducers are allowed.
+    /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> identifies no
+    /// player, and internal reducers are allowed.
     /// </summary>
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
     /// <param name="room">The name or code of a room; null for the main world.</param>
@@ -127,7 +127,7 @@ public sealed partial class EgregoreWorlds
 
     /// <summary>
     /// Runs a function on the world's thread, between two transactions. It sees transactions that are not durable yet.
-    /// Of a shared table, it sees the rows that the world's players can receive.
+    /// In a shared table, it sees only the rows that the world's players can receive.
     /// </summary>
     /// <param name="read">Must be short and write nothing. It may return rows, but not tables or lazy queries.</param>
     /// <param name="room">The name or code of a room; null for the main world.</param>

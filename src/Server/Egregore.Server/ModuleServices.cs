@@ -10,7 +10,7 @@ public static class ModuleServices
 {
     /// <summary>
     /// Registers a module's options as a singleton, read from the section <c>Egregore:SECTION</c>. An unknown key or an
-    /// invalid value ends the server's start.
+    /// invalid value aborts the server's startup.
     /// </summary>
     /// <typeparam name="T">
     /// A class with public settable properties. Declare bounds with data annotations, such as <c>[Range(1, 100)]</c>,

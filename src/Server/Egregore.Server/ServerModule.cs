@@ -14,7 +14,7 @@ namespace Egregore.Server;
 /// </summary>
 /// <remarks>
 /// An exception in <see cref="Report"/> is logged, and the report is left out. An exception in a route's handler is
-/// logged and answered with status 500. The other members run while the server starts, and an exception ends the start.
+/// logged and answered with status 500. The other members run while the server starts, and an exception aborts startup.
 /// </remarks>
 public abstract class ServerModule
 {
@@ -109,7 +109,9 @@ public abstract class ServerModule
     /// <summary>The result of <see cref="PreviewMigration"/> for some journals, which it only reads.</summary>
     /// <param name="game">The new version.</param>
     /// <param name="seed">The worlds' seed.</param>
-    /// <param name="journals">A world is empty for the main one, and null for the shared tables.</param>
+    /// <param name="journals">
+    /// The journals. The world name is empty for the main world, and null for the shared tables.
+    /// </param>
     protected static IReadOnlyList<(string Title, SchemaPlan Plan)> PreviewJournals(
         Game game,
         ulong seed,

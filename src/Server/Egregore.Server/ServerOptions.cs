@@ -10,7 +10,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace Egregore.Server;
 
-/// <summary>The options of a server. An invalid value ends the start with one line that names it.</summary>
+/// <summary>
+/// The options of a server. An invalid value aborts startup with a one-line error that names the option.
+/// </summary>
 public sealed record ServerOptions : AuthorityOptions
 {
     /// <summary>The configuration section that holds all options.</summary>
@@ -111,19 +113,21 @@ public sealed record ServerOptions : AuthorityOptions
     public int SaveFileBytesMax { get; init; } = 32 << 20;
 
     /// <summary>
-    /// The limit of concurrent HTTP connections, not counting WebSockets. One IP address may hold half of them; beyond
-    /// that, a new connection closes its oldest.
+    /// The maximum number of concurrent HTTP connections, not counting WebSockets. One IP address may hold half of
+    /// them; beyond that, a new connection closes its oldest.
     /// </summary>
     [Range(16, ushort.MaxValue)]
     public int HttpConnectionsMax { get; init; } = 2_048;
 
-    /// <summary>The limit of stored rooms, awake or asleep. At the limit, a new room evicts an idle one.</summary>
+    /// <summary>
+    /// The maximum number of stored rooms, awake or asleep. At the limit, a new room evicts an idle one.
+    /// </summary>
     [Range(0, 1_000_000)]
     public int RoomsMax { get; init; } = 10_000;
 
     /// <summary>
-    /// The limit of named and private rooms that were created from one IP address, and separately of its matches. At
-    /// the limit, a new room evicts that address's longest-idle one.
+    /// The maximum number of named and private rooms that were created from one IP address, and separately of its
+    /// matches. At the limit, a new room evicts that address's longest-idle one.
     /// </summary>
     [Range(1, 1_000_000)]
     public int RoomsPerAddressMax { get; init; } = 250;
@@ -150,7 +154,7 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(0, 876_000)]
     public int RoomWakeHours { get; init; } = 168;
 
-    /// <summary>The limit of rooms in the room list. Rooms with a free seat come first.</summary>
+    /// <summary>The maximum number of rooms in the room list. Rooms with a free seat come first.</summary>
     [Range(0, 10_000)]
     public int RoomsListedMax { get; init; } = 200;
 
@@ -168,7 +172,7 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(1, 100_000_000)]
     public int RequestUnitsPerSecond { get; init; } = 1_000;
 
-    /// <summary>The size of the body of a request to <c>/api/call</c> or <c>/api/hooks</c>, in bytes.</summary>
+    /// <summary>The maximum size of the body of a request to <c>/api/call</c> or <c>/api/hooks</c>, in bytes.</summary>
     [Range(1_024, 1_048_576)]
     public int CallBytesMax { get; init; } = 65_536;
 
@@ -179,7 +183,7 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(1, 1_000_000)]
     public int CallKeysMax { get; init; } = 10_000;
 
-    /// <summary>The private key that all nodes sign with; null: this server is alone, and has its own.</summary>
+    /// <summary>The private key that all nodes sign with; null on a single server, which has its own key.</summary>
     internal byte[]? ClusterKey { get; init; }
 
     /// <summary>A copy for a cluster's node, which signs with this private key in place of its own.</summary>
@@ -267,11 +271,11 @@ public sealed record ServerOptions : AuthorityOptions
         }
 
         if (isHttps && LanPort is not null)
-            yield return new("CertificateFile (--certificate) and LanPort (--lan) exclude each other");
+            yield return new("CertificateFile (--certificate) and LanPort (--lan) cannot be combined");
         foreach (var origin in AllowedOrigins.Where(origin => !OriginPolicy.IsOrigin(origin)))
         {
             yield return new(
-                $"AllowedOrigins (--origin) holds '{origin}'; an origin is SCHEME://HOST[:PORT], without a path",
+                $"AllowedOrigins (--origin) contains '{origin}'; an origin is SCHEME://HOST[:PORT], without a path",
                 [nameof(AllowedOrigins)]
             );
         }
@@ -281,7 +285,7 @@ public sealed record ServerOptions : AuthorityOptions
         )
         {
             yield return new(
-                $"Proxies holds '{proxy}'; a proxy is an IP address, or a network such as 10.0.0.0/8",
+                $"Proxies contains '{proxy}'; a proxy is an IP address, or a network such as 10.0.0.0/8",
                 [nameof(Proxies)]
             );
         }

@@ -40,7 +40,7 @@ public static class WorldBackup
         if (!File.Exists(Path.Combine(from, "world.db")))
             throw new EgregoreEnvironmentException($"there is no world in {from}");
         if (Directory.Exists(to) || File.Exists(to))
-            throw new EgregoreEnvironmentException($"{to} is there already; name a new folder");
+            throw new EgregoreEnvironmentException($"{to} already exists; specify a new folder");
         var part = Path.TrimEndingDirectorySeparator(Path.GetFullPath(to)) + ".part";
         try
         {
@@ -54,7 +54,7 @@ public static class WorldBackup
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
             {
                 throw new EgregoreEnvironmentException(
-                    $"{from} does not reach back to {until:u}; take an earlier copy"
+                    $"{from} does not reach back to {until:u}; use an earlier backup"
                 );
             }
 
@@ -64,7 +64,7 @@ public static class WorldBackup
                 if (damaged.Exists(one => one.Journal == original))
                     continue;
                 if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
-                    throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
+                    throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
             }
 
             if (Directory.Exists(Path.GetDirectoryName(shared)))
@@ -80,7 +80,7 @@ public static class WorldBackup
             {
                 throw new EgregoreEnvironmentException(
                     $"these rooms do not reach back to {until:u}, and have changed shared tables since: "
-                        + $"{string.Join(", ", dropped)}. Take an earlier copy, or pass --drop-rooms to lose "
+                        + $"{string.Join(", ", dropped)}. Use an earlier backup, or pass --drop-rooms to discard "
                         + "everything in them, including what players have paid for"
                 );
             }
@@ -92,7 +92,7 @@ public static class WorldBackup
                 .. rooms.Select(room =>
                     dropped.Contains(room)
                         ? $"Room {room} is left out: its players have lost what they had in it. {from} still has it."
-                        : $"Room {room} is as it was at the end: its journal does not reach back that far."
+                        : $"Room {room} keeps its latest state: its journal does not reach back that far."
                 ),
             ];
         }
@@ -125,7 +125,7 @@ public static class WorldBackup
             if (JournalCheck.EarliestTimeMs(store) > untilMs)
             {
                 throw new EgregoreEnvironmentException(
-                    $"{from} does not reach back to {until:u}; take an earlier copy"
+                    $"{from} does not reach back to {until:u}; use an earlier backup"
                 );
             }
             cut = SharedCut.Find(store, (ulong)end, untilMs);
@@ -148,7 +148,7 @@ public static class WorldBackup
                 && !SqliteBackup.Rewind(copy, (long)group)
             )
             {
-                throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
+                throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
             }
         }
     }

@@ -11,10 +11,12 @@ public sealed partial class Database
     /// <summary>Null except in a world on the server whose game has shared tables.</summary>
     internal ISharedTables? Shared { get; set; }
 
-    /// <summary>The most rows of a shared table that a reducer may iterate over; the journal stores them.</summary>
+    /// <summary>
+    /// The maximum number of rows of a shared table that a reducer may iterate over; the journal stores them.
+    /// </summary>
     internal int SharedRowsMax { get; set; } = int.MaxValue;
 
-    /// <summary>In a replay: the answers that the reducer got on the server, in order. Otherwise null.</summary>
+    /// <summary>In a replay: the read results that the reducer got on the server, in order. Otherwise null.</summary>
     internal Queue<byte>? Recorded { get; set; }
 
     /// <summary>A table of this database, which for a shared table is the world's mirror.</summary>
@@ -71,8 +73,8 @@ public sealed partial class Database
         if (RuleReads is not null && table.Definition.Mirroring == Mirroring.None)
         {
             throw new InvalidOperationException(
-                $"A visibility method reads the table {table.Definition.Name}, whose rows no room has. Let a reducer "
-                    + "copy what the method needs into a table of the room."
+                $"A visibility method reads the table {table.Definition.Name}, which rooms do not mirror. "
+                    + "Let a reducer copy what the method needs into a table of the room."
             );
         }
 

@@ -7,7 +7,7 @@ using Egregore.World.Journal;
 
 namespace Egregore;
 
-/// <summary>One write of one row: null before is an insert, null after a delete.</summary>
+/// <summary>A change to one row. Before is null for an insert, and After is null for a delete.</summary>
 internal readonly record struct RowChange(Table Table, object? Before, object? After)
 {
     /// <summary>
@@ -48,7 +48,9 @@ public sealed partial class Database
     /// <summary>While a visibility rule runs: marks the tables that it reads, by ordinal. Otherwise null.</summary>
     internal bool[]? RuleReads { get; set; }
 
-    /// <summary>On the server: gives a player's stand-in for choosing a spawn point, which it cannot predict.</summary>
+    /// <summary>
+    /// On the server: returns a pseudonym that the player cannot predict, for choosing its spawn point.
+    /// </summary>
     internal Func<PeerId, PeerId>? PseudonymOf { get; set; }
 
     /// <summary>
@@ -57,7 +59,8 @@ public sealed partial class Database
     public bool HasOpenedHiddenRows { get; set; }
 
     /// <summary>
-    /// The first thing that the open transaction has used which clients of a rollback room lack; null if there is none.
+    /// The name of the first server-only resource that the open transaction used, which clients of a rollback room
+    /// lack; null if there is none.
     /// </summary>
     internal string? UsedSecret { get; set; }
 
@@ -65,8 +68,8 @@ public sealed partial class Database
     public IObstacles? Obstacles { get; set; }
 
     /// <summary>
-    /// For modules, which add to it: called with the table, the old row and the new row after every change, including
-    /// the undoing of one. Null stands for no row. It must neither write nor throw.
+    /// A callback that modules subscribe to. It is called with the table, the old row and the new row after every
+    /// change, including the undoing of one. Null stands for no row. It must neither write nor throw.
     /// </summary>
     public Action<Table, object?, object?>? RowChanged { get; set; }
 
@@ -109,7 +112,7 @@ public sealed partial class Database
     /// <summary>The changes of the open (or just ended) transaction, in order.</summary>
     internal List<RowChange> Changes => _log;
 
-    /// <summary>A table by its handle.</summary>
+    /// <summary>Returns a table by its handle.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(_tables[table.Ordinal]);
@@ -122,7 +125,7 @@ public sealed partial class Database
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(OwnTable<TRow, TKey>());
 
-    /// <summary>A table by its name, or null.</summary>
+    /// <summary>Returns a table by its name, or null.</summary>
     public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;
 
     /// <summary>Copies all rows of a table, in the order of their keys.</summary>
@@ -181,7 +184,9 @@ public sealed partial class Database
         return hash.GetHashAndReset();
     }
 
-    /// <summary>Takes over all rows of a database of the same definition (references: rows are immutable).</summary>
+    /// <summary>
+    /// Copies all rows from a database with the same definition. Rows are immutable, so only references are copied.
+    /// </summary>
     internal void CopyFrom(Database other)
     {
         for (var i = 0; i < _tables.Length; i++)
@@ -214,7 +219,9 @@ public sealed partial class Database
         _isInTransaction = true;
     }
 
-    /// <summary>Raises the open transaction's limit by changes that the engine makes, and has bounded itself.</summary>
+    /// <summary>
+    /// Raises the open transaction's limit to allow for the engine's own changes, which the engine bounds separately.
+    /// </summary>
     internal void AllowChanges(int count) =>
         _limits = _limits with { RowChangesMax = (int)Math.Min(int.MaxValue, (long)_limits.RowChangesMax + count) };
 
@@ -263,7 +270,7 @@ public sealed partial class Database
     {
         if (!_isInTransaction)
         {
-            throw new InvalidOperationException($"Table {table.Definition.Name} is written by reducers only.");
+            throw new InvalidOperationException($"Table {table.Definition.Name} can be written only by reducers.");
         }
         if (_log.Count >= _limits.RowChangesMax)
         {

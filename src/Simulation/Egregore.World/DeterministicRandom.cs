@@ -5,8 +5,9 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// Repeatable random numbers. As <see cref="ReducerContext.Random"/> on the server, they are cryptographic. Made from a
-/// seed, they come from xoshiro256** (Blackman and Vigna, 2018) and are the same on every machine and build.
+/// Repeatable random numbers. As <see cref="ReducerContext.Random"/> on the server, they are cryptographic. When
+/// created from a seed, they come from xoshiro256** (Blackman and Vigna, 2018) and are the same on every machine and
+/// build.
 /// </summary>
 /// <remarks>A seeded generator is not for secrets: a few of its numbers reveal all the others.</remarks>
 public sealed class DeterministicRandom
@@ -16,7 +17,7 @@ public sealed class DeterministicRandom
     private ulong _s2;
     private ulong _s3;
 
-    /// <summary>Supplies the bits instead of the seeded generator; null: none does.</summary>
+    /// <summary>Supplies the bits instead of the seeded generator; null to use the seeded generator.</summary>
     internal Func<ulong>? Source { get; set; }
 
     /// <summary>Creates a generator from a seed.</summary>

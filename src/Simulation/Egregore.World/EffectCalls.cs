@@ -16,7 +16,7 @@ internal static class EffectCalls
             ? effect
             : null;
 
-    /// <summary>The call as the game has made it: for an effect, its own name and arguments.</summary>
+    /// <summary>The call as the game made it: for an effect, its own name and arguments.</summary>
     public static ScheduledCall Unwrap(ScheduledCall call) =>
         Read(call) is { } effect ? call with { Reducer = effect.Effect, Arguments = effect.Arguments } : call;
 }

@@ -70,8 +70,8 @@ public readonly struct EmittedEvent
 }
 
 /// <summary>Who receives an event.</summary>
-/// <param name="radius">That of an area, in 1/256 unit, or one of the constants.</param>
-/// <param name="player">The one player.</param>
+/// <param name="radius">The radius of an area, in 1/256 unit, or one of the constants.</param>
+/// <param name="player">The recipient of an event that goes to a single player.</param>
 /// <param name="centre">The area's centre.</param>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal readonly struct EventAudience(int radius, PeerId player = default, Position centre = default)

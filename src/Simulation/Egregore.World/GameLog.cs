@@ -1,8 +1,8 @@
 namespace Egregore;
 
 /// <summary>
-/// Writes to the server's log. Each line names the room, the player, and the reducer or effect. A line is cut to 2,000
-/// characters, and a world writes at most 100 of them a second.
+/// Writes to the server's log. Each line names the room, the player, and the reducer or effect. A line is truncated to
+/// 2,000 characters, and a world writes at most 100 of them a second.
 /// </summary>
 /// <remarks>A line stays even if its transaction is rolled back. Predictions and replays write nothing.</remarks>
 public sealed class GameLog

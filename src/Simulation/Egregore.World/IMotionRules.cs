@@ -3,13 +3,13 @@ using System.ComponentModel;
 namespace Egregore.World;
 
 /// <summary>
-/// What the <see cref="Simulation"/> needs to know of a game's motion. A state is the game's own fixed-size struct, as
-/// raw bytes. Implementations are pure, allocate nothing and use only integers, so that all machines agree.
+/// What the <see cref="Simulation"/> needs to know about a game's motion. A state is the game's own fixed-size struct,
+/// as raw bytes. Implementations are pure, allocate nothing and use only integers, so that all machines agree.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMotionRules
 {
-    /// <summary>Bytes of one state; constant.</summary>
+    /// <summary>The constant size of one state, in bytes.</summary>
     int StateSizeBytes { get; }
 
     /// <summary>
@@ -20,7 +20,7 @@ public interface IMotionRules
     /// <summary>The struct at the start of a state, for <see cref="ReducerContext.State{TState}"/>.</summary>
     Type? StateType => null;
 
-    /// <summary>Movement ticks a second.</summary>
+    /// <summary>The number of motion ticks per second.</summary>
     int TickRateHz { get; }
 
     /// <summary>
@@ -30,8 +30,8 @@ public interface IMotionRules
     bool IsFlat => false;
 
     /// <summary>
-    /// Tells these rules from earlier ones. The server refuses a client with another value, which would mispredict
-    /// every step. Default 0.
+    /// Distinguishes these rules from earlier versions. The server refuses a client with a different value, which would
+    /// mispredict every step. Default 0.
     /// </summary>
     ushort Fingerprint => 0;
 
@@ -42,7 +42,7 @@ public interface IMotionRules
     int RewindMs => 0;
 
     /// <summary>
-    /// An upper bound of the distance that a player in this state moves in a tick, in 1/256 unit. The state is
+    /// An upper bound on the distance that a player in this state moves in a tick, in 1/256 unit. The state is
     /// untrusted.
     /// </summary>
     int Reach(ReadOnlySpan<byte> state);
@@ -57,7 +57,7 @@ public interface IMotionRules
         new($"A reducer called ctx.{method}, but {rules.GetType().Name} does not override {method}.");
 
     /// <summary>
-    /// Where a state is. <paramref name="state"/> has <see cref="StateSizeBytes"/> bytes, of any content.
+    /// Returns a state's position. <paramref name="state"/> has <see cref="StateSizeBytes"/> bytes, of any content.
     /// </summary>
     Position Position(ReadOnlySpan<byte> state);
 

@@ -5,15 +5,15 @@ namespace Egregore.World;
 
 /// <summary>What a replay found.</summary>
 /// <param name="Snapshot">The snapshot it began from.</param>
-/// <param name="Transactions">Transactions run again.</param>
-/// <param name="Mismatches">Transactions whose changes differ from the journal's; the first hundred.</param>
-/// <param name="MismatchCount">How many differ.</param>
+/// <param name="Transactions">The number of transactions replayed.</param>
+/// <param name="Mismatches">The first hundred transactions whose changes differ from the journal's.</param>
+/// <param name="MismatchCount">The total number of transactions that differ.</param>
 /// <param name="WithoutStates">
 /// Transactions of an older format that lack the motion states which their reducers read. They cannot be verified, so
 /// their changes come from the journal.
 /// </param>
-/// <param name="StateHash">Hash of the state that running the reducers again gives.</param>
-/// <param name="JournalHash">Hash of the state that the journal's changes give.</param>
+/// <param name="StateHash">The hash of the state after re-running the reducers.</param>
+/// <param name="JournalHash">The hash of the state after applying the journal's changes.</param>
 /// <param name="Damage">Where the journal is damaged, or null; the replay ends there.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplayReport(
@@ -27,18 +27,18 @@ public sealed record ReplayReport(
     JournalDamage? Damage
 )
 {
-    /// <summary>Whether running the reducers again gave the very same state.</summary>
+    /// <summary>Whether re-running the reducers gave exactly the same state.</summary>
     public bool IsEqual => MismatchCount == 0 && StateHash == JournalHash;
 }
 
-/// <summary>A transaction that came out differently.</summary>
+/// <summary>A transaction whose replay differs from the journal.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplayMismatch(ulong Transaction, string Reducer, string Reason);
 
 /// <summary>
-/// Runs a journal again: from its oldest snapshot, each reducer with its arguments, sender, time and random key.
-/// Each transaction's changes are compared with the journal's byte for byte, and at the end the hash of all tables.
-/// Reads only.
+/// Replays a journal from its oldest snapshot, running each reducer with its recorded arguments, sender, time and
+/// random key. It compares each transaction's changes with the journal's byte for byte, and finally compares the hash
+/// of all tables. It never writes to the store.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalReplay
@@ -47,7 +47,7 @@ public static class JournalReplay
 
     /// <summary>Replays a store under a game's rules.</summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
-    /// <exception cref="SchemaRefusedException">The rows are not of this version of the game.</exception>
+    /// <exception cref="SchemaRefusedException">The rows belong to a different version of the game.</exception>
     public static ReplayReport Run(WorldDefinition definition, IJournalStore store)
     {
         definition = definition.ForServer();
@@ -62,7 +62,7 @@ public static class JournalReplay
         if (loading.Plan.IsRefused)
         {
             throw new SchemaRefusedException(
-                "This journal is of another version of the game:\n  " + string.Join("\n  ", loading.Plan.Preview())
+                "This journal is from another version of the game:\n  " + string.Join("\n  ", loading.Plan.Preview())
             );
         }
         if (loading.NeedsMigration)
@@ -151,7 +151,7 @@ public static class JournalReplay
             {
                 Mismatches.Add(new ReplayMismatch(record.Transaction, name, wrong));
             }
-            // Go on from what the journal says, so that one difference is reported once.
+            // Continue from the journal's state, so that each difference is reported only once.
             _simulation.Apply(record.ReadChanges());
         }
 
@@ -166,7 +166,7 @@ public static class JournalReplay
             {
                 return reducer is null
                     ? "this version of the game has no such reducer"
-                    : "the arguments are none of this reducer";
+                    : "the arguments do not match this reducer";
             }
             try
             {

@@ -13,14 +13,14 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class KeyCodec<TKey>
 {
-    /// <summary>Most bytes <see cref="Write"/> writes for this key.</summary>
+    /// <summary>The maximum number of bytes that <see cref="Write"/> writes for this key.</summary>
     public abstract int SizeBytes(TKey key);
 
     /// <summary>Writes the key, and returns its length.</summary>
     public abstract int Write(TKey key, Span<byte> destination);
 
     /// <summary>
-    /// Reads a key that takes all of <paramref name="bytes"/>; false for anything else. The bytes are untrusted.
+    /// Reads a key that occupies all of <paramref name="bytes"/>, or returns false. The bytes are untrusted.
     /// </summary>
     public abstract bool TryRead(ReadOnlySpan<byte> bytes, out TKey key);
 }
@@ -33,7 +33,7 @@ public static class KeyCodec
     /// The codec of a built-in key type: ulong, long, uint, int, byte, bool, string, <see cref="PeerId"/>,
     /// <see cref="Cell"/>.
     /// </summary>
-    /// <exception cref="NotSupportedException">Another type: give the table a codec of its own.</exception>
+    /// <exception cref="NotSupportedException">The type is not built in. Give the table a codec of its own.</exception>
     public static KeyCodec<TKey> For<TKey>()
     {
         // Flipping the sign bit gives signed numbers the order of their bytes.

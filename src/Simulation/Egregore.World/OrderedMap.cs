@@ -25,7 +25,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     private OrderedMap<TKey, TValue>? _snapshot;
     private int _version;
 
-    // Where the last key was found; null or one of the chunks.
+    // The chunk in which the last key was found, or null.
     private Chunk? _lastChunk;
     private int _lastAt;
 
@@ -77,7 +77,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         at = ~at;
         if (chunk.Count == ChunkEntriesMax)
         {
-            // Rising keys fill chunks to the brim; all others split in half.
+            // Appending in key order fills chunks completely. Any other insert splits a full chunk in half.
             var append = index == _chunks.Count - 1 && at == chunk.Count;
             var upper = chunk.SplitAt(append ? chunk.Count : ChunkEntriesMax / 2);
             _chunks.Insert(index + 1, upper);
@@ -136,8 +136,8 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     }
 
     /// <summary>
-    /// Reports each key that has another object in the other map, in ascending order: with the value here and there,
-    /// or null. Chunks that both maps share cost nothing. Neither map may change meanwhile.
+    /// Reports each key whose value is a different object in the other map, in ascending order. It passes both values,
+    /// with null for a missing one. Chunks that both maps share cost nothing. Neither map may change meanwhile.
     /// </summary>
     internal void Diff(OrderedMap<TKey, TValue> other, Action<TKey, TValue?, TValue?> differs)
     {

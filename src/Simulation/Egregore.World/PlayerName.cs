@@ -15,7 +15,8 @@ public static class PlayerName
     public const int LengthMax = 32;
 
     /// <summary>
-    /// Most marks above or below one letter. Burmese, Hebrew with points and Tibetan need up to four.
+    /// The maximum number of combining marks above or below one letter. Burmese, Hebrew with points and Tibetan need up
+    /// to four.
     /// </summary>
     private const int MarksMax = 4;
 
@@ -26,10 +27,10 @@ public static class PlayerName
         if (clean == name)
             return name.Length == 0 ? "A name needs a letter or a digit." : null;
         if (name.Length > LengthMax)
-            return $"A name has at most {LengthMax} characters.";
+            return $"A name can have at most {LengthMax} characters.";
         return clean.Length == 0 && name.EnumerateRunes().All(IsShown)
             ? "A name needs a letter or a digit."
-            : "A name is made of letters, digits, punctuation and emoji that others can see.";
+            : "A name can contain only visible letters, digits, punctuation and emoji.";
     }
 
     /// <summary>
@@ -92,7 +93,7 @@ public static class PlayerName
 
     private static bool IsSymbol(Rune rune) => Rune.GetUnicodeCategory(rune) == UnicodeCategory.OtherSymbol;
 
-    /// <summary>A vowel sign, tone or accent: only on a letter.</summary>
+    /// <summary>A vowel sign, tone or accent, which is allowed only on a letter.</summary>
     private static bool IsMark(Rune rune) =>
         !IsBlank(rune)
         && !IsVariation(rune)
@@ -100,7 +101,7 @@ public static class PlayerName
 
     private static bool HasMarks(Rune rune) => Rune.IsLetter(rune) || IsMark(rune) || IsJoiner(rune);
 
-    /// <summary>Letters, marks and symbols by their category that draw nothing.</summary>
+    /// <summary>Characters that Unicode classifies as letters, marks or symbols, but that are invisible.</summary>
     private static bool IsBlank(Rune rune) =>
         rune.Value
             is 0x034F // combining grapheme joiner
@@ -112,13 +113,13 @@ public static class PlayerName
                 or 0x17B5 // Khmer inherent vowels
                 or 0x2800 // Braille without dots
                 or 0xFFFC
-                or 0xFFFD // stand for what is missing
+                or 0xFFFD // placeholders for missing content
                 or 0x13441
                 or 0x13442 // blank hieroglyphs
                 or 0x16FE4 // Khitan filler
                 or 0x1D159; // null notehead
 
-    /// <summary>Chooses one of several forms of the character before it.</summary>
+    /// <summary>A variation selector, which chooses one of several forms of the preceding character.</summary>
     private static bool IsVariation(Rune rune) =>
         rune.Value is (>= 0x180B and <= 0x180D) or 0x180F or (>= 0xFE00 and <= 0xFE0F) or (>= 0xE0100 and <= 0xE01EF);
 
@@ -127,7 +128,7 @@ public static class PlayerName
         rune.Value is (>= 0x1820 and <= 0x18AA) or (>= 0x3400 and <= 0x9FFF) or (>= 0x20000 and <= 0x3FFFF)
         || IsSymbol(rune);
 
-    /// <summary>Says whether its neighbours are written as one sign.</summary>
+    /// <summary>A joiner or non-joiner, which controls whether its neighbours form one glyph.</summary>
     private static bool IsJoiner(Rune rune) => rune.Value is 0x200C or 0x200D;
 
     /// <summary>Arabic, the scripts of India, Burmese, Khmer and emoji: Sinhala's "Sri" has a joiner.</summary>

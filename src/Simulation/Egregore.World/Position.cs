@@ -81,7 +81,7 @@ public readonly record struct Position
         long dx = Math.Abs((long)RawX - other.RawX),
             dy = Math.Abs((long)RawY - other.RawY),
             dz = Math.Abs((long)RawZ - other.RawZ);
-        // Each alone first: the squares of the rest cannot overflow.
+        // Check each axis first, so that the squares cannot overflow.
         return dx <= distance
             && dy <= distance
             && dz <= distance

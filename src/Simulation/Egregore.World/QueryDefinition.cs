@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>What a game registered of a query: it reads rows and gives a value.</summary>
+/// <summary>A query that a game has registered. It reads rows and returns a value.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class QueryDefinition
 {
@@ -12,21 +12,21 @@ public abstract class QueryDefinition
     /// <summary>The query's name.</summary>
     public string Name { get; }
 
-    /// <summary>What the schema says of its arguments.</summary>
+    /// <summary>The schema of its arguments.</summary>
     public abstract TableSchema Arguments { get; }
 
-    /// <summary>What the schema says of its answer: a table with one field.</summary>
+    /// <summary>The schema of its result: a table with one field.</summary>
     public abstract TableSchema Result { get; }
 
-    /// <summary>Answers from the rows as they are now.</summary>
+    /// <summary>Runs the query on the current rows.</summary>
     /// <param name="db">A cache, or the server's own tables.</param>
-    /// <param name="arguments">The arguments' table.</param>
-    /// <returns>The answer's table.</returns>
+    /// <param name="arguments">The encoded argument table.</param>
+    /// <returns>The encoded result table.</returns>
     /// <exception cref="ArgumentException">The bytes are not this query's argument table.</exception>
     public abstract byte[] Ask(Database db, ReadOnlySpan<byte> arguments);
 }
 
-/// <summary>A query of <typeparamref name="TArgs"/> that gives a <typeparamref name="TResult"/>.</summary>
+/// <summary>A query of <typeparamref name="TArgs"/> that returns a <typeparamref name="TResult"/>.</summary>
 internal sealed class QueryDefinition<TArgs, TResult>(string name, Func<TArgs, TResult> body) : QueryDefinition(name)
     where TArgs : class, IFlatTable<TArgs>
     where TResult : class, IFlatTable<TResult>
@@ -39,7 +39,7 @@ internal sealed class QueryDefinition<TArgs, TResult>(string name, Func<TArgs, T
     {
         if (TArgs.TryRead(arguments, out var args) is var error and not VerifyError.None)
         {
-            throw new ArgumentException($"{Name}: these are no arguments of it ({error}).", nameof(arguments));
+            throw new ArgumentException($"{Name}: the arguments are invalid ({error}).", nameof(arguments));
         }
         var outer = ReducerContext.Enter(db.Reading);
         try

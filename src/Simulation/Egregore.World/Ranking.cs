@@ -4,13 +4,13 @@ using Egregore.World.Shared;
 namespace Egregore;
 
 /// <summary>A row of a <see cref="Ranking{TRow, TKey}"/>.</summary>
-/// <param name="Rank">From 1. Equal scores share a rank, as in 1, 2, 2, 4.</param>
+/// <param name="Rank">The rank, starting at 1. Equal scores share a rank, as in 1, 2, 2, 4.</param>
 /// <param name="Row">The row.</param>
 public readonly record struct RankedRow<TRow>(int Rank, TRow Row);
 
 /// <summary>
-/// The rows of a table in the order of a <c>[Ranked]</c> field, best first. Of equal scores, the one that was reached
-/// earlier comes first. It includes what the running reducer has written, and is valid only during that call.
+/// The rows of a table in the order of a <c>[Ranked]</c> field, best first. Among equal scores, the one that was
+/// reached earlier comes first. It includes what the running reducer has written, and is valid only during that call.
 /// </summary>
 /// <remarks>
 /// In a prediction, a query or a visibility method, it has only the rows that the room has, with ties in key order.
@@ -35,13 +35,13 @@ public readonly struct Ranking<TRow, TKey>
     public int? RankOf(TKey key) => Around(key, 0) is [var own] ? own.Rank : null;
 
     /// <summary>The best rows.</summary>
-    /// <param name="count">How many at most, 0 to 1,000.</param>
+    /// <param name="count">The maximum number of rows, 0 to 1,000.</param>
     /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
     public IReadOnlyList<RankedRow<TRow>> Top(int count) => Read(0, Checked(count));
 
     /// <summary>A key's row with its neighbours; empty if the ranking has no such row.</summary>
     /// <param name="key">The key of the row in the middle.</param>
-    /// <param name="count">How many neighbours on each side at most, 0 to 1,000.</param>
+    /// <param name="count">The maximum number of neighbours on each side, 0 to 1,000.</param>
     /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
     public IReadOnlyList<RankedRow<TRow>> Around(TKey key, int count)
     {

@@ -10,13 +10,16 @@ public sealed partial class ReducerContext
     public PlayerAccount Account => AccountOf(Sender);
 
     /// <summary>
-    /// Any player's account. For a player who has left, it is the last that this world saw; a world remembers a
-    /// thousand of those. An unknown player is a guest, and so is everybody in a prediction.
+    /// Any player's account. For a player who has left, it is the last version that this world saw; a world remembers a
+    /// thousand such accounts. An unknown player is a guest, and so is everybody in a prediction.
     /// </summary>
     /// <exception cref="InvalidOperationException">The game does not list <c>AccountsModule</c>.</exception>
     public PlayerAccount AccountOf(PeerId player) => StoredAccounts.Find(Db, player);
 
-    /// <summary>Rejects a player without the role. The server's own calls pass, and a prediction cannot tell.</summary>
+    /// <summary>
+    /// Rejects a player without the role. The server's own calls pass. Predictions pass too, because they cannot check
+    /// roles.
+    /// </summary>
     internal void RequireRole(string role)
     {
         if (!IsPrediction && !Sender.IsNone && !Account.HasRole(role))

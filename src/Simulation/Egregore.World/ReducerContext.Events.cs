@@ -32,7 +32,8 @@ public sealed partial class ReducerContext
         where TEvent : class, IFlatTable<TEvent> => Emit(value, new EventAudience(EventAudience.OnePlayer, to));
 
     /// <summary>
-    /// Sends an event to the players in an area, if the transaction commits. The server's positions count.
+    /// Sends an event to the players in an area, if the transaction commits. It uses the server's positions of the
+    /// players.
     /// </summary>
     /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
     /// <param name="near">The area's centre.</param>

@@ -30,7 +30,7 @@ public sealed partial class ReducerContext
     /// <summary>The number of entries in <see cref="AskedStates"/>.</summary>
     internal int AskedCount => _askedPeers.Count + _seenPeers.Count;
 
-    /// <summary>What the reducer has read, as <see cref="Avatars.Load"/> takes it.</summary>
+    /// <summary>The states that the reducer has read, in the format of <see cref="Avatars.Load"/>.</summary>
     internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
 
     /// <summary>
@@ -42,7 +42,7 @@ public sealed partial class ReducerContext
 
     /// <summary>A player's newest motion state on the server; null if the player is not in the world.</summary>
     /// <typeparam name="TState">The state of the game's motion, such as <c>TopDownState</c>.</typeparam>
-    /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
+    /// <exception cref="ArgumentException">The game's motion has a different state type.</exception>
     public TState? State<TState>(PeerId player)
         where TState : unmanaged =>
         State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TState>(state[..SizeOf<TState>()]) : null;
@@ -52,7 +52,7 @@ public sealed partial class ReducerContext
     /// press of a button is seen for at least one tick.
     /// </summary>
     /// <typeparam name="TInput">The input of the game's motion, such as <c>TopDownInput</c>.</typeparam>
-    /// <exception cref="ArgumentException">The game's motion has an input of another size.</exception>
+    /// <exception cref="ArgumentException">The game's motion has an input of a different size.</exception>
     public TInput? Input<TInput>(PeerId player)
         where TInput : unmanaged =>
         Unsafe.SizeOf<TInput>() != _states.Rules.InputSizeBytes
@@ -172,7 +172,7 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
-    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left
+    /// Like all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left
     /// or has not connected since a restart. For a player who is in another zone, or has left from one, see
     /// <see cref="IsLocal"/>.
     /// </summary>
@@ -204,7 +204,7 @@ public sealed partial class ReducerContext
     /// Changes a player's motion state, as in <c>ctx.Change&lt;TopDownState&gt;(player, s =&gt; s with { StunMs = 500
     /// })</c>. Use <see cref="Teleport"/> for its position.
     /// </summary>
-    /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
+    /// <exception cref="ArgumentException">The game's motion has a different state type.</exception>
     public void Change<TState>(PeerId player, Func<TState, TState> change)
         where TState : unmanaged
     {

@@ -62,7 +62,7 @@ public sealed partial class ReducerContext
     {
         var (outer, reducer) = (Running, Db.Definition.FindReducer(call.Reducer));
         var arguments = reducer?.ReadArguments(call.Arguments.Span)
-            ?? throw new InvalidOperationException($"There is no reducer {call.Reducer} with such arguments.");
+            ?? throw new InvalidOperationException($"No reducer {call.Reducer} accepts these arguments.");
         try
         {
             return reducer.Run(this, arguments);

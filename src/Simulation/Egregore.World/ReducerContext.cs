@@ -37,12 +37,12 @@ public sealed partial class ReducerContext
     /// <exception cref="InvalidOperationException">No reducer or query is running on this thread.</exception>
     public static ReducerContext Current =>
         _s_current
-        ?? throw new InvalidOperationException("A game's tables are open while one of its reducers or queries runs.");
+        ?? throw new InvalidOperationException("A game's tables can be used only inside a reducer or query.");
 
     /// <summary>The tables.</summary>
     public Database Db { get; }
 
-    /// <summary>A table by its handle: the same as <c>Db.Table(table)</c>.</summary>
+    /// <summary>Returns a table by its handle, the same as <c>Db.Table(table)</c>.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => Db.Table(table);
@@ -90,7 +90,7 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Cryptographic random numbers: players cannot predict them, and a replay draws the same ones. A client-side
-    /// prediction draws other numbers than the server will, so keep what depends on them out of predicted reducers.
+    /// prediction draws different numbers from the server's, so keep what depends on them out of predicted reducers.
     /// </summary>
     public DeterministicRandom Random
     {
@@ -126,7 +126,7 @@ public sealed partial class ReducerContext
     /// <returns>Never returns. Write <c>throw ctx.Reject(…)</c> where the compiler needs a value.</returns>
     /// <exception cref="ReducerRejectedException">Always.</exception>
     [DoesNotReturn]
-    [SuppressMessage("Performance", "CA1822", Justification = "Reads as what the context does.")]
+    [SuppressMessage("Performance", "CA1822", Justification = "An instance method reads better at the call site.")]
     public Exception Reject(string reason) => throw new ReducerRejectedException(reason);
 
     /// <summary>
@@ -209,7 +209,9 @@ public sealed partial class ReducerContext
 
     internal ReducerDefinition? Running { get; set; }
 
-    /// <summary>Supplies <see cref="Random"/>; null: the seed does, in predictions and for old journals.</summary>
+    /// <summary>
+    /// The source of <see cref="Random"/>. It is null in predictions and for old journals, which use the seed.
+    /// </summary>
     internal Func<ulong>? RandomSource { get; set; }
 
     /// <summary>Whether the running reducer has had access to hidden rows, or to positions under fog of war.</summary>
@@ -220,7 +222,7 @@ public sealed partial class ReducerContext
 
     internal bool? CouldKnow { get; private set; }
 
-    /// <summary>Makes a context the current one; gives the one before.</summary>
+    /// <summary>Makes a context the current one, and returns the previous one.</summary>
     internal static ReducerContext? Enter(ReducerContext? context)
     {
         var before = _s_current;

@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>What a game registered of a reducer.</summary>
+/// <summary>A reducer that a game has registered.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReducerDefinition
 {
@@ -23,7 +23,7 @@ public abstract class ReducerDefinition
     /// <summary>Whether only the server may start it (lifecycle and scheduled reducers).</summary>
     public bool IsInternal { get; private protected set; }
 
-    /// <summary>Its name in messages to the maker.</summary>
+    /// <summary>Its name in messages to the game's developer.</summary>
     internal string Title => Name == Simulation.TickName ? "OnTick" : Name;
 
     /// <summary>Whether spectators may call it too.</summary>
@@ -32,7 +32,7 @@ public abstract class ReducerDefinition
     /// <summary>The period of a game loop, in milliseconds; 0 for other reducers.</summary>
     public int EveryMs { get; private set; }
 
-    /// <summary>What the schema says of its arguments; null for lifecycle reducers, which have none.</summary>
+    /// <summary>The schema of its arguments; null for lifecycle reducers, which have none.</summary>
     public abstract TableSchema? Arguments { get; }
 
     /// <summary>The schema of its return value: a table with one field. Null for a void reducer.</summary>
@@ -55,7 +55,7 @@ public abstract class ReducerDefinition
     /// <summary>The bounds within which its arguments are read.</summary>
     internal VerifyLimits ArgumentLimits { get; set; } = VerifyLimits.Default;
 
-    /// <summary>The role that a calling player needs; null: none.</summary>
+    /// <summary>The role that a calling player needs; null if no role is required.</summary>
     internal string? Role { get; private set; }
 
     /// <summary>Rejects the calls of players whose account lacks a role.</summary>
@@ -79,14 +79,14 @@ public abstract class ReducerDefinition
         return this;
     }
 
-    /// <summary>Refuses it to clients: only <see cref="ReducerContext.Schedule"/> starts it.</summary>
+    /// <summary>Forbids clients to call it. Only <see cref="ReducerContext.Schedule"/> starts it.</summary>
     public ReducerDefinition Internal()
     {
         IsInternal = true;
         return this;
     }
 
-    /// <summary>Offers it to other services as an incoming webhook, and refuses it to clients.</summary>
+    /// <summary>Exposes it to other services as an incoming webhook, and forbids clients to call it.</summary>
     public ReducerDefinition Webhook()
     {
         IsWebhook = true;
@@ -104,13 +104,13 @@ public abstract class ReducerDefinition
         return Internal();
     }
 
-    /// <summary>The arguments' object, or null where the bytes are not this reducer's argument table.</summary>
+    /// <summary>Decodes the arguments. Returns null if the bytes are not this reducer's argument table.</summary>
     internal abstract object? ReadArguments(ReadOnlySpan<byte> bytes);
 
-    /// <summary>Why a player may not send these arguments; null: they are valid.</summary>
+    /// <summary>Why a player may not send these arguments; null if they are valid.</summary>
     internal virtual string? Validate(object arguments) => null;
 
-    /// <summary>Runs it; meanwhile <see cref="ReducerContext.Current"/> is its context.</summary>
+    /// <summary>Runs the reducer, with <see cref="ReducerContext.Current"/> set to its context.</summary>
     /// <returns>The encoded result table; null for a void reducer.</returns>
     internal byte[]? Run(ReducerContext context, object arguments)
     {

@@ -10,7 +10,7 @@ internal static class RowPatch
     private const int HalfMax = 15;
 
     /// <summary>
-    /// Writes the patch; gives its bytes, or 0 where the lengths differ or it would take more than
+    /// Writes the patch and returns its length. Returns 0 if the rows differ in length, or if the patch does not fit in
     /// <paramref name="destination"/>.
     /// </summary>
     public static int Write(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, Span<byte> destination)
@@ -29,7 +29,7 @@ internal static class RowPatch
                 break;
             }
             var to = at + 1;
-            // One byte alone that is the same costs what the next run's first byte would.
+            // Include a single unchanged byte in the run, because starting a new run would also cost one byte.
             while (
                 to < after.Length
                 && (before[to] != after[to] || (to + 1 < after.Length && before[to + 1] != after[to + 1]))
@@ -61,8 +61,8 @@ internal static class RowPatch
     }
 
     /// <summary>
-    /// Applies the patch that <paramref name="patches"/> begins with and goes past it; false: it does not end, or leads
-    /// out of the row.
+    /// Applies the first patch in <paramref name="patches"/>, and advances past it. Returns false if the patch is
+    /// unterminated, or extends beyond the row.
     /// </summary>
     public static bool TryApply(scoped Span<byte> row, ref ReadOnlySpan<byte> patches)
     {

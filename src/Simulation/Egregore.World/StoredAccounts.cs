@@ -11,7 +11,7 @@ internal static class StoredAccounts
 
     private const string ReducerName = "keep_account";
 
-    /// <summary>Rows of players who have left. Beyond this many, the oldest goes.</summary>
+    /// <summary>The maximum number of rows for players who have left. Beyond it, the oldest row is evicted.</summary>
     private const int AbsentMax = 1_000;
 
     public static void Register(WorldBuilder world)

@@ -103,7 +103,7 @@ public sealed class Table<TRow, TKey> : Table
         var before = Find(key);
         if (before is not null && !IsDiscarded)
         {
-            throw new ReducerRejectedException($"{Typed.Name}: there is a row with this key already");
+            throw new ReducerRejectedException($"{Typed.Name}: a row with this key already exists");
         }
         Write(key, before, row);
         return row;
@@ -137,7 +137,7 @@ public sealed class Table<TRow, TKey> : Table
         Write(key, Find(key), row);
     }
 
-    /// <summary>Deletes a key's row; false when there was none.</summary>
+    /// <summary>Deletes a key's row. Returns false if there was none.</summary>
     public bool Delete(TKey key)
     {
         var before = Find(key);
@@ -150,7 +150,7 @@ public sealed class Table<TRow, TKey> : Table
     }
 
     /// <summary>The rows whose indexed value equals <paramref name="value"/>, in ascending key order.</summary>
-    /// <exception cref="ArgumentException">No index of that name and type.</exception>
+    /// <exception cref="ArgumentException">The table has no index with that name and type.</exception>
     public OrderedMap<TKey, TRow> Where<TIndex>(string index, TIndex value)
         where TIndex : notnull
     {
@@ -230,7 +230,7 @@ public sealed class Table<TRow, TKey> : Table
             : SeenRows?.TryDequeue(out var recorded) == true ? (TRow)recorded
             : current;
         Database.Reads?.NoteSeen(this, seen);
-        // Only the smoothed fields count.
+        // Take only the smoothed fields from the rewound row.
         return ReferenceEquals(seen, current) ? current : Typed.Blend!(seen, seen, 0, current);
     }
 
@@ -368,7 +368,7 @@ public sealed class Table<TRow, TKey> : Table
         return Owners!.Rows(owner);
     }
 
-    /// <summary>Selects a row's player; null: rows have none.</summary>
+    /// <summary>Selects a row's player; null if rows have no player.</summary>
     private Func<TRow, PeerId>? Owner =>
         _cells is not null || Typed.IsSystem ? null : Typed.OwnerOf ?? _key as Func<TRow, PeerId> ?? Owners?.Selector;
 

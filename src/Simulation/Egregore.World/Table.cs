@@ -18,13 +18,13 @@ public abstract class Table
         Database = database;
     }
 
-    /// <summary>What the game registered.</summary>
+    /// <summary>The table's definition.</summary>
     public TableDefinition Definition { get; }
 
-    /// <summary>Rows.</summary>
+    /// <summary>The number of rows.</summary>
     public abstract int Count { get; }
 
-    /// <summary>All rows by rising key, for code that does not know their type.</summary>
+    /// <summary>All rows in ascending key order, for code that does not know their type.</summary>
     public abstract IEnumerable<object> Objects { get; }
 
     internal Database Database { get; }
@@ -38,12 +38,12 @@ public abstract class Table
     /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
     public bool IsReadBySteps { get; internal set; }
 
-    /// <summary>Where a client's copy is complete; null on the server: everywhere.</summary>
+    /// <summary>The areas in which a client's copy is complete. Null on the server, which has all rows.</summary>
     internal KnownArea[]? Known { get; set; }
 
     /// <summary>
-    /// Whether all rows of a cell are here: always on the server, and in a client's copy once the server has sent them.
-    /// Until then a missing row says nothing.
+    /// Whether all rows of a cell are present: always on the server, and in a client's copy once the server has sent
+    /// them. Until then, a missing row may still exist.
     /// </summary>
     public bool Knows(Cell cell)
     {
@@ -65,8 +65,8 @@ public abstract class Table
     internal abstract void TrackSmooth(in RowChange change, long atMs);
 
     /// <summary>
-    /// The row with its smoothed fields as of a server time; without a time, as in <see cref="SeenRows"/>. Null if it
-    /// is not of this table.
+    /// The row with its smoothed fields as of a server time; without a time, as in <see cref="SeenRows"/>. Null if the
+    /// row does not belong to this table.
     /// </summary>
     internal abstract object? Rewind(object row, long? atMs);
 
@@ -76,34 +76,38 @@ public abstract class Table
     /// <summary>Returns to a snapshot. Restore the stamps of rankings first.</summary>
     internal abstract void Restore(object snapshot);
 
-    /// <summary>Puts back what a change replaced.</summary>
+    /// <summary>Reverts a change.</summary>
     internal abstract void Undo(in RowChange change);
 
-    /// <summary>Bytes that <see cref="WriteKey"/> may need.</summary>
+    /// <summary>The maximum number of bytes that <see cref="WriteKey"/> needs.</summary>
     internal abstract int KeySizeMax(in RowChange change);
 
-    /// <summary>Writes a changed row's key; gives the bytes written.</summary>
+    /// <summary>Writes a changed row's key, and returns its length.</summary>
     internal abstract int WriteKey(in RowChange change, Span<byte> destination);
 
-    /// <summary>The bytes that <see cref="WriteRow"/> may need.</summary>
+    /// <summary>The maximum number of bytes that <see cref="WriteRow"/> needs.</summary>
     public abstract int RowSizeMax(object row);
 
     /// <summary>Encodes a row, and returns its length.</summary>
     public abstract int WriteRow(object row, Span<byte> destination);
 
-    /// <summary>Decodes a row and puts it, logged if a transaction is open. False if the bytes are malformed.</summary>
+    /// <summary>
+    /// Decodes and upserts a row, logging the write if a transaction is open. Returns false if the bytes are malformed.
+    /// </summary>
     internal abstract bool TryPutBytes(ReadOnlySpan<byte> row);
 
-    /// <summary>Puts a row of the journal; false: the bytes are no row, or the row now has another key.</summary>
+    /// <summary>
+    /// Upserts a row from the journal. Returns false if the bytes are malformed, or the row now has a different key.
+    /// </summary>
     internal abstract bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row);
 
     /// <summary>
-    /// Reads a key and applies the patch that <paramref name="patches"/> begins with to the bytes of its row, which
-    /// stays as it is, and goes past it.
+    /// Applies the first patch in <paramref name="patches"/> to a copy of a key's row, and advances past the patch. The
+    /// table is unchanged.
     /// </summary>
     /// <param name="key">The row's key.</param>
-    /// <param name="patches">From the patch's first byte on.</param>
-    /// <param name="check">Of the rows before; goes on over the bytes of this one.</param>
+    /// <param name="patches">The remaining patches.</param>
+    /// <param name="check">The running checksum of the patched rows, which is updated with this row.</param>
     /// <returns>The patched row; null if the key has no row, or the result is malformed.</returns>
     internal abstract object? TryPatchBytes(
         scoped ReadOnlySpan<byte> key,
@@ -111,26 +115,26 @@ public abstract class Table
         ref uint check
     );
 
-    /// <summary>Puts a row, logged when a transaction is open.</summary>
+    /// <summary>Upserts a row, logging the write if a transaction is open.</summary>
     internal abstract void Put(object row);
 
-    /// <summary>Reads a key and deletes its row, if there is one; false: the bytes are no key.</summary>
+    /// <summary>Reads a key and deletes its row, if there is one. Returns false if the key is malformed.</summary>
     internal abstract bool TryDeleteBytes(ReadOnlySpan<byte> key);
 
-    /// <summary>All rows by rising key, as they are now: references only.</summary>
+    /// <summary>All rows in ascending key order, as they are now: references only.</summary>
     internal abstract TableImage Image();
 
     /// <summary>The row of an encoded key, or null.</summary>
     public abstract object? FindBytes(ReadOnlySpan<byte> key);
 
-    /// <summary>The cell of a row; null: rows of this table have none.</summary>
+    /// <summary>The cell of a row; null if this table has no cells.</summary>
     public abstract Cell? CellOf(object row);
 
-    /// <summary>The rows of a cell; none where rows have no cells.</summary>
+    /// <summary>The rows of a cell; empty if this table has no cells.</summary>
     public abstract IEnumerable<object> RowsIn(Cell cell);
 
     /// <summary>
-    /// A row's player: its declared owner, its key, or its value in the table's first index of players. Null: it has
+    /// A row's player: its declared owner, its key, or its value in the table's first index of players. Null if it has
     /// none.
     /// </summary>
     internal abstract PeerId? PlayerOf(object row);
@@ -142,19 +146,19 @@ public abstract class Table
     /// <summary>The indexes of <see cref="TableDefinition.Rankings"/>.</summary>
     internal abstract IReadOnlyList<IRankIndex> RankIndexes { get; }
 
-    /// <summary>The player that a row follows from zone to zone. Null: it stays where it is.</summary>
+    /// <summary>The player that a row follows from zone to zone. Null if the row does not follow a player.</summary>
     internal PeerId? OwnerOf(object row) => Definition.IsDerived ? null : PlayerOf(row);
 
-    /// <summary>Whether rows go from zone to zone, with their cell or with their player.</summary>
+    /// <summary>Whether rows move between zones, with their cell or with their player.</summary>
     internal abstract bool Travels { get; }
 
-    /// <summary>Reads a row without putting it; null: the bytes are no row.</summary>
+    /// <summary>Decodes a row without storing it. Returns null if the bytes are malformed.</summary>
     internal abstract object? ReadRow(ReadOnlySpan<byte> row);
 
-    /// <summary>The rows that go with a player.</summary>
+    /// <summary>The rows that move between zones with a player.</summary>
     internal IEnumerable<object> RowsOf(PeerId owner) => Definition.IsDerived ? [] : RowsOfPlayer(owner);
 
-    /// <summary>Deletes a row of this table, logged when a transaction is open.</summary>
+    /// <summary>Deletes a row of this table, logging the write if a transaction is open.</summary>
     internal abstract void Drop(object row);
 
     internal abstract void CopyFrom(Table other);
@@ -163,7 +167,7 @@ public abstract class Table
 
     internal abstract TableWatch CreateWatch();
 
-    /// <summary>Deletes every row, logged as each other write.</summary>
+    /// <summary>Deletes every row, logging each delete like any other write.</summary>
     internal abstract void DeleteAll();
 
     /// <summary>Whether a player may receive a row. Exceptions of the table's visibility rule pass through.</summary>

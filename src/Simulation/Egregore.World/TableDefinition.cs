@@ -6,7 +6,7 @@ using Egregore.World.Shared;
 namespace Egregore.World;
 
 /// <summary>
-/// What a game registered of a table. Games hold the typed <see cref="TableDefinition{TRow, TKey}"/> as the handle to
+/// A table that a game has registered. Games hold the typed <see cref="TableDefinition{TRow, TKey}"/> as the handle to
 /// its rows: <c>ctx.Table(blocks)</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -23,7 +23,7 @@ public abstract class TableDefinition
     /// <summary>The table's name, as subscriptions and deltas use it.</summary>
     public string Name { get; }
 
-    /// <summary>What the game's <c>.fbs</c> says of a row.</summary>
+    /// <summary>The schema of its rows.</summary>
     public TableSchema Schema { get; }
 
     /// <summary>Whether rows have a cell, so that a subscription by area of interest is possible.</summary>
@@ -46,7 +46,9 @@ public abstract class TableDefinition
     /// <summary>Whether all worlds of the game share the rows. They have a journal of their own.</summary>
     public bool IsShared => Scope != Scope.Room;
 
-    /// <summary>Whether the server fills the table in each world and zone, so that its rows never travel.</summary>
+    /// <summary>
+    /// Whether the server fills the table in each world and zone, so that its rows never move between zones.
+    /// </summary>
     internal bool IsDerived { get; set; }
 
     /// <summary>Whether it is a public table of a rollback game, whose rows clients compute themselves.</summary>
@@ -81,7 +83,9 @@ public abstract class TableDefinition
     /// <summary>For a table with automatic keys: the table with its counter, which is as durable as it is.</summary>
     internal TableDefinition<KeyCounter, uint>? Counters { get; set; }
 
-    /// <summary>Rises when stored rows need one of the <see cref="Migrations"/>.</summary>
+    /// <summary>
+    /// The version of its rows. It increases when stored rows need one of the <see cref="Migrations"/>.
+    /// </summary>
     internal int Version { get; private protected set; } = 1;
 
     internal string[] EarlierNames { get; private protected set; } = [];
@@ -92,12 +96,14 @@ public abstract class TableDefinition
 
     internal bool Frozen { get; set; }
 
-    /// <summary>Rows of the engine itself (scheduled calls): never sent, and not to be subscribed to.</summary>
+    /// <summary>
+    /// Whether it is one of the engine's own tables, such as scheduled calls. Clients cannot subscribe to these.
+    /// </summary>
     internal bool IsSystem { get; init; }
 
     internal abstract Table Create(Database database);
 
-    /// <summary>Whether a change replaces a row, and gives a smoothed field another value.</summary>
+    /// <summary>Whether a change replaces a row, and gives a smoothed field a different value.</summary>
     internal abstract bool ChangesSmoothField(in RowChange change);
 
     internal static uint Fnv(string name)
@@ -221,17 +227,17 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
-    /// <summary>As <see cref="OwnedBy"/>, for a table whose key is the owner. It needs no index of owners.</summary>
+    /// <summary>Like <see cref="OwnedBy"/>, for a table whose key is the owner. It needs no index of owners.</summary>
     /// <exception cref="InvalidOperationException">The key is not a <see cref="PeerId"/>.</exception>
     public TableDefinition<TRow, TKey> OwnedByKey() =>
-        OwnedBy(Key as Func<TRow, PeerId> ?? throw new InvalidOperationException($"The key of {Name} is no PeerId."));
+        OwnedBy(Key as Func<TRow, PeerId> ?? throw new InvalidOperationException($"{Name} needs a PeerId key."));
 
     /// <summary>
     /// Row-level visibility: a viewer who does not own a row receives it only while <paramref name="rule"/> holds. A
     /// row that becomes visible is sent as an upsert, one that becomes invisible as a delete.
     /// </summary>
     /// <param name="rule">Depends only on the viewer, the row and the tables, and cannot write. It runs again for all
-    /// subscribed rows when a table changes that it has read. If it throws, the row is hidden.</param>
+    /// subscribed rows when a table that it has read changes. If it throws, the row is hidden.</param>
     public TableDefinition<TRow, TKey> VisibleTo(Func<PeerId, TRow, Database, bool> rule)
     {
         Open();
@@ -275,7 +281,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     }
 
     /// <summary>Registers the conversion of the stored rows of an earlier version.</summary>
-    /// <typeparam name="TFields">Receives the stored fields that have the names of its own.</typeparam>
+    /// <typeparam name="TFields">Receives the stored fields whose names match its own fields.</typeparam>
     /// <param name="from">The earlier version.</param>
     /// <param name="method">The name of the game's method, for messages.</param>
     /// <param name="convert">A pure function that returns the new row, or null to delete it.</param>
@@ -327,7 +333,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <param name="name">The field's name in the schema.</param>
     /// <param name="score">A pure function of the row.</param>
     /// <param name="isAscending">Whether the lowest score is the best.</param>
-    /// <param name="group">A pure function of the row, whose values each have their own ranking; null: none.</param>
+    /// <param name="group">
+    /// A pure function of the row, whose values each have their own ranking; null for a single ranking.
+    /// </param>
     public TableDefinition<TRow, TKey> Ranked(
         string name,
         Func<TRow, double> score,
@@ -381,7 +389,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         if (Frozen)
         {
-            throw new InvalidOperationException($"Table {Name} is complete: add to it inside Register.");
+            throw new InvalidOperationException($"Table {Name} is now read-only: configure it inside Register.");
         }
     }
 }

@@ -12,7 +12,7 @@ internal abstract class TableImage(TableDefinition definition)
 
     public abstract int Count { get; }
 
-    /// <summary>Bytes that <see cref="Write"/> may need for a row.</summary>
+    /// <summary>The maximum number of bytes that <see cref="Write"/> needs for a row.</summary>
     public abstract int SizeMax(int row);
 
     public abstract int KeySizeMax(int row);

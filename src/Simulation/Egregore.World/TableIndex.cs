@@ -11,10 +11,10 @@ internal abstract class TableIndex<TRow, TKey>(string name)
 
     public abstract void Change(TKey key, TRow? before, TRow? after);
 
-    /// <summary>The filter of a subscription by equality, or null where the bytes are no key of this index.</summary>
+    /// <summary>The filter of a subscription by equality, or null if the bytes are not a key of this index.</summary>
     public abstract Feeds.RowFilter<TRow>? Filter(ReadOnlySpan<byte> key, int ordinal);
 
-    /// <summary>Makes the channels of a feed over this index.</summary>
+    /// <summary>Creates the channels of a feed over this index.</summary>
     public abstract Feeds.ChannelSet<TRow> CreateChannels();
 }
 

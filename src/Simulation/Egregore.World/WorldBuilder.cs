@@ -41,12 +41,12 @@ public sealed class WorldBuilder
         );
     }
 
-    /// <summary>What the host tells the game of this world.</summary>
+    /// <summary>The host's settings for this world.</summary>
     public WorldOptions Options { get; }
 
     internal TableDefinition<ScheduledCall, ScheduledId> Scheduled { get; }
 
-    /// <summary>Who registers now, for error messages: the game or one of its modules.</summary>
+    /// <summary>The current registrant, for error messages: the game or one of its modules.</summary>
     internal string Owner { get; set; } = "the game";
 
     /// <summary>Whether this defines the journal of the shared tables, and not a world.</summary>
@@ -81,7 +81,7 @@ public sealed class WorldBuilder
     public void RemovedTable(string name) => _removedTables = [.. _removedTables, name];
 
     /// <summary>
-    /// Registers a reducer: one transaction each time it runs. Whatever it throws, the tables are as before.
+    /// Registers a reducer: one transaction each time it runs. If it throws, the transaction is rolled back.
     /// </summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
     /// <param name="body">Deterministic: reads its context and arguments only.</param>
@@ -126,7 +126,7 @@ public sealed class WorldBuilder
         );
     }
 
-    /// <summary>Registers a query: it reads rows and gives a value, on whatever machine asks.</summary>
+    /// <summary>Registers a query: it reads rows and returns a value, on the machine that calls it.</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
     /// <param name="body">Reads its arguments and the game's tables, and writes nothing.</param>
     public void Query<TArgs, TResult>(string name, Func<TArgs, TResult> body)
@@ -147,7 +147,10 @@ public sealed class WorldBuilder
         _events.Add(new EventDefinition<TEvent>(name) { IsHeldBack = isHeldBack });
     }
 
-    /// <summary>Registers a reducer that only the server calls. Begin its name with <c>$</c>, as no game can.</summary>
+    /// <summary>
+    /// Registers a reducer that only the server calls. Begin its name with <c>$</c>, which a game's own names cannot
+    /// contain.
+    /// </summary>
     public ReducerDefinition SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
         where TArgs : class, IFlatTable<TArgs> => Add(new ReducerDefinition<TArgs>(name, body, null)).Internal();
 
@@ -163,13 +166,13 @@ public sealed class WorldBuilder
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
     internal void OnConnect(Action<ReducerContext> body) => Lifecycle(ConnectName, body);
 
-    /// <summary>Runs when a session ends for good (after the time in which it may be resumed).</summary>
+    /// <summary>Runs when a session ends permanently (after its resume window).</summary>
     internal void OnDisconnect(Action<ReducerContext> body) => Lifecycle(DisconnectName, body);
 
     /// <summary>Registers a reducer that only the server starts. Its name begins with <c>$</c>.</summary>
     internal void Lifecycle(string name, Action<ReducerContext> body) => Add(new LifecycleReducer(name, body));
 
-    /// <summary>The same with arguments, and with bytes that it may return to the server.</summary>
+    /// <summary>Registers a lifecycle reducer that takes arguments, and may return bytes to the server.</summary>
     internal void Lifecycle<TArgs>(
         string name,
         Func<ReducerContext, TArgs, byte[]?> body,
@@ -182,7 +185,7 @@ public sealed class WorldBuilder
     {
         if (_motion is not null)
         {
-            throw new InvalidOperationException("A game has one motion.");
+            throw new InvalidOperationException("A game can have only one motion.");
         }
         if (rules.TickRateHz is < 10 or > 60)
         {
@@ -203,9 +206,9 @@ public sealed class WorldBuilder
     public bool HasZones => _zoneCells > 0;
 
     /// <summary>
-    /// Cuts the world into square zones, each with its own journal, so that several machines can carry it.
+    /// Partitions the world into square zones, each with its own journal, so that several machines can host it.
     /// </summary>
-    /// <param name="sideCells">Cells along one side, at least 32; 0: the world stays whole.</param>
+    /// <param name="sideCells">The side length in cells, at least 32; 0 for no zones.</param>
     internal void Zones(int sideCells) => _zoneCells = sideCells;
 
     /// <summary>The interpolation delay of smoothed fields.</summary>
@@ -284,7 +287,7 @@ public sealed class WorldBuilder
         _zoneCells = 0;
         AddSystemTable(PendingName, static (PendingRecords row) => row.Id);
         AddSystemTable("$names", static (RankedName row) => new PeerId(row.High, row.Low));
-        // Also without rankings: a table that is set aside would come behind the rows in a snapshot.
+        // Added even without rankings, because a table that is set aside would come after the rows in a snapshot.
         AddSystemTable(RankStampsName, static (RankStamp row) => row.Id);
     }
 

@@ -68,7 +68,7 @@ public sealed class WorldDefinition
     /// <summary>The rules of motion states, or null for a game without movement.</summary>
     public IMotionRules? Motion { get; }
 
-    /// <summary>Cells along one side of a zone; 0: the world is not cut.</summary>
+    /// <summary>The side length of a zone in cells; 0 if the world has no zones.</summary>
     public int ZoneCells { get; internal init; }
 
     /// <summary>Whether clients simulate the whole public world.</summary>
@@ -88,7 +88,7 @@ public sealed class WorldDefinition
 
     internal StepBudget Budget { get; init; } = new();
 
-    /// <summary>The instances of the game's modules whose reducers these are.</summary>
+    /// <summary>The instances of the game's modules that own these reducers.</summary>
     public IReadOnlyList<object> Modules { get; internal init; } = [];
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
@@ -125,7 +125,7 @@ public sealed class WorldDefinition
         return builder.Build(name, version);
     }
 
-    /// <summary>With the tables that only the server has.</summary>
+    /// <summary>Returns this definition with the server-only tables added.</summary>
     internal WorldDefinition ForServer()
     {
         if (ZoneCells == 0 || Moved is not null)
@@ -161,7 +161,7 @@ public sealed class WorldDefinition
         }
     }
 
-    /// <summary>A reducer by name, or null.</summary>
+    /// <summary>Finds a reducer by name, or null.</summary>
     public ReducerDefinition? FindReducer(string name) => _reducers.GetValueOrDefault(name);
 
     /// <summary>The event with this record, or null.</summary>
@@ -178,10 +178,10 @@ public sealed class WorldDefinition
         return null;
     }
 
-    /// <summary>A query by name, or null.</summary>
+    /// <summary>Finds a query by name, or null.</summary>
     public QueryDefinition? FindQuery(string name) => Queries.FirstOrDefault(query => query.Name == name);
 
-    /// <summary>A reducer by its name's characters, without allocating.</summary>
+    /// <summary>Finds a reducer by name, without allocating.</summary>
     internal ReducerDefinition? FindReducer(ReadOnlySpan<char> name) =>
         _reducersBySpan.TryGetValue(name, out var reducer) ? reducer : null;
 }

@@ -6,24 +6,26 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldLimits
 {
-    /// <summary>The encoded arguments of a player's reducer call, in bytes.</summary>
+    /// <summary>The maximum size of the encoded arguments of a player's reducer call, in bytes.</summary>
     public const int ArgumentBytesMax = 4_096;
 
-    /// <summary>The row changes of one transaction.</summary>
+    /// <summary>The maximum number of row changes in one transaction.</summary>
     public const int RowChangesMax = 4_096;
 
-    /// <summary>The size of a row, in bytes, counted as its <c>SizeMax</c>.</summary>
+    /// <summary>The maximum size of a row, in bytes, counted as its <c>SizeMax</c>.</summary>
     public const int RowBytesMax = 16 * 1_024;
 
-    /// <summary>The players whose motion state one transaction may read.</summary>
+    /// <summary>The maximum number of players whose motion state one transaction may read.</summary>
     public const int PlayersReadMax = 256;
 
-    /// <summary>The scheduled calls that may wait in a world.</summary>
+    /// <summary>The maximum number of pending scheduled calls in a world.</summary>
     public const int ScheduledMax = 100_000;
 
-    /// <summary>The answers that the server remembers for each session, so that a repeated call does not run.</summary>
+    /// <summary>
+    /// The number of answers that the server remembers for each session, so that a repeated call does not run again.
+    /// </summary>
     public const int AnswersMax = 64;
 
-    /// <summary>The radius of a subscribed area, in cells.</summary>
+    /// <summary>The maximum radius of a subscribed area, in cells.</summary>
     public const int RadiusMax = 16;
 }

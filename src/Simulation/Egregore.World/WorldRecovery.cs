@@ -3,26 +3,28 @@ using Egregore.World.Journal;
 
 namespace Egregore.World;
 
-/// <summary>How a world is opened.</summary>
+/// <summary>Options for opening a world.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveryOptions
 {
     /// <summary>
-    /// Drops rows of tables that this version of the game lacks; by default they are kept aside in the journal.
+    /// Drops rows of tables that this version of the game lacks; by default they are set aside in the journal.
     /// </summary>
     public bool DropRemovedTables { get; init; }
 
-    /// <summary>What the world has committed in the shared journal. Its own gets the records that it lacks.</summary>
+    /// <summary>
+    /// The records that the world has committed in the shared journal. Any that its own journal lacks are added to it.
+    /// </summary>
     internal IReadOnlyList<PendingRecords> Pending { get; init; } = [];
 }
 
 /// <summary>A world opened from its journal.</summary>
-/// <param name="Transactor">As after its last good transaction.</param>
-/// <param name="Schema">What was applied to rows of an older version of the game.</param>
+/// <param name="Transactor">The world after its last intact transaction.</param>
+/// <param name="Schema">The schema changes that were applied to rows of an older version of the game.</param>
 /// <param name="Damage">Where the journal was damaged, or null.</param>
 /// <param name="SetAside">Where the damaged journal is kept, or null.</param>
 /// <param name="Snapshot">The number of the snapshot it began from; 0 for a new world.</param>
-/// <param name="Transactions">Transactions applied on top of the snapshot.</param>
+/// <param name="Transactions">The number of transactions applied on top of the snapshot.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveredWorld(
     Transactor Transactor,
@@ -83,9 +85,9 @@ public static class WorldRecovery
         {
             try
             {
-                // The next version is compared with this one, also after a harmless change.
+                // The next version is compared with this one, even after a harmless change.
                 AppendEmptyGroup(transactor.Journal, store);
-                WriteSnapshot(transactor, store, keepsReserve: !loading.NeedsMigration);
+                WriteSnapshot(transactor, store, keepsFallback: !loading.NeedsMigration);
             }
             catch (JournalStoreException exception) when (exception.Full && loading.Plan.IsEmpty)
             {
@@ -99,7 +101,7 @@ public static class WorldRecovery
     /// Stores a transaction without changes, so that the next snapshot gets an unused number. A snapshot must not
     /// overwrite the one that the world was opened from: a crash, or a part left over, would damage both.
     /// </summary>
-    /// <exception cref="JournalStoreException">The store refused; the transaction is undone.</exception>
+    /// <exception cref="JournalStoreException">The write failed; the transaction is undone.</exception>
     private static void AppendEmptyGroup(JournalQueue journal, IJournalStore store)
     {
         journal.Probe();
@@ -116,11 +118,11 @@ public static class WorldRecovery
         journal.Persisted(group);
     }
 
-    private static void WriteSnapshot(Transactor transactor, IJournalStore store, bool keepsReserve = true)
+    private static void WriteSnapshot(Transactor transactor, IJournalStore store, bool keepsFallback = true)
     {
         transactor.Journal.RequestSnapshot();
         var snapshot = transactor.Journal.TakeSnapshot()!;
-        snapshot.KeepsReserve = keepsReserve;
+        snapshot.KeepsFallback = keepsFallback;
         snapshot.WriteAll(store);
     }
 
@@ -137,7 +139,7 @@ public static class WorldRecovery
 
         public SchemaPlan Plan { get; private set; } = new([]);
 
-        /// <summary>Of the snapshot that was loaded; null for an empty store.</summary>
+        /// <summary>The header of the loaded snapshot; null for an empty store.</summary>
         public SnapshotHeader? Header { get; private set; }
 
         /// <summary>Whether stored rows have to be converted, which <see cref="Run"/> does in memory.</summary>
@@ -152,7 +154,7 @@ public static class WorldRecovery
         /// <summary>Called for each good record before its changes are applied.</summary>
         public RecordVisitor? Visitor { get; init; }
 
-        /// <summary>Whether the oldest snapshot is the start (a replay), not the newest.</summary>
+        /// <summary>Whether to start from the oldest snapshot, as a replay does, instead of the newest.</summary>
         public bool FromOldest { get; init; }
 
         /// <summary>Called when the snapshot is loaded.</summary>
@@ -161,7 +163,7 @@ public static class WorldRecovery
         /// <summary>How far the journal has been read.</summary>
         public JournalPosition Position { get; } = new();
 
-        /// <summary>Reads on after a refusal, so that the plan lists everything that has to change.</summary>
+        /// <summary>Keeps reading after a refusal, so that the plan lists everything that has to change.</summary>
         public void Run()
         {
             LoadSnapshot();
@@ -191,7 +193,7 @@ public static class WorldRecovery
                 : new SchemaComparison(_schemas, _migration!, definition, recovery.DropRemovedTables, loaded)
                     .Run()
                     .Steps;
-            // Where the schemas explain a misfit, their advice is the better one.
+            // If the schema comparison explains a mismatch, prefer its advice.
             var unexplained = Target.Misfits.Where(misfit =>
                 !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
             );
@@ -247,7 +249,7 @@ public static class WorldRecovery
             catch (JournalStoreException exception) when (exception.Damaged)
             {
                 throw new JournalStoreException(
-                    $"Nothing in this journal can be read ({exception.Message}). Move it away to begin a new world.",
+                    $"Nothing in this journal can be read ({exception.Message}). Move it elsewhere to start over.",
                     true,
                     false,
                     exception
@@ -292,7 +294,7 @@ public static class WorldRecovery
             if (numbers.Count > 0)
             {
                 throw new JournalStoreException(
-                    $"No snapshot in this journal can be read ({Damage!.Reason}). Move it away to begin a new world.",
+                    $"No snapshot in this journal can be read ({Damage!.Reason}). Move it elsewhere to start over.",
                     true,
                     false,
                     new InvalidDataException()
@@ -304,7 +306,7 @@ public static class WorldRecovery
         {
             if (stored.Group != Position.NextGroup)
             {
-                var reason = $"the group is missing; the next one there is {stored.Group}";
+                var reason = $"the group is missing; the next stored group is {stored.Group}";
                 Stop(new JournalDamage(Position.NextGroup, Position.Transaction + 1, -1, reason));
                 return;
             }

@@ -12,9 +12,9 @@ public sealed class InterestManagerTests
     [InlineData(21, 4_096)]
     [InlineData(101, 10_240)]
     [InlineData(200, 10_240)]
-    public void A_viewer_in_a_crowd_that_moves_gets_no_more_than_its_bytes_a_second(int bodies, int bytesPerSecondMax)
+    public void A_viewer_in_a_moving_crowd_stays_within_its_byte_budget(int bodies, int bytesPerSecondMax)
     {
-        // The hardest crowd: all within sight of all, all moving at every tick.
+        // The worst case: every body can see every other, and all move in every tick.
         var crowd = new Crowd(new InterestOptions { Radius = 64 }, bodies, radiusBlocks: 20);
         crowd.Run(ticks: 40);
         var bytes = crowd.Run(ticks: 20 * 20);
@@ -51,14 +51,14 @@ public sealed class InterestManagerTests
 
         for (var i = 0; i < options.Focus; i++)
             Assert.InRange(counts[others[i]], 395, 400);
-        // Nobody is forgotten: at the rim it is 1 Hz and a bit.
+        // No body is starved: at the edge of the radius, the rate is just over 1 Hz.
         for (var i = options.Focus; i < others.Length; i++)
             Assert.InRange(counts[others[i]], 20, 100);
         Assert.True(counts[others[5]] > 2 * counts[others[19]]);
     }
 
     [Fact]
-    public void Who_stands_still_is_sent_once()
+    public void A_stationary_body_is_sent_once()
     {
         var crowd = new Crowd(new InterestOptions(), 10, radiusBlocks: 10) { Moving = false };
         crowd.Run(ticks: 40);
@@ -66,7 +66,7 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void What_else_is_sent_is_taken_from_the_frames()
+    public void Other_traffic_reduces_the_budget_for_snapshots()
     {
         var crowd = new Crowd(new InterestOptions(), 21, radiusBlocks: 20) { OtherBytesPerTick = 150 };
         crowd.Run(ticks: 40);
@@ -99,7 +99,7 @@ public sealed class InterestManagerTests
         var reader = new SnapshotReader(lookBytes: 11);
         var states = new Dictionary<ushort, string>();
         var (seen, looks) = (new Dictionary<ushort, string>(), new Dictionary<ushort, byte[]>());
-        // Some handles are further apart than one byte can say.
+        // Some handles are further apart than one byte can encode.
         for (var i = 0; broadcaster.TryJoin(out var handle); i++)
         {
             if (i is < 20 or 400 or 699)
@@ -178,7 +178,7 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void Any_bytes_are_read_without_harm()
+    public void Arbitrary_bytes_are_parsed_safely()
     {
         var random = new Random(12);
         var bytes = new byte[200];
@@ -196,7 +196,7 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void Who_goes_out_of_sight_or_leaves_is_told_once()
+    public void A_body_that_goes_out_of_sight_or_leaves_is_reported_once()
     {
         var broadcaster = Create(new InterestOptions { Radius = 64 });
         broadcaster.TryJoin(out var viewer);
@@ -208,7 +208,7 @@ public sealed class InterestManagerTests
         Assert.True(broadcaster.UpdateRelevance(viewer));
         Assert.Equal([leaver, walker], broadcaster.Entered.ToArray());
 
-        // On the rim's far side it stays; beyond an eighth more it goes.
+        // The body stays visible just outside the radius, and is removed an eighth of the radius further out.
         broadcaster.Place(walker, 70 * Block, 0, 0, new byte[6]);
         Assert.False(broadcaster.UpdateRelevance(viewer));
         broadcaster.Place(walker, 73 * Block, 0, 0, new byte[6]);
@@ -220,7 +220,7 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
-    public void A_handle_used_again_is_another_body()
+    public void A_reused_handle_is_a_different_body()
     {
         var broadcaster = Create(new(), capacity: 2);
         broadcaster.TryJoin(out var viewer);

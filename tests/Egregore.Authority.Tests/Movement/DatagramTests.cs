@@ -21,7 +21,7 @@ public sealed class DatagramTests
     private int _turns;
 
     [Fact]
-    public void Play_starts_on_the_socket_and_moves_over_without_a_correction()
+    public void Play_starts_on_the_socket_and_switches_to_datagrams_without_a_correction()
     {
         var (bob, ada) = (_world.Join("Bob"), _world.Join("Ada"));
         Assert.False(ada.ClientCore.UsesDatagrams);
@@ -38,7 +38,7 @@ public sealed class DatagramTests
     [Theory]
     [InlineData(true, 0, 3)]
     [InlineData(false, 15, 1_000)]
-    public void Loss_makes_few_turns_late(bool hasDatagrams, int correctionsMin, int correctionsMax)
+    public void Packet_loss_makes_few_input_changes_late(bool hasDatagrams, int correctionsMin, int correctionsMax)
     {
         var ada = _world.Join("Ada", network: Clean with { Datagrams = hasDatagrams });
         ada.FrameMs = 1_000.0 / 60;
@@ -113,7 +113,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void A_blocked_port_is_tried_ever_less_often()
+    public void A_blocked_port_is_retried_with_backoff()
     {
         var ada = _world.Join("Ada", network: Clean with { Datagrams = false });
         var answers = 0;
@@ -279,7 +279,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void A_channel_that_fails_at_once_is_tried_ever_less_often_and_one_that_has_worked_soon()
+    public void A_channel_that_fails_at_once_backs_off_and_one_that_has_worked_is_retried_soon()
     {
         var ada = _world.Join("Ada");
         _world.AdvanceUntil(() => ada.ClientCore.UsesDatagrams);
@@ -331,7 +331,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void An_old_acknowledgement_is_ignored_and_a_long_snapshot_takes_the_socket()
+    public void An_old_acknowledgement_is_ignored_and_a_long_snapshot_uses_the_socket()
     {
         var ada = _world.Join("Ada");
         Walk(ada, seconds: 3);
@@ -346,7 +346,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void The_loop_does_not_rest_while_a_snapshot_is_unacknowledged()
+    public void The_loop_does_not_sleep_while_a_snapshot_is_unacknowledged()
     {
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob", network: new() { LatencyMs = 200 }));
         Walk(ada, seconds: 4);

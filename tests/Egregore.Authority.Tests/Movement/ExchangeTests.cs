@@ -75,7 +75,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void Whoever_withholds_its_inputs_gets_none_and_is_drawn_from_the_server()
+    public void A_player_who_withholds_inputs_gets_none_and_is_drawn_from_server_snapshots()
     {
         Intercept(Kind.Inputs, (_, _) => { });
         Play(seconds: 0.5);
@@ -86,7 +86,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_turn_that_a_stream_withholds_is_fetched_from_the_server_before_the_silence_is_a_fault()
+    public void An_input_change_that_a_stream_withholds_is_fetched_from_the_server_before_it_is_a_fault()
     {
         Intercept(Kind.Inputs, (_, _) => { });
         var before = _ada.PositionOf(_mallory)!.Value.Y;
@@ -142,7 +142,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_link_that_is_slower_than_the_server_is_not_drawn_from()
+    public void A_link_that_is_slower_than_the_server_is_not_used_for_drawing()
     {
         _world.Path = (_, _) => new TestNetwork { LatencyMs = 200 };
         var eve = Join("Eve");
@@ -285,7 +285,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_forgery_of_one_moment_contradicts_the_signature()
+    public void A_brief_forgery_contradicts_the_signature()
     {
         // No audit can catch it.
         _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Snapshot;
@@ -383,7 +383,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_decoy_with_which_a_new_stream_begins_is_found_without_any_snapshot()
+    public void A_decoy_at_the_start_of_a_new_stream_is_found_without_any_snapshot()
     {
         _mallory.Stop();
         _world.Advance(seconds: 4);
@@ -414,7 +414,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void Next_to_the_server_a_link_may_be_slower_by_a_frame()
+    public void Close_to_the_server_a_link_may_be_one_frame_slower()
     {
         _world.Path = (_, _) => new TestNetwork { LatencyMs = 25 };
         var eve = _world.Join("Eve", network: new() { LatencyMs = 1 });
@@ -426,7 +426,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void Without_the_server_a_slow_link_is_drawn_from_and_neither_lateness_nor_silence_is_a_fault()
+    public void Without_the_server_a_slow_link_is_used_and_neither_lateness_nor_silence_is_a_fault()
     {
         _mallory.Move(new TopDownInput(0, 127));
         _world.Advance(seconds: 0.07);
@@ -518,7 +518,7 @@ public sealed class ExchangeTests
     }
 
     [Fact]
-    public void A_turn_that_waits_for_a_viewer_that_stalls_is_not_late()
+    public void An_input_change_that_waits_for_a_stalled_viewer_is_not_late()
     {
         _ada.FrameMs = 600;
         _world.Advance(seconds: 0.02);
@@ -639,7 +639,7 @@ public sealed class ExchangeTests
         return sent;
     }
 
-    /// <summary>Replaces Mallory's sending of one kind of message to her peers.</summary>
+    /// <summary>Intercepts one kind of message that Mallory sends to her peers.</summary>
     private void Intercept(Kind kind, Action<Received, Action<byte[]>> instead) =>
         _mallory.Client.Filter = (to, message, send) =>
         {

@@ -25,7 +25,7 @@ public sealed class LagCompensationTests
     public void Shots_that_hit_on_screen_hit_on_the_server(bool hasLinks, bool isFar, int missedPercentMax)
     {
         const int Shots = 1_000;
-        // A page's ?latency=150&jitter=40&loss=2, whose times are round trips.
+        // Matches ?latency=150&jitter=40&loss=2 on a page, where the times are round trips.
         var network = isFar
             ? new TestNetwork
             {
@@ -99,7 +99,7 @@ public sealed class LagCompensationTests
         world.Advance(seconds: 2);
         var aimed = ada.Draws(bob)!.Value;
         ada.Call(Yard.Calls.Shoot(bob.Id));
-        // A call names the moment in whole milliseconds.
+        // A call states its view time in whole milliseconds.
         Assert.InRange(aimed.UnitsTo(world.LastNote()), 0, 0.01);
     }
 

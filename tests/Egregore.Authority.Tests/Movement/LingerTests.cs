@@ -16,7 +16,7 @@ public sealed class LingerTests
         var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
         mallory.Move(Right);
         world.Advance(seconds: 3);
-        // With a direct link, she runs on there.
+        // She keeps running locally, and on a direct link if she has one.
         mallory.IsOffline = true;
         world.Advance(seconds: 3);
 

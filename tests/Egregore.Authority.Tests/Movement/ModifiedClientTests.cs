@@ -18,7 +18,7 @@ public sealed class ModifiedClientTests
     [InlineData(false, 0)]
     [InlineData(true, 0)]
     [InlineData(false, 15)]
-    public void Neither_reconnecting_nor_a_crowd_of_keys_dodges_shots(bool isReload, int keys)
+    public void Neither_reconnecting_nor_using_many_keys_dodges_shots(bool isReload, int keys)
     {
         var moves = new TopDown { Speed = 6, RewindMs = 250 };
         var world = Yard.Start(
@@ -108,7 +108,7 @@ public sealed class ModifiedClientTests
     }
 
     [Fact]
-    public void Reports_do_not_tell_whether_a_hidden_player_is_near()
+    public void Reports_do_not_reveal_whether_a_hidden_player_is_near()
     {
         var world = Yard.Start(() => new() { Fog = (_, _, _, _) => false, Spawn = Position.At(50, 50) }, false);
         var (ada, mallory) = (world.Join("Ada"), new Bot(world));
@@ -158,7 +158,7 @@ public sealed class ModifiedClientTests
         Assert.Empty(world.Texts());
     }
 
-    /// <summary>It opens its next connection while the last one is still open.</summary>
+    /// <summary>A client that opens its next connection while the previous one is still open.</summary>
     private sealed class Bot : IVirtualClient
     {
         private static readonly MotionClock Clock = new(20);

@@ -99,7 +99,7 @@ public sealed class PredictionTests
         ada.Move(Right);
         world.Advance(seconds: 2);
         var behind = ada.Position.X - bob.Draws(ada)!.Value.X;
-        // One packet is sent again, and holds up those after it.
+        // One packet is retransmitted, and delays the packets after it.
         ada.Network = new() { LatencyMs = 270 };
         for (var tick = 0; tick < 20; tick++)
         {

@@ -23,7 +23,7 @@ public sealed class SanctionTests
     [InlineData(119, "119 min")]
     [InlineData(121, "3 hours")]
     [InlineData(int.MaxValue, "1491309 days")]
-    public void A_long_ban_is_told_in_a_larger_unit(int minutes, string duration)
+    public void A_long_ban_is_shown_in_a_larger_time_unit(int minutes, string duration)
     {
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
         ada.Call(Yard.Calls.Expel(bob.Id, minutes));
@@ -78,7 +78,7 @@ public sealed class SanctionTests
     }
 
     [Fact]
-    public void The_game_hears_of_a_sanction_and_can_ban()
+    public void The_game_is_notified_of_a_sanction_and_can_ban()
     {
         var mallory = _world.Join("Mallory");
         for (var i = 0; i < 12; i++)
@@ -89,7 +89,7 @@ public sealed class SanctionTests
     }
 
     [Fact]
-    public void The_game_hears_of_each_sanction_once()
+    public void The_game_is_notified_of_each_sanction_once()
     {
         var world = Yard.Start(() => new() { BansCheaters = false });
         var mallory = world.Join("Mallory");

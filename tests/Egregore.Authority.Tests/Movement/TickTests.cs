@@ -95,7 +95,7 @@ public sealed partial class TickTests
         mallory.Client.Batch(Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, 127, 0, 1, 129, 0, 1, 0, 0]));
         world.Advance(seconds: 0.35);
 
-        // A fourth marks her as suspected.
+        // A fourth snapshot marks her as suspected.
         Assert.InRange(snapshots, 3, 4);
     }
 
@@ -216,7 +216,7 @@ public sealed partial class TickTests
 
     internal readonly record struct HopInput(sbyte X, byte Jump);
 
-    /// <summary>Counts what its rule sees of each player.</summary>
+    /// <summary>Counts what its tick rule sees of each player.</summary>
     internal sealed partial class Hopper : Game
     {
         [Table]

@@ -133,7 +133,9 @@ internal sealed partial class Yard : Game
     [Reducer]
     private void Locate(ReducerContext ctx, PeerId player) => Record(ctx, "found", ctx.PositionOf(player)!.Value);
 
-    /// <summary>Records a hit if no wall stands between the sender and the place at which it saw its target.</summary>
+    /// <summary>
+    /// Records a hit if there is no wall between the sender and the position at which it saw its target.
+    /// </summary>
     [Reducer]
     private void Snipe(ReducerContext ctx, PeerId target) =>
         Record(ctx, Moves.Map!.IsClear(ctx.Here, ctx.SeenBySender(target)!.Value) ? "hit" : "miss", ctx.Here);

@@ -54,7 +54,7 @@ public sealed class ReplayTests
     [Theory]
     [InlineData(600, 5u, 5)]
     [InlineData(20, uint.MaxValue, 20)]
-    public void A_replay_starts_at_the_keyframe_before_what_is_asked_and_kept(int kept, uint asked, int seconds)
+    public void A_replay_starts_at_the_last_kept_keyframe_before_the_requested_time(int kept, uint asked, int seconds)
     {
         var world = Rink.Start(() => new Rink { KeptSeconds = kept });
         var ada = world.Join("Ada");
@@ -172,7 +172,7 @@ public sealed class ReplayTests
         );
 
     [Fact]
-    public void A_game_without_replay_seconds_gives_none()
+    public void A_game_without_replay_seconds_has_no_replay()
     {
         var ada = Rink.Start(() => new Rink { KeptSeconds = 0 }).Join("Ada");
 
@@ -196,9 +196,9 @@ public sealed class ReplayTests
         Assert.Equal("This is not a replay file.", Refusal(world, [1, 2]));
         Assert.Equal("The replay is damaged or incomplete.", Refusal(world, file[..^9]));
         Assert.Equal("The replay is damaged or incomplete.", Refusal(world, flipped));
-        Assert.Equal("The replay is of the game rink, not of skirmish.", Refusal(new TestWorld<Skirmish>(), file));
+        Assert.Equal("The replay is for the game rink, not skirmish.", Refusal(new TestWorld<Skirmish>(), file));
         Assert.Equal(
-            "The replay is of another version of rink.",
+            "The replay is from a different version of rink.",
             Refusal(Rink.Start(() => new() { RulesVersion = 2 }), file)
         );
         Assert.Equal(

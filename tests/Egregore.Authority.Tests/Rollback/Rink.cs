@@ -8,7 +8,7 @@ internal sealed partial class Rink : Game
 {
     private readonly int[] _hiddenCount = [0];
 
-    /// <summary>It depends on every input, so any difference lasts.</summary>
+    /// <summary>The puck depends on every input, so any desync persists.</summary>
     [Table(Durable = false)]
     public partial record Puck([Key] int Id, long Ticks, long Sum, [Smooth] float X = 0);
 
@@ -33,7 +33,7 @@ internal sealed partial class Rink : Game
     [Event(Confirmed = true)]
     public partial record Bell(int X);
 
-    /// <summary>Every so many ticks, the server pays a prize.</summary>
+    /// <summary>The number of ticks between the prizes that the server pays.</summary>
     public int PrizeTicks { get; init; } = int.MaxValue;
 
     public bool ReadsSecretInTick { get; init; }

@@ -38,7 +38,7 @@ public sealed class RollbackTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void A_thousand_matches_survive_them() => PlayMatches(count: 1_000);
+    public void A_thousand_matches_survive_loss_stalls_reloads_and_kills() => PlayMatches(count: 1_000);
 
     [Fact]
     public void Sixteen_players_link_to_each_other()
@@ -223,7 +223,7 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public void The_loser_of_a_race_has_its_call_and_its_event_taken_back()
+    public void The_loser_of_a_race_has_its_call_and_its_event_rolled_back()
     {
         var (world, ada, bob) = StartPair();
         var first = ada.BeginCall(Rink.Calls.Place(7));
@@ -283,7 +283,7 @@ public sealed class RollbackTests
         Assert.All([ada, bob], player => Assert.Single(player.Events<Rink.Ping>()));
         Assert.Equal(-1, received.ToArray().AsSpan().IndexOf(BitConverter.GetBytes(Card)));
         Assert.Empty(bob.Rows<Rink.Hand>());
-        // One counter is that of the marks. The other would tell how many rows the private table has had.
+        // One counter is that of the marks. The other would reveal how many rows the private table has had.
         Assert.Equal(1, bob.ClientCore.Cache.Db.Find("$memory_keys")!.Count);
     }
 
@@ -369,7 +369,7 @@ public sealed class RollbackTests
     public void The_server_corrects_a_forged_stream_at_once_and_the_link_closes()
     {
         var (world, mallory, bob) = StartPair();
-        // Bob hears that Mallory runs, and the server that she stands.
+        // Mallory tells Bob that she is running, and tells the server that she is standing still.
         mallory.Client.Filter = (to, message, send) =>
         {
             EnvelopeCodec.TryRead(message, out var view);

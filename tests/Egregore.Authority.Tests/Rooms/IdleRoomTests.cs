@@ -8,7 +8,7 @@ public sealed partial class IdleRoomTests
 {
     private const string Room = "blue";
 
-    // In ten seconds. A slow room makes up for 250 ms in each.
+    // The number of loop runs in ten seconds. A slowed room makes up for 250 ms in each second.
     private const int FullRuns = 200;
     private const int SlowRuns = 50;
 

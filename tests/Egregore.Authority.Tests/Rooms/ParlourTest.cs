@@ -7,7 +7,7 @@ using static Egregore.Games.Parlour;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>A world of <see cref="Parlour"/>, and ways to read its notes.</summary>
+/// <summary>A world of <see cref="Parlour"/>, and helpers that read its notes.</summary>
 public abstract class ParlourTest
 {
     protected const string Room = "blue";

@@ -35,7 +35,7 @@ public sealed partial class ReconnectTests : ParlourTest
 
     [Theory]
     [MemberData(nameof(Losses))]
-    public void After_the_grace_period_OnLeave_runs_and_the_player_can_join_anew(string loss, string? room)
+    public void After_the_grace_period_OnLeave_runs_and_the_player_can_join_again(string loss, string? room)
     {
         var (key, session) = Lose(loss, room);
         World.Advance(seconds: 21);
@@ -73,7 +73,7 @@ public sealed partial class ReconnectTests : ParlourTest
     }
 
     [Fact]
-    public void A_reload_is_no_escape_and_enters_no_area_again()
+    public void A_reload_is_not_an_escape_and_does_not_reenter_areas()
     {
         var (ada, bob) = (World.Join("Ada", Room), World.Join("Bob", Room));
         ada.Call(Calls.Go(30));
@@ -128,7 +128,7 @@ public sealed partial class ReconnectTests : ParlourTest
     }
 
     [Fact]
-    public void Crossing_a_zone_border_is_no_drop()
+    public void Crossing_a_zone_border_does_not_count_as_a_drop()
     {
         var world = new TestWorld<Grumpy>();
         var ada = world.Join("Ada");

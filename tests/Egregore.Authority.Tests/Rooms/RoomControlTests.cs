@@ -121,7 +121,7 @@ public sealed class RoomControlTests : ParlourTest
     }
 
     [Fact]
-    public void The_mesh_is_no_way_around_the_filter_while_the_server_is_down()
+    public void The_mesh_cannot_bypass_the_filter_while_the_server_is_down()
     {
         var (ada, bob) = (World.Join("Ada", Room), World.Join("Bob", Room));
         World.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id));

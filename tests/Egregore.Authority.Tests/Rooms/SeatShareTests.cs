@@ -18,7 +18,7 @@ public sealed partial class SeatShareTests
     );
 
     [Fact]
-    public void Keys_without_sockets_make_way_for_other_addresses()
+    public void Keys_without_sockets_yield_their_seats_to_other_addresses()
     {
         foreach (var key in Fill(Crowd, 16))
             key.Abort();
@@ -68,7 +68,7 @@ public sealed partial class SeatShareTests
     }
 
     [Fact]
-    public void Idle_sockets_make_way_and_active_players_do_not()
+    public void Idle_sockets_yield_their_seats_and_active_players_do_not()
     {
         var crowd = Fill(Crowd, 16);
         _world.Advance(seconds: 100);
@@ -125,7 +125,7 @@ public sealed partial class SeatShareTests
                 visitors.AddRange(Fill(Crowd, 1, $"room-{i}"));
         }
 
-        Assert.Contains("too many rooms", Refusal(Crowd, "room-0"), StringComparison.Ordinal);
+        Assert.Contains("too many other players' rooms", Refusal(Crowd, "room-0"), StringComparison.Ordinal);
         Fill(Crowd, 16, "own");
         visitors[0].Send(Kind.PeerLeave, new PeerLeave { Peer = visitors[0].Id });
         visitors[0].ReceiveUntilClosed();

@@ -113,7 +113,7 @@ public sealed class SpectatorTests : ParlourTest
     [Fact]
     public void A_game_has_to_allow_spectators_and_can_reject_each()
     {
-        Assert.EndsWith("This world takes no spectators.", Refusal(() => new TestWorld<Dice>().Spectate("Sam")));
+        Assert.EndsWith("This world does not allow spectators.", Refusal(() => new TestWorld<Dice>().Spectate("Sam")));
         World.Join("Bob", "red", options: new Rules(Title: "secret"));
         Assert.EndsWith("Nobody may watch.", Refusal(() => World.Spectate("Sam", "red")));
         Assert.Empty(World.Rows<KeptSpectator>("red"));

@@ -13,7 +13,7 @@ public sealed class CheatsTests
         AssertLawful(report);
     }
 
-    /// <summary>The margin is a real gain, which shows that the measures can find one.</summary>
+    /// <summary>The margin is a real gain, which shows that the measurements can find one.</summary>
     [Fact]
     public void A_client_without_a_margin_gains_little()
     {
@@ -98,7 +98,7 @@ public sealed class CheatsTests
     public void No_cheater_gains_more_than_two_percent(string game)
     {
         var report = Run($"--games {game}", seeds: 4);
-        // The means of so few seeds are noisy, so this asks for a significant gain.
+        // The means of so few seeds are noisy, so only a statistically significant gain fails.
         Check(report, report.Rows.All(row => row.Cheater == "accomplice" || row.Gain.Low <= 1.02));
         Check(report, report.HonestPausesNear == 0);
         AssertLawful(report);
@@ -152,7 +152,7 @@ public sealed class CheatsTests
     }
 
     [Fact]
-    public void The_interval_is_that_of_paired_seeds()
+    public void The_confidence_interval_is_computed_from_paired_seeds()
     {
         // The differences from a ratio of 1.1 are -1, 0 and 1, and Student's t is 4.30.
         Assert.Equal(new Gain(0.852, 1.1, 1.348), Gain.Of([(10, 10), (11, 10), (12, 10)]));
@@ -162,8 +162,8 @@ public sealed class CheatsTests
     [Theory]
     [InlineData("--games chess", "--games takes one or more of coins,")]
     [InlineData("--links", "--links takes one or more of off,on")]
-    [InlineData("--peers 3", "--peers is no option")]
-    public void A_wrong_option_is_explained(string arguments, string expected)
+    [InlineData("--peers 3", "--peers is not an option")]
+    public void An_invalid_option_is_explained(string arguments, string expected)
     {
         Assert.False(CheatsSettings.TryParse(arguments.Split(' '), out _, out var error));
         Assert.StartsWith(expected, error, StringComparison.Ordinal);

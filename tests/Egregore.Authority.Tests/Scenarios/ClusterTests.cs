@@ -15,15 +15,15 @@ public sealed class ClusterTests
     private static readonly ClusterCosts s_light = new() { PlayerCpu = 0.0001, PlayerBytes = 220 };
 
     [Fact]
-    public void An_even_load_adds_up_to_what_it_costs()
+    public void An_even_load_adds_up_to_its_expected_cost()
     {
         var costs = new ClusterCosts();
         var day = ClusterRun.Run(s_small, costs, CancellationToken.None);
         var sent = s_small.Players * costs.PlayerBytes * 8 / (s_small.Nodes * s_small.Network * 1e6);
         Assert.InRange(day.Network, sent, 1.1 * sent);
-        // Ten players act once a second: hardly two of them in the same tick.
+        // Ten players each call once a second, so two calls rarely share a tick.
         Assert.InRange(day.Database * s_small.DatabaseCommits, 0.95 * s_small.Worlds, s_small.Worlds);
-        // From a quarter of them at night to all.
+        // The number of players online ranges from a quarter at night to all of them.
         Assert.Equal(0.625 * s_small.Players, day.Players, s_small.Players * 0.001);
     }
 

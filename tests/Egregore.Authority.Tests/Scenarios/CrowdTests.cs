@@ -1,6 +1,8 @@
 namespace Egregore.Scenarios.Tests;
 
-/// <summary>A crowd on one core; in a class of its own, so that it runs beside the other scenarios.</summary>
+/// <summary>
+/// Many peers on one core. It has its own class, so that it runs in parallel with the other scenarios.
+/// </summary>
 public sealed class CrowdTests
 {
     [Fact]

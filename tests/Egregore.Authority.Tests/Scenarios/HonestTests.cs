@@ -10,7 +10,7 @@ public sealed class HonestTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void That_holds_for_every_tick_rate_and_number_of_hostile_keys_with_and_without_links() =>
+    public void Nobody_is_removed_at_any_tick_rate_or_number_of_hostile_keys_with_or_without_links() =>
         Run(seeds: 40, minutes: 2);
 
     private static void Run(int seeds, int minutes)

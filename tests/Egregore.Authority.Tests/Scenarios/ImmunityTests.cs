@@ -21,13 +21,13 @@ public sealed class ImmunityTests
     };
 
     [Fact]
-    public void Cheats_are_caught_and_the_honest_left_alone() => RunEachKind(EachKind);
+    public void Cheaters_are_caught_and_honest_players_are_not() => RunEachKind(EachKind);
 
     [Theory]
     [Trait("Suite", "Full")]
     [InlineData(10)]
     [InlineData(60)]
-    public void Cheats_are_caught_and_the_honest_left_alone_at_every_tick_rate(int tickRateHz) =>
+    public void Only_cheaters_are_caught_at_every_tick_rate(int tickRateHz) =>
         RunEachKind(EachKind with { TickRateHz = tickRateHz });
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class ImmunityTests
     [InlineData(10)]
     [InlineData(20)]
     [InlineData(60)]
-    public void Cheats_are_caught_and_the_honest_left_alone_although_a_third_of_the_weight_lies(int tickRateHz)
+    public void Only_cheaters_are_caught_although_a_third_of_the_voting_weight_lies(int tickRateHz)
     {
         var report = Run(
             new ImmunitySettings
@@ -66,14 +66,14 @@ public sealed class ImmunityTests
     }
 
     [Fact]
-    public void Bad_links_make_nobody_a_cheat() => RunOnTheWorstLinks(tickRateHz: 60, seconds: 30);
+    public void Bad_links_cause_no_false_convictions() => RunOnTheWorstLinks(tickRateHz: 60, seconds: 30);
 
     [Theory]
     [Trait("Suite", "Full")]
     [InlineData(10)]
     [InlineData(20)]
     [InlineData(60)]
-    public void The_worst_links_make_nobody_a_cheat(int tickRateHz) => RunOnTheWorstLinks(tickRateHz, seconds: 300);
+    public void The_worst_links_convict_nobody(int tickRateHz) => RunOnTheWorstLinks(tickRateHz, seconds: 300);
 
     [Fact]
     [Trait("Suite", "Full")]
@@ -136,7 +136,7 @@ public sealed class ImmunityTests
         AssertAll(report, [Cheat.None], kind => kind is { VotedOut: 0, Sanctioned: 0, LostWeight: 0 });
     }
 
-    /// <summary>A failure shows all figures, and the command that replays the run.</summary>
+    /// <summary>A failure shows all metrics, and the command that replays the run.</summary>
     private static void AssertAll(ImmunityReport report, Cheat[] cheats, Func<PlayerFigures, bool> holds)
     {
         foreach (var cheat in cheats)

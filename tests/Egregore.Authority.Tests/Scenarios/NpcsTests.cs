@@ -6,7 +6,7 @@ namespace Egregore.Scenarios.Tests;
 public sealed class NpcsTests
 {
     [Fact]
-    public void No_npc_is_doubled_lost_or_stuck_on_hosts_that_come_go_and_lie()
+    public void No_npc_is_duplicated_lost_or_stuck_on_hosts_that_join_leave_and_lie()
     {
         var settings = new NpcsSettings
         {

@@ -26,7 +26,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void The_printed_command_holds_every_setting()
+    public void The_printed_command_contains_every_setting()
     {
         var settings = new SimulationSettings
         {
@@ -76,7 +76,7 @@ public sealed class ReplayTests
     [InlineData("--what", "1")]
     [InlineData("seed", "1")]
     [InlineData("--seed", "")]
-    public void A_wrong_option_gets_an_answer(string name, string value)
+    public void An_invalid_option_is_reported(string name, string value)
     {
         Assert.False(SimulationSettings.TryParse([name, value], out _, out var error));
         Assert.NotEmpty(error);

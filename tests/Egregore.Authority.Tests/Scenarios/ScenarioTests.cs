@@ -51,7 +51,7 @@ public sealed class ScenarioTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Gossip_keeps_its_targets_over_two_hundred_seeds()
+    public void Gossip_meets_its_targets_over_two_hundred_seeds()
     {
         var failed = Enumerable
             .Range(1_000, 200)
@@ -78,7 +78,7 @@ public sealed class ScenarioTests
     [InlineData(2, 20)]
     [InlineData(3, 60)]
     [Trait("Suite", "Full")]
-    public void Halves_that_were_apart_for_thirty_seconds_agree_within_five(ulong seed, int tickRateHz)
+    public void Halves_that_were_partitioned_for_thirty_seconds_converge_within_five(ulong seed, int tickRateHz)
     {
         var report = Run(Small with { Seed = seed, Scenario = Scenario.Partition, TickRateHz = tickRateHz });
         Assert.InRange(report.HealS!.Value, 0, SimulationRunner.HealMaxS);
@@ -88,13 +88,13 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     [Trait("Suite", "Full")]
-    public void Those_who_stay_miss_nothing_while_others_come_and_go(ulong seed) =>
+    public void Remaining_peers_miss_nothing_during_churn(ulong seed) =>
         Run(Small with { Seed = seed, Scenario = Scenario.Churn, Messages = 160 });
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void From_peer_to_peer_is_nearer_than_through_the_server(ulong seed)
+    public void Peer_to_peer_latency_is_lower_than_through_the_server(ulong seed)
     {
         var report = Run(Small with { Seed = seed, Scenario = Scenario.Latency });
         Assert.InRange(report.Ratio!.Value, SimulationRunner.RatioMin, 10);
@@ -113,7 +113,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(Scenario.Gossip)]
     [InlineData(Scenario.Partition)]
-    public void The_mesh_goes_on_without_the_server(Scenario scenario) =>
+    public void The_mesh_keeps_working_without_the_server(Scenario scenario) =>
         Run(Small with { Seed = 3, Scenario = scenario, ServerGone = true });
 
     /// <summary>A known limit: the server introduces only players who see each other.</summary>

@@ -14,7 +14,7 @@ public sealed class SharingTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void What_players_share_is_soon_in_every_library()
+    public void Shared_assets_soon_reach_every_library()
     {
         var report = Run(Village, runs: 2);
         Assert.True(report.Passed, report.ToString());

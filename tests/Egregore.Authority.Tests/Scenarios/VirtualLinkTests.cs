@@ -14,7 +14,7 @@ public sealed class VirtualLinkTests
     };
 
     [Fact]
-    public void A_path_keeps_its_latency_within_the_jitter_and_another_has_another()
+    public void A_path_keeps_its_latency_within_the_jitter_and_paths_differ()
     {
         var (low, high) = Range(VirtualLink.BetweenPeers(Settings, 0, 1));
         Assert.InRange(low, 20_000, 40_000);
@@ -24,7 +24,7 @@ public sealed class VirtualLinkTests
     }
 
     [Fact]
-    public void The_way_to_the_server_is_one_leg()
+    public void The_route_to_the_server_is_one_leg()
     {
         var (low, high) = Range(VirtualLink.ToServer(Settings, 0));
         Assert.InRange(low, 30_000, 30_100);
@@ -32,7 +32,7 @@ public sealed class VirtualLinkTests
     }
 
     [Fact]
-    public void The_same_seed_gives_the_same_delays_and_losses_and_another_others()
+    public void The_seed_determines_the_delays_and_losses()
     {
         var first = Delays(VirtualLink.BetweenPeers(Settings, 0, 1));
         Assert.Equal(first, Delays(VirtualLink.BetweenPeers(Settings, 0, 1)));

@@ -17,12 +17,12 @@ public sealed class WorkTests
 
     [Theory]
     [InlineData(1)]
-    // Here one that stalled or had just joined got half as much again as its share.
+    // With this seed, a helper that stalled or had just joined once got 1.5 times its share.
     [InlineData(19)]
     [InlineData(149)]
     [InlineData(179)]
     [Trait("Suite", "Full")]
-    public void A_thousand_helpers_of_whom_a_third_lie_or_stall(ulong seed)
+    public void Work_completes_although_a_third_of_a_thousand_helpers_lie_or_stall(ulong seed)
     {
         var report = WorkSimulation.Run(new WorkSettings { Seed = seed });
         Assert.True(report.Passed, report.ToString());
@@ -33,7 +33,7 @@ public sealed class WorkTests
         Assert.InRange(report.SpikeShare, 1, 1.4);
         Assert.True(report.HostShare > 100 * report.SpikeShare, report.ToString());
         Assert.True(report.LiarsBanned > report.Liars * 0.8, report.ToString());
-        // Each level of failover has something to do, and the first nearly everything.
+        // Each failover level runs some tasks, and the first level runs nearly all of them.
         Assert.All(report.LevelTasks, tasks => Assert.True(tasks > 0, report.ToString()));
         Assert.True(report.Levels[0] > 0.9, report.ToString());
     }
@@ -47,7 +47,7 @@ public sealed class WorkTests
     }
 
     [Fact]
-    public void The_printed_command_holds_every_setting()
+    public void The_printed_command_contains_every_setting()
     {
         var settings = new WorkSettings
         {
@@ -87,7 +87,7 @@ public sealed class WorkTests
     [InlineData("--what", "1")]
     [InlineData("seed", "1")]
     [InlineData("--seed", "")]
-    public void A_wrong_option_gets_an_answer(string name, string value)
+    public void An_invalid_option_is_reported(string name, string value)
     {
         Assert.False(WorkSettings.TryParse([name, value], out _, out var error));
         Assert.NotEmpty(error);
@@ -96,7 +96,7 @@ public sealed class WorkTests
     [Fact]
     public void A_run_that_fails_prints_how_to_replay_it()
     {
-        // Nobody is trusted yet, so everything is doubled.
+        // Nobody is trusted yet, so every task runs twice.
         var report = WorkSimulation.Run(Short with { WarmupS = 0 });
         Assert.False(report.Passed);
         Assert.Contains("./egregore simulate work --seed 7 --helpers 200", report.ToString(), StringComparison.Ordinal);

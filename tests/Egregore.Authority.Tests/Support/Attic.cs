@@ -8,7 +8,7 @@ namespace Egregore.Authority.Tests.Support;
 
 /// <summary>
 /// Has every kind of stored table and index, and writes awkward values into them. The reducers make these values from
-/// numbers, because arguments are encoded on their way, which would clean them.
+/// numbers, because encoding them as arguments would normalize them.
 /// </summary>
 internal sealed partial class Attic : Game
 {
@@ -212,7 +212,7 @@ internal sealed partial class Attic : Game
             throw ctx.Reject("Not after all.");
     }
 
-    /// <summary>Rejects, with the keys that the next rows would get.</summary>
+    /// <summary>Rejects the call, and reports the keys that the next rows would get.</summary>
     [Reducer]
     private void Peek(ReducerContext ctx) =>
         ctx.Reject($"{Receipts.Insert(new(0, "")).Id} {Keepsakes.Insert(new(0, ctx.Sender, "")).Id}");

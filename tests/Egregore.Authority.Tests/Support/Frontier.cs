@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests.Support;
 
-/// <summary>Flags stand in a wide land, and each player has a purse.</summary>
+/// <summary>A large world with flags, and each player has a purse.</summary>
 internal sealed partial class Frontier : Game
 {
     [Table]

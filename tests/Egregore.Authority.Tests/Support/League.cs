@@ -75,7 +75,7 @@ internal sealed partial class League : Game
             Clans.Put(new Clan(clan, points));
     }
 
-    /// <summary>Writes what it reads of a ranking into a table of the room.</summary>
+    /// <summary>Reads a ranking, and writes the result to a room table.</summary>
     [Reducer]
     private string Report(ReducerContext ctx, string clan)
     {

@@ -40,7 +40,7 @@ internal static class LineWorld
     public static void NextTick(this TestWorld world) =>
         world.Advance((LineGame.Clock.TimeOf(LineGame.Clock.TickAt(world.NowMs) + 1) - world.NowMs + 0.001) / 1_000);
 
-    /// <summary>Gives players the reputation of so many hours of play without an offence.</summary>
+    /// <summary>Gives players the reputation of the given hours of play without an offence.</summary>
     public static void Praise(this TestWorld world, int hours, IEnumerable<PeerId> players)
     {
         foreach (var player in players)

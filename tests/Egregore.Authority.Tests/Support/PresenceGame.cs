@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests.Support;
 
-/// <summary>A game that writes down, in the order of their transactions, who comes (+) and who goes (-).</summary>
+/// <summary>A game that records joins (+) and departures (-) in transaction order.</summary>
 internal sealed class PresenceGame : Game
 {
     public override string Name => "presence";
@@ -18,7 +18,7 @@ internal sealed class PresenceGame : Game
 
     private static uint IdOf(PeerId peer) => (uint)peer.Low;
 
-    /// <summary>What was written of a peer.</summary>
+    /// <summary>Matches a message that carries this record for a peer.</summary>
     public static Func<Received, bool> Says(PeerId peer, string text) =>
         received =>
             received

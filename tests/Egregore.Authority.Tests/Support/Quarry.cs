@@ -28,7 +28,7 @@ internal sealed partial class Quarry : Game
             Height = 16,
         };
 
-    // On land that the main world gives away.
+    // This column is in a region that the main world hands off.
     protected override void OnJoin(ReducerContext ctx) => Add(7);
 
     [Reducer]

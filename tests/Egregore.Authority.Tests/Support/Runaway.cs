@@ -237,7 +237,7 @@ public sealed partial class Runaway : Game
         static int Local(int n) => Local(n + 1) + 1; // local
     }
 
-    /// <summary>No loop of these methods is long enough to report while it runs.</summary>
+    /// <summary>No loop of these methods runs long enough to report its steps before it ends.</summary>
     private static void Cubes(int count)
     {
         for (var i = 0; i < count; i++)

@@ -153,14 +153,14 @@ public sealed class ComputeTests
     }
 
     [Fact]
-    public void A_reducer_that_throws_is_reported_and_its_task_is_not_kept()
+    public void A_reducer_that_throws_is_reported_and_its_task_is_discarded()
     {
         _world.Call(Maze.Calls.Route(-1));
         _world.Advance(seconds: 1);
 
         Assert.Empty(Notes);
         Assert.Contains(_world.Log, line => line.Contains("a bug", StringComparison.Ordinal));
-        Assert.Contains("routed did not take the result of its task", _world.Log.Last());
+        Assert.Contains("routed did not accept the result of its task", _world.Log.Last());
         AssertEndedAndReplays();
     }
 

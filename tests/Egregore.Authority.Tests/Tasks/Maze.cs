@@ -99,7 +99,7 @@ internal static class Level
     );
 }
 
-/// <summary>A module that lends its queue to the test.</summary>
+/// <summary>A module that exposes its task queue to the test.</summary>
 public sealed class Scout : Module
 {
     public TaskQueue? Tasks { get; private set; }

@@ -42,7 +42,7 @@ public sealed class TaskQueueTests
     }
 
     [Fact]
-    public void A_task_stays_on_the_server_unless_its_module_says_that_it_is_no_secret()
+    public void A_task_stays_on_the_server_unless_its_module_marks_it_as_not_secret()
     {
         var helper = _world.Service<TestHelpers>().Add();
         Run(Heatmap.Of(3, [0, 100, 0], 1) with { FuelExpected = 9_000_000 });
@@ -50,7 +50,7 @@ public sealed class TaskQueueTests
     }
 
     [Fact]
-    public void A_cancelled_task_is_not_reported_and_a_callback_that_throws_holds_up_no_other()
+    public void A_cancelled_task_is_not_reported_and_a_callback_that_throws_blocks_no_other()
     {
         var (task, done) = (GridPath.Find(Level.Grid, (0, 0), (1, 0)), 0);
         _tasks.Cancel(_tasks.Submit(task, _ => done += 10));

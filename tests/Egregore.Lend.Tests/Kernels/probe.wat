@@ -1,11 +1,11 @@
-;; A kernel that does what its first byte says, for tests of hosts. Compile: wat2wasm probe.wat -o probe.wasm
-;;   0 the sum of all its bytes, u32      3 traps               6 runs once for each of the following u32 and answers it
-;;   1 runs until its fuel is gone        4 refuses with 7      7 counts what its memory holds from the run before (0)
-;;   2 takes memory until there is none   5 answers 1 MiB
+;; A test kernel. The first byte of its input selects what it does. Compile: wat2wasm probe.wat -o probe.wasm
+;;   0 the sum of all its bytes, u32      3 traps               6 reads a u32, loops that many times, and returns it
+;;   1 runs until its fuel is gone        4 refuses with 7      7 looks for data left in memory by the previous run (0)
+;;   2 allocates until memory runs out    5 returns 1 MiB
 (module
   (memory (export "memory") 1)
   (func (export "alloc") (param $length i32) (result i32)
-    ;; Room for it behind the first 1,024 bytes.
+    ;; Reserves space after the first 1,024 bytes.
     (if (i32.gt_u (local.get $length) (i32.const 64512))
       (then (drop (memory.grow (i32.shr_u (i32.add (local.get $length) (i32.const 65535)) (i32.const 16))))))
     (i32.const 1024))

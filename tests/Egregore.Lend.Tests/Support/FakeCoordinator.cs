@@ -15,8 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// A coordinator that does what a test says, over the real wire: Kestrel on loopback, login with real signatures,
-/// kernels by their hash, and one socket at a time.
+/// A scripted coordinator that uses the real protocol: Kestrel on loopback, logins with real signatures, and kernels
+/// served by hash. It handles one socket at a time.
 /// </summary>
 internal sealed class FakeCoordinator : IAsyncDisposable
 {
@@ -94,7 +94,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         await SendAsync(Kind.Refusal, new Refusal { Code = code, Text = text });
     }
 
-    /// <summary>The next message of a kind; pings are answered and other kinds passed over.</summary>
+    /// <summary>The next message of a kind; pings are answered and other kinds are skipped.</summary>
     public async Task<T> ExpectAsync<T>(Kind kind)
         where T : class, IFlatTable<T>
     {
@@ -117,7 +117,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         using var limit = new CancellationTokenSource(Patience);
         while ((await _received.Reader.ReadAsync(limit.Token)).Kind != Kind.None)
         {
-            // What it said before.
+            // Skips the messages before the goodbye.
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until at least so many slots are parked that were not used yet.</summary>
+    /// <summary>Waits until the helper has offered at least this many unused slots.</summary>
     public async Task ParkedAsync(int slots)
     {
         using var limit = new CancellationTokenSource(Patience);
@@ -147,7 +147,9 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         }
     }
 
-    /// <summary>Slots are parked by messages of their own, also ahead of an answer, or with an answer.</summary>
+    /// <summary>
+    /// Counts offered slots. They arrive in separate messages, possibly before an answer, or within an answer.
+    /// </summary>
     private void Count(Kind kind, byte[] payload)
     {
         switch (kind)
@@ -235,12 +237,12 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         }
     }
 
-    /// <summary>Cuts the connection without a word.</summary>
+    /// <summary>Aborts the connection without a close message.</summary>
     public void Cut() => _socket!.Abort();
 
     public async ValueTask DisposeAsync()
     {
-        // Ends what waits for a socket.
+        // Cancels the requests that are waiting on a socket.
         await _app.StopAsync(new CancellationToken(canceled: true));
         await _app.DisposeAsync();
         Key.Dispose();
@@ -286,7 +288,8 @@ internal sealed class FakeCoordinator : IAsyncDisposable
                 ValueWebSocketReceiveResult result;
                 do
                 {
-                    // Not until the request is aborted: what a helper said before it hung up still counts.
+                    // Ignores the request's abort token, so that messages sent before the helper hung up are still
+                    // read.
                     result = await socket.ReceiveAsync(buffer.AsMemory(length), CancellationToken.None);
                     length += result.Count;
                 } while (!result.EndOfMessage);
@@ -320,7 +323,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException or IOException)
         {
-            // The helper is gone, or the test cut it.
+            // The helper is gone, or the test aborted the connection.
         }
 
         // A helper can hang up before the refusal has been flushed. Ending the response now would fail that send.

@@ -6,10 +6,10 @@ using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>The command line's helper, run within the test, with real worker processes.</summary>
+/// <summary>The command-line helper, run within the test, with real worker processes.</summary>
 internal sealed class Helper : IAsyncDisposable
 {
-    /// <summary>With a share below 1, the helper parks one slot for each free worker, and not two.</summary>
+    /// <summary>With a share below 1, the helper offers one slot for each free worker instead of two.</summary>
     private const double Barely = 0.99;
 
     private readonly CancellationTokenSource _stop = new();
@@ -54,7 +54,7 @@ internal sealed class Helper : IAsyncDisposable
 
     public Task Running => _running;
 
-    /// <summary>As Ctrl+C does.</summary>
+    /// <summary>Stops the helper, as Ctrl+C does.</summary>
     public async Task StopAsync()
     {
         await _stop.CancelAsync();
@@ -70,7 +70,7 @@ internal sealed class Helper : IAsyncDisposable
         }
         catch (EgregoreEnvironmentException)
         {
-            // The test looked at it.
+            // The test has already checked this exception.
         }
 
         _http.Dispose();
@@ -79,7 +79,7 @@ internal sealed class Helper : IAsyncDisposable
     }
 }
 
-/// <summary>Keeps what was shown and lets a test wait for it.</summary>
+/// <summary>Records the displayed statuses, and lets a test wait for one.</summary>
 internal sealed class RecordingView : ILendView
 {
     private readonly Channel<LendStatus> _shown = Channel.CreateUnbounded<LendStatus>();

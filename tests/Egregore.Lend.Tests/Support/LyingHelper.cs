@@ -8,9 +8,9 @@ using Egregore.Work;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// A helper for tests that speaks the real wire and computes for real, and then says what the test wants: something
-/// wrong, too late, twice, under another's lease. No part of the program. One task at a time, on a thread of its own
-/// that runs below the test's: it stands for another machine.
+/// A test helper that uses the real protocol and really computes, but then answers as the test wants: wrongly, too
+/// late, twice, or under another helper's lease. It runs one task at a time, on its own low-priority thread, which
+/// stands in for another machine.
 /// </summary>
 internal sealed partial class LyingHelper : IAsyncDisposable
 {
@@ -22,7 +22,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
     private readonly Queue<(Kind Kind, byte[] Payload)> _read = new();
     private readonly Queue<(Kind Kind, byte[] Payload)> _batch = new();
 
-    // One for all of them: a kernel is compiled once.
+    // All instances share one sandbox, so that each kernel is compiled once.
     private static readonly KernelSandbox Sandbox = new(new SandboxOptions(), TimeProvider.System);
 
     private readonly Dictionary<KernelHash, ReadOnlyMemory<byte>> _blocks = [];
@@ -42,8 +42,10 @@ internal sealed partial class LyingHelper : IAsyncDisposable
 
     public List<WorkReceipt> Receipts { get; } = [];
 
-    /// <summary>Logs in, says hello and is welcomed.</summary>
-    /// <exception cref="InvalidOperationException">It was refused; the message has the reason.</exception>
+    /// <summary>Logs in, says hello and waits for the welcome.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The server refused the helper; the message has the reason.
+    /// </exception>
     public static async Task<LyingHelper> JoinAsync(
         Uri url,
         string name,
@@ -77,7 +79,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
 
     public void Park(int slots) => Send(Kind.WorkPark, new WorkPark { Slots = (ushort)slots });
 
-    /// <summary>Compiles the kernels that the server expects to need, as helpers do before they park.</summary>
+    /// <summary>Compiles the kernels that the server expects to need, as helpers do before they offer slots.</summary>
     public async Task TryKernelsAsync()
     {
         for (var left = Welcome.Kernels; left.Length >= KernelHash.Size; left = left[KernelHash.Size..])
@@ -89,7 +91,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         }
     }
 
-    /// <summary>The next task.</summary>
+    /// <summary>Waits for the next task.</summary>
     public async Task<WorkAssign> TaskAsync()
     {
         var assign = LendSocket.Parse<WorkAssign>((await NextAsync(kind => kind == Kind.WorkAssign)).Payload);
@@ -98,7 +100,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         return assign;
     }
 
-    /// <summary>What the kernel really answers.</summary>
+    /// <summary>Computes the kernel's true result.</summary>
     public async Task<KernelRun> ComputeAsync(WorkAssign assign)
     {
         var kernel = KernelHash.Read(assign.Kernel.Span);
@@ -110,7 +112,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         );
     }
 
-    /// <summary>Answers as it should.</summary>
+    /// <summary>Answers correctly.</summary>
     public async Task AnswerAsync(WorkAssign assign, byte park = 1)
     {
         var run = await ComputeAsync(assign);
@@ -133,7 +135,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         }
     }
 
-    /// <summary>Answers with one bit of the right output turned over, and everything else as it should be.</summary>
+    /// <summary>Answers with one bit of the output flipped, and everything else correct.</summary>
     public async Task AnswerWrongAsync(WorkAssign assign, byte park = 1)
     {
         var run = await ComputeAsync(assign);
@@ -149,7 +151,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         Answer(assign.Lease, run.Output, run.Fuel + 1, park);
     }
 
-    /// <summary>Answers with a hash that is not the output's.</summary>
+    /// <summary>Answers with a hash that does not match the output.</summary>
     public async Task AnswerForgedAsync(WorkAssign assign, byte park = 1)
     {
         var run = await ComputeAsync(assign);
@@ -167,7 +169,9 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         );
     }
 
-    /// <summary>Any answer under any lease: a repeat, another's, nobody's.</summary>
+    /// <summary>
+    /// Sends any answer under any lease: a repeated one, another helper's, or one that does not exist.
+    /// </summary>
     public void Answer(ulong lease, byte[] output, ulong fuel, byte park = 0) =>
         Send(
             Kind.WorkResult,
@@ -182,14 +186,14 @@ internal sealed partial class LyingHelper : IAsyncDisposable
             }
         );
 
-    /// <summary>The same answer many times.</summary>
+    /// <summary>Sends the same answer many times.</summary>
     public void Flood(ulong lease, int times)
     {
         for (var i = 0; i < times; i++)
             Answer(lease, [0], 1);
     }
 
-    /// <summary>Waits for the receipt of a lease with one of some verdicts.</summary>
+    /// <summary>Waits for the receipt of a lease with one of the given verdicts.</summary>
     public async Task<WorkReceipt> ReceiptAsync(ulong lease, params WorkVerdict[] verdicts)
     {
         while (true)
@@ -200,7 +204,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until its standing is as wanted.</summary>
+    /// <summary>Waits until the helper's reputation meets a condition.</summary>
     public async Task<WorkStanding> StandingAsync(Func<WorkStanding, bool> wanted)
     {
         while (!wanted(Standing))
@@ -226,7 +230,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         var done = new TaskCompletionSource<KernelRun>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
         {
-            // Linux takes 0 for the calling thread.
+            // On Linux, 0 means the calling thread.
             _ = SetPriority(PriorityOfProcess, 0, Nice);
             try
             {
@@ -266,7 +270,7 @@ internal sealed partial class LyingHelper : IAsyncDisposable
         }
     }
 
-    /// <summary>The next message; receipts and standings are noted on the way.</summary>
+    /// <summary>Reads the next message, and records any receipts and reputation updates that precede it.</summary>
     private async Task<(Kind Kind, byte[] Payload)> ReadAsync()
     {
         while (_batch.Count == 0)

@@ -3,7 +3,7 @@ using Egregore.Work;
 
 namespace Egregore.Lend.Tests;
 
-/// <summary>The kernel of <c>Kernels/probe.wat</c>, which does what its first byte says.</summary>
+/// <summary>The kernel of <c>Kernels/probe.wat</c>, whose first input byte selects what it does.</summary>
 internal static class ProbeKernel
 {
     public static readonly byte[] Module = KernelModule.Meter(

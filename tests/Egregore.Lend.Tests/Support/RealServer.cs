@@ -51,7 +51,7 @@ internal sealed class RealServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Submits a task and waits for what it comes to.</summary>
+    /// <summary>Submits a task and waits for its outcome.</summary>
     public async Task<JsonElement> SubmitAsync(byte[] input)
     {
         using var reply = await _http.PostAsJsonAsync(

@@ -77,7 +77,7 @@ public sealed class AgentTests
             Assert.Equal("sea", made.Theme);
             Assert.Null(ContentValidator.Check(made.ToArray(), out _));
         }
-        // Without ratings, it would be one of ten.
+        // Without ratings, one draft in ten would be a staff.
         Assert.InRange(staffs, 35, 60);
     }
 
@@ -118,14 +118,14 @@ public sealed class AgentTests
             swords += isSword && i >= 50 ? 1 : 0;
         }
         Assert.Equal(100, memories.Count);
-        // Without memories, it would be one of ten. About half of the drafts explore.
+        // Without memories, one draft in ten would be a sword. About half of the drafts explore.
         Assert.InRange(swords, 18, 30);
 
         ContentAgent Start(int i) => new(new(AssetDataType.Item, (ulong)i * 100), Player, memories, preferences, i);
     }
 
     [Fact]
-    public void A_full_book_can_be_read_again()
+    public void A_full_memory_book_can_be_serialized_and_read_back()
     {
         var (memories, others) = (new Memories(), new Memories());
         for (var i = 0; i < Memories.CountMax; i++)

@@ -22,7 +22,7 @@ public sealed record Weapon(
     [Sprite(2, 2)] string Icon = "..\n.."
 );
 
-/// <summary>A game with a kind of its own.</summary>
+/// <summary>A game with a custom asset kind.</summary>
 public sealed partial class Armoury : Game
 {
     public static readonly Content<Weapon> Weapons = new()
@@ -52,7 +52,7 @@ public sealed partial class Bazaar : Game
     private void Win(ReducerContext ctx) => ctx.Establish(ctx.Sender);
 }
 
-/// <summary>What a player does in the studio.</summary>
+/// <summary>The requests that a player makes in the studio.</summary>
 internal static class StudioRequests
 {
     public static StudioResponse Ask(this TestPlayer player, Request request) =>

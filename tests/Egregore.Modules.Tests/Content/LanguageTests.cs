@@ -61,7 +61,7 @@ public sealed class LanguageTests
     [InlineData("Нет, это рис. Καλημέρα. 你好。 مرحبا")]
     [InlineData("The tinker's armor, a raccoon, spices and a scrapyard; the loser gets no booty.")]
     [InlineData("")]
-    public void Words_that_only_hold_others_pass(string text) => Assert.Null(LanguageFilter.Default.Check(text));
+    public void Words_that_only_contain_bad_words_pass(string text) => Assert.Null(LanguageFilter.Default.Check(text));
 
     [Fact]
     public void Hosts_add_lists()
@@ -79,7 +79,7 @@ public sealed class LanguageTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Any_text_is_judged_quickly()
+    public void Any_text_is_checked_quickly()
     {
         string[] pieces =
         [

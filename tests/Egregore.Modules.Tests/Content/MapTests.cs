@@ -59,19 +59,19 @@ public sealed class MapTests
     }
 
     [Fact]
-    public void A_good_map_has_nothing_wrong_with_it() => Assert.Null(MapRules.Check(Read(Good)));
+    public void A_valid_map_passes() => Assert.Null(MapRules.Check(Read(Good)));
 
     [Theory]
-    [InlineData(1, 1, '.', "A map has one entry and one exit.")]
-    [InlineData(2, 1, '<', "A map has one entry and one exit.")]
-    [InlineData(1, 2, '>', "A map has one entry and one exit.")]
+    [InlineData(1, 1, '.', "A map must have one entry and one exit.")]
+    [InlineData(2, 1, '<', "A map must have one entry and one exit.")]
+    [InlineData(1, 2, '>', "A map must have one entry and one exit.")]
     [InlineData(0, 1, '.', "The map's edge is open.")]
-    [InlineData(2, 2, '+', "A door stands in no wall.")]
+    [InlineData(2, 2, '+', "A door must be in a wall.")]
     [InlineData(1, 3, '$', "The map has more treasure than its size allows.")]
     [InlineData(2, 2, '?', "The map has a tile of an unknown kind.")]
     [InlineData(5, 6, '#', "Not all of the map's ground can be reached.")]
     [InlineData(9, 10, '#', null)]
-    public void Each_bad_tile_has_a_sentence(int x, int y, char tile, string? sentence)
+    public void Each_bad_tile_has_an_error_message(int x, int y, char tile, string? sentence)
     {
         var rows = Good.ToArray();
         rows[y] = rows[y][..x] + tile + rows[y][(x + 1)..];
@@ -85,7 +85,7 @@ public sealed class MapTests
     {
         var closed = Good.Select(row => row.Replace("+", "#").Replace("#..........#", "#....#.....#")).ToArray();
         Assert.Equal("Not all of the map's ground can be reached.", MapRules.Check(Read(closed)));
-        Assert.Equal("A map is 12 to 64 tiles wide and high.", MapRules.Check(new Map()));
+        Assert.Equal("A map must be 12 to 64 tiles wide and high.", MapRules.Check(new Map()));
         Assert.Equal(
             "The map's tiles do not fill its width and height.",
             MapRules.Check(Read(Good) with { Width = 13 })

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Tests;
 
-/// <summary>A game's own kind, with the production server and clients.</summary>
+/// <summary>A game's custom asset kind, with the production server and clients.</summary>
 public sealed class OwnKindTests
 {
     private static readonly Weapon Sword = new("Frost Sword", 30, [new(Element.Ice, 0.3f)]);
@@ -148,7 +148,7 @@ public sealed class OwnKindTests
     }
 
     [Fact]
-    public void The_editor_gives_back_the_bytes_of_each_standard_kind()
+    public void The_editor_round_trips_the_bytes_of_each_standard_kind()
     {
         var catalog = new ContentCatalog(StandardContent.All, new());
         foreach (var kind in StandardContent.All.Where(kind => kind.CanGenerate))

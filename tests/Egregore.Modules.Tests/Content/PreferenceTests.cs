@@ -45,7 +45,7 @@ public sealed class PreferenceTests
     }
 
     [Fact]
-    public void A_flood_of_new_players_moves_nothing()
+    public void A_flood_of_new_players_changes_no_recommendation()
     {
         var preferences = TwoCamps();
         var before = Predictions(preferences);
@@ -63,7 +63,7 @@ public sealed class PreferenceTests
     }
 
     [Fact]
-    public void Ratings_of_the_untrusted_count_for_themselves_alone()
+    public void An_untrusted_players_ratings_affect_only_that_player()
     {
         var preferences = new PreferenceModel();
         for (var i = 0; i < 20; i++)
@@ -80,7 +80,7 @@ public sealed class PreferenceTests
     }
 
     [Fact]
-    public void A_player_takes_the_profile_along_and_erases_it()
+    public void A_player_can_export_import_and_erase_its_profile()
     {
         var (here, there) = (TwoCamps(), TwoCamps());
         var profile = here.Export(Ada);
@@ -156,7 +156,9 @@ public sealed class PreferenceTests
         Assert.InRange(preferences.Predict(Ada, Id(1), default), 1, 5);
     }
 
-    /// <summary>Even players love even assets and hate the others; odd ones the other way round.</summary>
+    /// <summary>
+    /// Even-numbered players love even-numbered assets and hate the rest. Odd-numbered players do the opposite.
+    /// </summary>
     private static PreferenceModel TwoCamps()
     {
         var preferences = new PreferenceModel();

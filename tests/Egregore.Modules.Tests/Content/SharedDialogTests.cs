@@ -36,7 +36,7 @@ public sealed class SharedDialogTests
     [InlineData("{secret()}", "there is no function secret")]
     [InlineData("{1 / (dice(6) - 4)}", "divided by zero")]
     [InlineData("-> Buy. <<if gold() > 3>>", "nothing to choose")]
-    [InlineData("<<if dice(6) > 6>>\n<<jump B>>\n<<endif>>" + SecondNode, "No way leads to the node B")]
+    [InlineData("<<if dice(6) > 6>>\n<<jump B>>\n<<endif>>" + SecondNode, "No path leads to the node B")]
     [InlineData("<<set $a to \"shit\">>", "The text A")]
     [InlineData("<<set $a to \"sh\">>\nOh {$a}it.", "A computed text")]
     [InlineData("<<set $a to $a + $a + \"a\">>\n<<jump A>>", "more than 1000 characters")]

@@ -55,7 +55,7 @@ public sealed class ValidatorTests
     public static TheoryData<AssetData, string> Broken =>
         new()
         {
-            { Of(Mira with { Name = "" }), "The text name has 0 characters; it may have 1 to 80." },
+            { Of(Mira with { Name = "" }), "The text name has 0 characters; it must have 1 to 80." },
             {
                 Of(Mira with { Backstory = "Hello\u202E" }),
                 "The text backstory has the character U+202E; use letters, digits and punctuation."
@@ -63,49 +63,49 @@ public sealed class ValidatorTests
             { Of(Mira with { Class = (CharacterClass)8 }), "The character's class is unknown." },
             {
                 Of(Mira with { Attributes = new Attributes(10, 3, 3, 3, 3, 3) }),
-                "At level 3, each attribute may be 1 to 9."
+                "At level 3, each attribute must be 1 to 9."
             },
             {
                 Of(Mira with { Attributes = new Attributes(9, 9, 9, 3, 3, 3) }),
-                "Attributes is 36; it may be at most 30."
+                "Attributes is 36; it must be at most 30."
             },
-            { Of(Mira with { Traits = [] }), "A character has 1 to 3 different traits, and no opposite ones." },
+            { Of(Mira with { Traits = [] }), "A character must have 1 to 3 different traits, and no opposite ones." },
             {
                 Of(Mira with { Traits = [Trait.Sly, Trait.Honest] }),
-                "A character has 1 to 3 different traits, and no opposite ones."
+                "A character must have 1 to 3 different traits, and no opposite ones."
             },
-            { Of(Sword with { Stats = new ItemStats(90, 0, 0, 0) }), "Stats is 90; it may be at most 24." },
-            { Of(Sword with { Stats = new ItemStats(20, 0, 20, 0) }), "Stats is 40; it may be at most 24." },
+            { Of(Sword with { Stats = new ItemStats(90, 0, 0, 0) }), "Stats is 90; it must be at most 24." },
+            { Of(Sword with { Stats = new ItemStats(20, 0, 20, 0) }), "Stats is 40; it must be at most 24." },
             {
                 Of(Sword with { Stats = new ItemStats(1, 1, 0, 0) }),
                 "The sword needs attack or magic, and can have no other stat."
             },
             {
                 Of(Sword with { Affixes = [new Affix(AffixKind.Luck, 5)] }),
-                "An item of this rarity may have 0 different affixes, of up to 0 %."
+                "An item of this rarity may have 0 different affixes of up to 0 %."
             },
             {
                 Of(Sword with { Rarity = Rarity.Uncommon, Affixes = [new Affix(AffixKind.Luck, 50)] }),
-                "An item of this rarity may have 1 different affixes, of up to 5 %."
+                "An item of this rarity may have 1 different affixes of up to 5 %."
             },
-            { Of(Errand with { Reward = new Reward(900, 0) }), "Gold is 900; it may be at most 50." },
+            { Of(Errand with { Reward = new Reward(900, 0) }), "Gold is 900; it must be at most 50." },
             {
                 Of(Errand with { Difficulty = Difficulty.Heroic }),
-                "The quest can be finished in 4 steps; with this difficulty, it takes at least 7."
+                "The quest can be finished in 4 steps; this difficulty requires at least 7."
             },
             { With(1, step => step with { Place = 1 }), "Step 2 of the quest names place 2; the quest has 1." },
             { With(0, step => step with { Person = null }), "Step 1 of the quest needs a person, and names none." },
             {
                 With(2, step => step with { Next = [new QuestPath { Step = 1 }] }),
-                "Step 3 of the quest leads to step 2; it may lead to a later one of 4."
+                "Step 3 of the quest leads to step 2; it must lead forward, up to step 4."
             },
             {
                 With(1, step => step with { Next = [new QuestPath { Step = 3 }] }),
-                "No way leads to step 3 of the quest."
+                "No path leads to step 3 of the quest."
             },
             {
                 With(2, step => step with { Kind = StepKind.Act }),
-                "A player can come to step 4 of the quest without the loaf."
+                "A player can reach step 4 of the quest without the loaf."
             },
             {
                 With(1, step => step with { Next = [new QuestPath { Step = 2, Needs = 0 }] }),
@@ -113,15 +113,18 @@ public sealed class ValidatorTests
             },
             { Talk("hello"), "Line 1 of the Yarn file is neither a header nor ---." },
             { Talk("title: A\n---\n<<jump B>>\n===\n"), "The dialog, line 3: there is no node B." },
-            { Talk("title: A\n---\n-> Again.\n<<jump A>>\n===\n"), "The dialog cannot end any more after the node A." },
-            { Talk("title: A\n---\nHi.\n===\ntitle: B\n---\nHi.\n===\n"), "No way leads to the node B of the dialog." },
+            { Talk("title: A\n---\n-> Again.\n<<jump A>>\n===\n"), "The dialog can never end after the node A." },
+            {
+                Talk("title: A\n---\nHi.\n===\ntitle: B\n---\nHi.\n===\n"),
+                "No path leads to the node B of the dialog."
+            },
             {
                 Talk("title: A\n---\n<<declare $a = false>>\n-> Hi. <<if $a>>\n===\n"),
-                "A player can come to the node A of the dialog and have nothing to choose."
+                "A player can reach the node A of the dialog and have nothing to choose."
             },
             {
                 Talk("title: A\n---\nHi. // secret\n===\n"),
-                "The dialog's file is not written as YarnFile writes it; comments and hashtags must not be in it."
+                "The dialog's file must be formatted as YarnFile writes it, without comments or hashtags."
             },
             {
                 Talk("title: A\n---\n<<give_gold 900>>\n===\n"),
@@ -134,13 +137,13 @@ public sealed class ValidatorTests
             { Talk("title: A\n---\nHi. #hidden\n===\n"), "Line 3 of the Yarn file has a hashtag." },
             {
                 Talk("title: A\nnote: hidden\n---\nHi.\n===\n"),
-                "A node may have no header but its title, of up to 40 letters from A to Z."
+                "A node's only header must be its title, of up to 40 letters from A to Z."
             },
         };
 
     [Theory]
     [MemberData(nameof(Broken))]
-    public void Each_problem_has_a_sentence(AssetData data, string sentence) =>
+    public void Each_problem_has_an_error_message(AssetData data, string sentence) =>
         Assert.Equal(sentence, Check(Wrap(data)));
 
     [Fact]
@@ -175,7 +178,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_valid_asset_that_fits_no_message_is_called_too_large()
+    public void A_valid_asset_that_fits_in_no_message_is_reported_as_too_large()
     {
         var mesh = new Sharing.TestMesh();
         var (ada, _) = (mesh.Add("Ada"), mesh.Add("Bob"));
@@ -189,7 +192,7 @@ public sealed class ValidatorTests
     public void An_asset_itself_has_bounds()
     {
         var asset = Wrap(Of(Sword));
-        Assert.Equal("The level is 21; it may be 1 to 20.", Check(asset with { Level = 21 }));
+        Assert.Equal("The level is 21; it must be 1 to 20.", Check(asset with { Level = 21 }));
         Assert.Equal("The theme is unknown.", Check(asset with { Theme = "space" }));
         Assert.Equal(
             "The bytes are not an asset of up to 16384 bytes.",
@@ -212,7 +215,7 @@ public sealed class ValidatorTests
             yarn.Append("No.\n");
         }
         Assert.Equal(
-            "The dialog takes more than 20000 steps to play in every way; look for a loop, or use fewer variables.",
+            "The dialog takes more than 20000 steps to explore fully; look for a loop, or use fewer variables.",
             Check(Wrap(Talk(yarn.Append("===\n").ToString())))
         );
     }

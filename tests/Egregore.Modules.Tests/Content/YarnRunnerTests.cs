@@ -119,13 +119,13 @@ public sealed class YarnRunnerTests
     }
 
     [Theory]
-    [InlineData("<<set gold to 1>>", "names a variable")]
-    [InlineData("<<if $a = 1>>", ">> is expected")]
+    [InlineData("<<set gold to 1>>", "invalid variable name")]
+    [InlineData("<<if $a = 1>>", "expected >>")]
     [InlineData("<<give \"a>>", "closing quote")]
     [InlineData("{1 +}", "lacks a value")]
     [InlineData("[[Go|Town]]", "Yarn 1")]
     [InlineData("-> Go <<jump Town>>", "on its own line")]
-    [InlineData("<<declare $a = 1 as string>>", "another type")]
+    [InlineData("<<declare $a = 1 as string>>", "does not match its type")]
     [InlineData("<<enum Food>>", "not supported")]
     public void A_syntax_error_says_what_to_do(string line, string part)
     {
@@ -183,7 +183,7 @@ public sealed class YarnRunnerTests
     }
 
     [PlayerFact]
-    public void Another_implementation_says_the_same()
+    public void Another_implementation_gives_the_same_transcript()
     {
         int[][] ways =
         [
@@ -210,7 +210,9 @@ public sealed class YarnRunnerTests
             string.Join('|', said.OrderBy(line => line.StartsWith("give", StringComparison.Ordinal)));
     }
 
-    /// <summary>All that is said and done. After the given choices, it takes the first option.</summary>
+    /// <summary>
+    /// Plays a script, and returns its lines and commands. After the given choices, it takes the first option.
+    /// </summary>
     private static List<string> Play(string text, int[] choices)
     {
         Assert.Null(YarnFile.Parse(text, out var file));

@@ -75,7 +75,7 @@ public sealed class YarnTests
     }
 
     [Fact]
-    public void What_is_written_is_read_again()
+    public void A_written_file_can_be_read_back()
     {
         for (var seed = 0; seed < 500; seed++)
         {
@@ -107,7 +107,10 @@ public sealed class YarnTests
 
     [Theory]
     [InlineData("", "Line 1 of the Yarn file has no node.")]
-    [InlineData("title: A\n---\nHi.", "Line 3 of the Yarn file is where === is missing, or not part of anything.")]
+    [InlineData(
+        "title: A\n---\nHi.",
+        "Line 3 of the Yarn file is unexpected here, or the === that ends the node is missing."
+    )]
     [InlineData(
         "title: A B\n---\n===",
         "Line 2 of the Yarn file begins a node without a title of letters, digits and underscores."

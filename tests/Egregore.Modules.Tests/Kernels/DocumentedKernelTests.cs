@@ -3,12 +3,12 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>The kernel that docs/guides/kernels.md shows compiles, is metered and runs as it says.</summary>
+/// <summary>The kernel that docs/guides/kernels.md shows compiles, is metered and runs as documented.</summary>
 [Trait("Suite", "Full")]
 public sealed class DocumentedKernelTests
 {
     [Fact]
-    public async Task The_example_adds_numbers_up_and_refuses_what_is_not_of_its_layout()
+    public async Task The_example_sums_numbers_and_rejects_malformed_input()
     {
         var text = await File.ReadAllTextAsync(Path.Combine(Checkout.Kernels, "..", "docs", "guides", "kernels.md"));
         var from = text.IndexOf("```ts\n", StringComparison.Ordinal) + 6;

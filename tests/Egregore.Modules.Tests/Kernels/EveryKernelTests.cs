@@ -5,12 +5,10 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>What holds for each standard kernel.</summary>
+/// <summary>Properties that every standard kernel must have.</summary>
 public sealed class EveryKernelTests
 {
-    /// <summary>
-    /// The meter's options are part of what a kernel's hash names; kernels/meter.cs writes with the same.
-    /// </summary>
+    /// <summary>The metering options affect a kernel's hash, so they must match those in kernels/meter.cs.</summary>
     private static readonly MeterOptions Metering = new() { CallDepthMax = 256, CanonicalizeNaN = true };
 
     public static TheoryData<string> Names => KernelCase.Names;
@@ -55,7 +53,7 @@ public sealed class EveryKernelTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Right_answers_hold_and_both_engines_agree_within_the_fuel_that_was_promised(string name)
+    public async Task Correct_results_pass_their_check_and_both_engines_agree_within_the_fuel_bound(string name)
     {
         var kernel = KernelCase.Of(name);
         var tasks = new List<byte[]>();
@@ -128,7 +126,7 @@ public sealed class EveryKernelTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Hostile_outputs_are_answered_without_an_exception(string name)
+    public void Checking_a_hostile_output_never_throws(string name)
     {
         var kernel = KernelCase.Of(name);
         var broken = 0;
@@ -148,7 +146,7 @@ public sealed class EveryKernelTests
             Assert.True(verdict.Holds || !lie.AsSpan().SequenceEqual(right));
             broken += verdict.Holds ? 0 : 1;
         }
-        Assert.True(broken > 1700, $"only {broken} of 3000 were seen through");
+        Assert.True(broken > 1700, $"only {broken} of 3000 were rejected");
     }
 
     [Fact]
@@ -180,7 +178,7 @@ public sealed class EveryKernelTests
     }
 
     [Fact]
-    public void The_list_names_the_modules_that_the_assembly_carries()
+    public void The_list_matches_the_modules_embedded_in_the_assembly()
     {
         var list = JsonSerializer.Deserialize<JsonElement[]>(
             File.ReadAllText(Path.Combine(Checkout.Kernels, "kernels.json"))

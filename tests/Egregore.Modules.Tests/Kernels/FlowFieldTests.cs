@@ -2,11 +2,13 @@ using System.Numerics;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>flow-field</c> against relaxation until nothing changes, and lies about fields.</summary>
+/// <summary>
+/// Compares <c>flow-field</c> with relaxation to a fixed point, and checks that falsified fields are rejected.
+/// </summary>
 public sealed class FlowFieldTests
 {
     [Fact]
-    public void Costs_are_those_of_relaxation_until_nothing_changes_and_directions_lead_to_a_goal()
+    public void Costs_match_the_reference_and_directions_lead_to_a_goal()
     {
         for (var seed = 0; seed < 60; seed++)
         {

@@ -1,10 +1,12 @@
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>fluid</c> against the same steps in C#, what they must keep, and lies about water.</summary>
+/// <summary>
+/// Compares <c>fluid</c> with a C# reference, and checks its invariants and that falsified outputs are rejected.
+/// </summary>
 public sealed class FluidTests
 {
     [Fact]
-    public void Steps_are_those_of_the_reference_and_keep_all_water()
+    public void Steps_match_the_reference_and_conserve_water()
     {
         for (var seed = 0; seed < 120; seed++)
         {
@@ -36,8 +38,8 @@ public sealed class FluidTests
     }
 
     [Theory]
-    [InlineData("more", "water was made or lost")]
-    [InlineData("less", "water was made or lost")]
+    [InlineData("more", "water was created or lost")]
+    [InlineData("less", "water was created or lost")]
     [InlineData("solid", "a solid has moved")]
     [InlineData("level", "the output is malformed")]
     [InlineData("rise", "water has risen, or fallen too far")]
@@ -45,7 +47,7 @@ public sealed class FluidTests
     [InlineData("aside", "a column is wrong")]
     public void Wrong_outputs_are_rejected(string lie, string reason)
     {
-        // A pool with a hill in it, one step.
+        // Simulates one step of a pool with a hill in it.
         const int side = 16;
         var cells = new byte[side * side * side];
         cells.AsSpan(0, side * side).Fill(FluidInput.Solid);

@@ -123,7 +123,7 @@ public sealed class FuelTests
                 var light = LightInput.Encode((side, side, side), 1, glow, cells);
                 return new KernelTask(light);
             case "voxel-mesh":
-                // Every other cell, of two kinds that see through each other's gaps.
+                // Opaque cells alternate with cells of two see-through kinds, which exposes the most faces.
                 var border = new byte[34 * 34 * 34];
                 for (var i = 0; i < border.Length; i++)
                 {

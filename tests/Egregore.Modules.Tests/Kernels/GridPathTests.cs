@@ -2,16 +2,18 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>grid-path</c> against Dijkstra's algorithm written for this test, and falsified paths.</summary>
+/// <summary>
+/// Compares <c>grid-path</c> with a reference Dijkstra search, and checks that falsified paths are rejected.
+/// </summary>
 public sealed class GridPathTests
 {
-    /// <summary>Samples that a lie is checked with.</summary>
+    /// <summary>The number of random samples with which each falsified output is checked.</summary>
     private const int Salts = 200;
 
     private static readonly IInvariant Invariant = KernelCase.Invariant("grid-path");
 
     [Fact]
-    public void Paths_cost_what_Dijkstra_says_and_clustered_ones_no_less()
+    public void Path_costs_match_Dijkstra_and_clustered_paths_cost_no_less()
     {
         var found = 0;
         var clustered = 0;
@@ -37,7 +39,7 @@ public sealed class GridPathTests
                 Assert.InRange(answer.Cost, cheapest, most);
             }
         }
-        Assert.True(found > 100 && clustered > 20, $"{found} ways, {clustered} of them clustered");
+        Assert.True(found > 100 && clustered > 20, $"{found} paths, {clustered} of them clustered");
     }
 
     [Fact]
@@ -95,8 +97,8 @@ public sealed class GridPathTests
                 output.AsSpan().U32(4, ((ReadOnlySpan<byte>)output).U32(4) - 10);
                 break;
             case "detour":
-                // Along x to a row further down and back up before the wall: allowed, claimed honestly, but a straight
-                // line is cheaper.
+                // This path dips to a lower row and returns before the wall. It is legal and its cost is honest, but a
+                // straight line is cheaper.
                 int[] cells =
                 [
                     .. Enumerable.Range(2, 9).Select(x => 2 * width + x),
@@ -135,13 +137,13 @@ public sealed class GridPathTests
                 .Select(salt => KernelCase.Invariant("grid-path", salt).Check(grid, input, output))
                 .Where(verdict => !verdict.Holds),
         ];
-        // A detour shows only where the sample looks: with five salts of six. What breaks a rule shows with all.
+        // A detour is found only if the sample covers it, which five salts in six do. Every salt finds an illegal path.
         Assert.InRange(broken.Length, lie == "detour" ? 150 : Salts, Salts);
         Assert.All(broken, verdict => Assert.False(string.IsNullOrEmpty(verdict.Reason)));
     }
 
     [Fact]
-    public void No_path_is_proved_and_a_set_that_leaks_is_not_believed()
+    public void An_unreachable_goal_has_a_proof_and_a_reachable_set_that_leaks_is_rejected()
     {
         const int width = 16;
         var weights = new byte[width * width];
@@ -167,9 +169,9 @@ public sealed class GridPathTests
     [Theory]
     [InlineData(3)]
     [InlineData(11)]
-    public void A_set_of_any_size_that_lacks_one_cell_is_not_believed(int wallX)
+    public void A_reachable_set_of_any_size_that_lacks_one_cell_is_rejected(int wallX)
     {
-        // Its last byte is not full. Every second column is a block higher.
+        // The last byte of the set is only partly used. Every second column is a block higher.
         const int width = 15;
         byte[] weights = [.. Enumerable.Range(0, width * width).Select(cell => (byte)(cell % width == wallX ? 0 : 1))];
         byte[] heights = [.. Enumerable.Range(0, width * width).Select(cell => (byte)(cell % width % 2))];
@@ -205,7 +207,7 @@ public sealed class GridPathTests
         return output;
     }
 
-    // A field whose goal stands behind a long corner: a search without an overview fills the corner first.
+    // A field whose goal lies behind a long corner, which a search without clusters explores first.
     private static byte[] Corner(int side, byte shift)
     {
         var weights = new byte[side * side];

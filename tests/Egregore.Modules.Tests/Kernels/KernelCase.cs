@@ -3,9 +3,9 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>A standard kernel as the tests that hold for all of them see it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Make">A task from a seed: small for 0, larger up to some 20 ms of work for 3.</param>
+/// <summary>Describes a standard kernel for the tests that apply to all kernels.</summary>
+/// <param name="Name">The kernel's name.</param>
+/// <param name="Make">Generates a random task of a given size, from 0 (small) to 3 (about 20 ms of work).</param>
 /// <param name="Parse">Parses a task with the binding, and returns its fuel bound.</param>
 internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Make, Func<byte[], byte[], ulong> Parse)
 {
@@ -47,7 +47,7 @@ internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Mak
     public KernelManifest Manifest { get; } = StandardKernels.All.Single(manifest => manifest.Name == Name);
 }
 
-/// <summary>A task's two parts, of which the kernel sees one block.</summary>
+/// <summary>A task's two parts, which the kernel receives as one block.</summary>
 internal sealed record KernelTask(byte[] Shared, byte[] Input)
 {
     public KernelTask(byte[] input)

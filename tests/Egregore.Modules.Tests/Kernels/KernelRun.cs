@@ -5,26 +5,28 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>What a run ended with.</summary>
-/// <param name="Code">0, or what a refusal says.</param>
-/// <param name="Output">The answer; empty where there is none.</param>
+/// <summary>The result of a kernel run.</summary>
+/// <param name="Code">0, or the kernel's error code.</param>
+/// <param name="Output">The output; empty if there is none.</param>
 /// <param name="Fuel">Fuel used.</param>
-/// <param name="Trap">Why there is neither, or null.</param>
+/// <param name="Trap">The trap's message, or null if the run did not trap.</param>
 internal sealed record KernelRun(long Code, byte[] Output, long Fuel, WorkFault? Trap)
 {
     private const long Plenty = 1L << 60;
 
     private static readonly KernelSandbox Sandbox = new(null, TimeProvider.System);
 
-    /// <summary>Pages that a kernel's module lets its memory have.</summary>
+    /// <summary>The maximum memory size that a kernel's module declares, in pages.</summary>
     public static uint? MemoryPagesMax(string name) => new WasmModule(KernelModules.Get(name).Span).Memories[0].Maximum;
 
-    /// <summary>Runs a standard kernel as a host does: a new instance, the task's bytes where <c>alloc</c>
-    /// says.</summary>
+    /// <summary>
+    /// Runs a standard kernel as a host does: in a new instance, with the task at the address that <c>alloc</c>
+    /// returns.
+    /// </summary>
     public static KernelRun Of(string name, ReadOnlySpan<byte> task, long fuel = Plenty) =>
         Of(KernelModules.HashOf(name), KernelModules.Get(name).Span, task, fuel);
 
-    /// <summary>The same with any metered module.</summary>
+    /// <summary>Runs any metered module in the same way.</summary>
     public static KernelRun Of(
         KernelHash kernel,
         ReadOnlySpan<byte> metered,

@@ -1,10 +1,12 @@
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>voxel-light</c> against brightening until nothing changes, and lies about light.</summary>
+/// <summary>
+/// Compares <c>voxel-light</c> with propagation to a fixed point, and checks that falsified light is rejected.
+/// </summary>
 public sealed class LightTests
 {
     [Fact]
-    public void Light_is_that_of_brightening_until_nothing_changes()
+    public void Light_matches_the_reference()
     {
         for (var seed = 0; seed < 120; seed++)
         {

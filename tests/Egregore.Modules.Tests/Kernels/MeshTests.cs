@@ -1,6 +1,8 @@
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>voxel-mesh</c> against a count of every face by itself, and lies about quads.</summary>
+/// <summary>
+/// Compares <c>voxel-mesh</c> with a face-by-face count, and checks that falsified quads are rejected.
+/// </summary>
 public sealed class MeshTests
 {
     private static readonly (int X, int Y, int Z)[] Ahead =
@@ -41,7 +43,7 @@ public sealed class MeshTests
                         };
                         Assert.True(
                             faces.Remove((x, y, z, quad.Face), out (int Kind, int Occlusion) face),
-                            $"seed {seed}: {quad} covers what is not there"
+                            $"seed {seed}: {quad} covers a face that does not exist"
                         );
                         Assert.Equal((face.Kind, face.Occlusion), (quad.Kind, quad.Occlusion));
                     }

@@ -1,10 +1,12 @@
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>npc-decide</c> against scores in real numbers, and lies about decisions.</summary>
+/// <summary>
+/// Compares <c>npc-decide</c> with floating-point scores, and checks that falsified decisions are rejected.
+/// </summary>
 public sealed class NpcDecideTests
 {
     [Fact]
-    public void The_pick_is_the_best_of_all_scores_and_the_second_the_next()
+    public void The_pick_has_the_best_score_and_the_runner_up_the_second_best()
     {
         var decided = 0;
         for (var seed = 0; seed < 120; seed++)

@@ -3,11 +3,14 @@ using Egregore.Kernels.Rays;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary><c>ray-tile</c> against the tracer in C# and scenes whose light is known, and lies about pixels.</summary>
+/// <summary>
+/// Compares <c>ray-tile</c> with a C# tracer and with scenes of known lighting, and checks that falsified pixels are
+/// rejected.
+/// </summary>
 public sealed class RayTileTests
 {
     [Fact]
-    public void Every_pixel_is_the_reference_pixel_to_the_bit()
+    public void Every_pixel_matches_the_reference_bit_for_bit()
     {
         for (var seed = 0; seed < 60; seed++)
         {
@@ -32,7 +35,7 @@ public sealed class RayTileTests
     }
 
     [Fact]
-    public void A_tile_is_the_same_however_the_picture_is_cut()
+    public void A_tile_is_the_same_however_the_image_is_split()
     {
         (var scene, var view) = Room(glow: 0, open: true);
         var whole = Run(scene, view with { Picture = (16, 16), Tile = (0, 0, 16, 16) });
@@ -46,14 +49,15 @@ public sealed class RayTileTests
     {
         (var dark, var view) = Room(glow: 0, open: false);
         Assert.All(Run(dark, view), value => Assert.Equal(0, value));
-        // Walls that glow 1 and throw back a half: 1 + 1/2 + 1/4 + 1/8 with three bounces, in every direction.
+        // Walls that emit 1 and reflect half of the light give 1 + 1/2 + 1/4 + 1/8 with three bounces, in every
+        // direction.
         (var glowing, view) = Room(glow: 16, open: false);
         Assert.True(RayTile.TryRead(Run(glowing, view with { Bounces = 3 }), 8, 8, out var tile));
         Assert.Equal(1.875f, tile.Pixel(3, 3).X, 1e-4f);
     }
 
     [Fact]
-    public void Glass_tints_what_is_behind_it_and_a_mirror_shows_what_is_before_it()
+    public void Glass_tints_what_is_behind_it_and_a_mirror_shows_what_is_in_front_of_it()
     {
         (var scene, var view) = Room(glow: 16, open: false);
         Looks(scene, 2, new RayLook(128, 64, 0, RayForm.Clear));
@@ -68,7 +72,7 @@ public sealed class RayTileTests
             SunLight = default,
         };
         byte[] glass = [.. scene];
-        // All of the layer before the far wall: nothing is seen between blocks of one kind.
+        // Fills the whole layer in front of the far wall. Faces between blocks of the same kind are invisible.
         for (var y = 1; y < 7; y++)
         {
             for (var z = 1; z < 7; z++)
@@ -79,7 +83,7 @@ public sealed class RayTileTests
             }
         }
         Assert.True(RayTile.TryRead(Run(glass, view), 1, 1, out var tile));
-        // The wall's own light alone: with one bounce the ray ends there.
+        // Only the wall's emission counts, because with one bounce the ray ends there.
         Assert.Equal(new Vector3(0.5f, 0.25f, 0), tile.Pixel(0, 0));
 
         for (var y = 1; y < 7; y++)
@@ -92,7 +96,7 @@ public sealed class RayTileTests
     }
 
     [Fact]
-    public void Haze_begins_before_its_reach_and_hides_all_at_it()
+    public void Haze_begins_before_its_maximum_distance_and_is_opaque_at_it()
     {
         (var scene, var view) = Room(glow: 16, open: false);
         Looks(scene, 1, new RayLook(0, 0, 0, RayForm.Solid, 16, 16, 16));
@@ -120,7 +124,7 @@ public sealed class RayTileTests
     }
 
     [Fact]
-    public void A_sun_with_a_size_is_seen_and_its_shadows_have_soft_edges()
+    public void A_sun_with_a_radius_is_visible_and_casts_soft_shadows()
     {
         // A wall of 4 blocks on a floor; the sun shines over it.
         var cells = new byte[16 * 16 * 16];
@@ -200,7 +204,7 @@ public sealed class RayTileTests
         return KernelRun.Of("ray-tile", [.. scene, .. input]).Output;
     }
 
-    // Looks can be written over: their place is the layout's.
+    // Overwrites a block kind's material at its fixed offset in the scene.
     private static void Looks(byte[] scene, int kind, RayLook look) =>
         look.Encode().CopyTo(scene, 4 + (kind * RayLook.Bytes));
 

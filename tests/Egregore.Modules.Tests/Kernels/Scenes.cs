@@ -3,7 +3,7 @@ using Egregore.Kernels.Rays;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>Tasks from seeds, of each kernel's own kind; size 0 is small, 3 what a game would send.</summary>
+/// <summary>Generates random tasks for each kernel. Size 0 is small, and size 3 is typical of a game.</summary>
 internal static class Scenes
 {
     public static KernelTask GridPath(Random random, int size)
@@ -166,7 +166,7 @@ internal static class Scenes
         SightPoint[] Points(int count)
         {
             var points = new SightPoint[count];
-            // Some stand on borders, some on one line with others, where ties are.
+            // Some points lie on cell borders or in line with others, which causes ties.
             var grain = random.Next(3) switch
             {
                 0 => 1,
@@ -269,7 +269,7 @@ internal static class Scenes
             random.Next(1, Math.Min(8 << size, sideMax))
         );
 
-    // Lumps of kinds, with air between them: neighbours are often alike, as in a world.
+    // Clumps of block kinds with air between them, so that neighbours are often alike, as in a real world.
     private static byte[] Blocks(Random random, int count)
     {
         var cells = new byte[count];

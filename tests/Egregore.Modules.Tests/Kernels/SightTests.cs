@@ -1,12 +1,12 @@
 namespace Egregore.Kernels.Tests;
 
 /// <summary>
-/// <c>sight</c> against every cell's own intersection with the line, in fractions, and lies about lines.
+/// Compares <c>sight</c> with an exact intersection test for each cell, and checks that falsified results are rejected.
 /// </summary>
 public sealed class SightTests
 {
     [Fact]
-    public void Lines_are_clear_where_no_wall_between_the_ends_holds_a_piece_of_them()
+    public void A_line_is_clear_if_it_intersects_no_wall_between_its_ends()
     {
         var seen = 0;
         var lines = 0;
@@ -46,7 +46,7 @@ public sealed class SightTests
             if (output.Length < 8)
                 continue;
             var task = new SightInput(input);
-            // All that is seen unseen and the other way round: the bits behind the last target stay as they are.
+            // Inverts the visibility of every target. The padding bits after the last target are unchanged.
             byte[] lie = [.. output];
             var row = task.IsPaired ? lie.Length : (task.Targets.Length + 7) >> 3;
             for (var i = 0; i < lie.Length; i++)
@@ -85,7 +85,7 @@ public sealed class SightTests
         return true;
     }
 
-    // The line is inside where the latest entry lies before the earliest exit, both between 0 and 1; as fractions.
+    // The line crosses the cell if its latest entry precedes its earliest exit, both in 0 to 1. Uses exact fractions.
     private static bool Through(params (long From, long Way, long Cell)[] axes)
     {
         (long Above, long Below) enter = (0, 1);

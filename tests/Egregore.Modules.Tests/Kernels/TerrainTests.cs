@@ -1,13 +1,13 @@
 namespace Egregore.Kernels.Tests;
 
 /// <summary>
-/// <c>voxel-terrain</c> against its columns in C#, against noise in real numbers over several chunks, and lies about
-/// land.
+/// Compares <c>voxel-terrain</c> with a C# reference and with floating-point noise over several chunks, and checks that
+/// falsified terrain is rejected.
 /// </summary>
 public sealed class TerrainTests
 {
     [Fact]
-    public void Every_column_is_the_reference_column()
+    public void Every_column_matches_the_reference()
     {
         for (var seed = 0; seed < 60; seed++)
         {
@@ -19,7 +19,7 @@ public sealed class TerrainTests
     }
 
     [Fact]
-    public void Chunks_of_one_task_are_those_of_tasks_of_their_own()
+    public void Chunks_are_the_same_in_one_task_as_in_separate_tasks()
     {
         byte[][] chunks =
         [
@@ -36,10 +36,10 @@ public sealed class TerrainTests
     [InlineData(3)]
     [InlineData(5)]
     [InlineData(7)]
-    public void Land_goes_on_over_the_borders_of_chunks(int shift)
+    public void Terrain_is_continuous_across_chunk_borders(int shift)
     {
-        // Heights of nine chunks around the world's corner, against smooth noise in real numbers at the places of the
-        // world.
+        // Compares the heights of nine chunks around the origin with floating-point noise at the same world
+        // coordinates.
         const int amplitude = 24;
         var shape = new TerrainShape
         {

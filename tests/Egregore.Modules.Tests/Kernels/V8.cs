@@ -4,12 +4,12 @@ using System.Text.Json;
 
 namespace Egregore.Kernels.Tests;
 
-/// <summary>Node's V8 on the same modules, by kernels/run.mjs.</summary>
+/// <summary>Runs the same modules in Node's V8, through kernels/run.mjs.</summary>
 internal static class V8
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    /// <summary>Fails where a run differs from V8's in its answer, its refusal or its fuel.</summary>
+    /// <summary>Fails if a run differs from V8's in its output, its error code or its fuel.</summary>
     public static async Task AgreesAsync(string name, IReadOnlyList<byte[]> tasks, IReadOnlyList<KernelRun> runs)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-kernels-").FullName;
@@ -48,7 +48,7 @@ internal static class V8
                 if (runs[i].Code != 0)
                     continue;
                 var output = await File.ReadAllBytesAsync(Path.Combine(folder, $"{i}.out"));
-                Assert.True(runs[i].Output.AsSpan().SequenceEqual(output), $"{name} {i}: other bytes in V8");
+                Assert.True(runs[i].Output.AsSpan().SequenceEqual(output), $"{name} {i}: different bytes in V8");
             }
         }
         finally
@@ -57,7 +57,7 @@ internal static class V8
         }
     }
 
-    /// <summary>Runs a script of kernels/; what it wrote.</summary>
+    /// <summary>Runs a script in kernels/, and returns its output.</summary>
     public static async Task<string> NodeAsync(string script, string input, params string[] arguments)
     {
         var start = new ProcessStartInfo("node", [script, .. arguments])

@@ -6,7 +6,7 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs.Tests;
 
-/// <summary>A mine behind a wall, a closed cell, and whatever kinds a test brings.</summary>
+/// <summary>A game with a mine behind a wall, a closed cell, and the NPC kinds that a test supplies.</summary>
 public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 {
     private static readonly TileMap Map = new(

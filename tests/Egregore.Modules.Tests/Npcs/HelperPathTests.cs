@@ -46,7 +46,7 @@ public sealed class HelperPathTests
         world.Advance(seconds: 3);
         Assert.NotEqual(0, helper.Tasks);
         Assert.All(world.Rows<NpcStatus>(), status =>
-            Assert.Contains("no way", status.Problem, StringComparison.Ordinal)
+            Assert.Contains("no path", status.Problem, StringComparison.Ordinal)
         );
     }
 

@@ -6,13 +6,13 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs.Tests;
 
-/// <summary>Minds on players' machines, which vanish and lie.</summary>
+/// <summary>NPC minds that run on players' machines, which may disconnect or lie.</summary>
 public sealed class HostTests
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void When_its_host_dies_it_goes_on_within_two_seconds_with_its_memory(bool isSilent)
+    public void When_its_host_dies_an_NPC_continues_within_two_seconds_with_its_memory(bool isSilent)
     {
         var world = ForgeWorlds.Doing(Count, NpcHosts.Anyone);
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
@@ -142,7 +142,7 @@ public sealed class HostTests
     [InlineData("plan", 1)]
     [InlineData("input", 1)]
     [InlineData("note", 1)]
-    public void A_host_that_lies_is_dismissed_for_good_and_the_npc_goes_on(string lie, double seconds)
+    public void A_host_that_lies_is_dismissed_for_good_and_the_npc_continues(string lie, double seconds)
     {
         var (world, eve, mira) = Attack(
             (_, decision) =>
@@ -168,7 +168,7 @@ public sealed class HostTests
             npc => npc.WalkTo(Forge.Mine) && npc.WalkTo(Forge.Start)
         );
         world.AdvanceUntil(() => world.Log.Count > 0, seconds);
-        Assert.Contains($"The player {eve.Id} hosts no more NPCs", world.Log.Single(), StringComparison.Ordinal);
+        Assert.Contains($"The player {eve.Id} no longer hosts NPCs", world.Log.Single(), StringComparison.Ordinal);
         eve.Call(Calls.HostNpcs(0));
         eve.Call(Calls.HostNpcs(2));
         world.AdvanceUntil(() => world.PositionOf(mira)!.Value.DistanceTo(Forge.Mine) < 2, secondsMax: 5);
@@ -228,7 +228,7 @@ public sealed class HostTests
         eve.Call(Calls.HostNpcs(1));
         return (world, eve, world.Hire("doer"));
 
-        // Without a function of the test, audits are rare, so that the other limits have to hold alone.
+        // Unless the test supplies a function, audits are rare, so that the other limits have to hold alone.
         Forge Game(NpcHosts hosts) =>
             new(() => [new Doer(run ?? (_ => true), tellsPerMinute) { Hosts = hosts, GiftsPerHourMax = 5 }])
             {

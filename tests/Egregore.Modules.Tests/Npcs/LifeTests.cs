@@ -5,7 +5,7 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs.Tests;
 
-/// <summary>An NPC is a player to the rules and to other players.</summary>
+/// <summary>The rules and other players treat an NPC as a player.</summary>
 public sealed class LifeTests
 {
     [Theory]
@@ -80,7 +80,7 @@ public sealed class LifeTests
     }
 
     [Fact]
-    public void It_keeps_its_place_and_its_memory_over_a_restart_and_joins_only_once()
+    public void It_keeps_its_position_and_memory_across_a_restart_and_joins_only_once()
     {
         var world = ForgeWorlds.Doing(npc => npc.WalkTo(Forge.Mine) && npc.Remember("arrived", text: npc.Name));
         var mira = world.Hire("doer");
@@ -191,7 +191,7 @@ public sealed class LifeTests
         for (var i = 0; i < 8; i++)
             world.Hire("smith");
         var full = Assert.Throws<ReducerRejectedException>(() => world.Hire("smith"));
-        Assert.Equal("The world has 8 NPCs already (NpcsMax).", full.Message);
+        Assert.Equal("The world already has 8 NPCs (NpcsMax).", full.Message);
         var twice = Assert.Throws<ArgumentException>(() => new NpcsModule(new Smith(), new Smith()));
         Assert.StartsWith("Two kinds of NPC are named smith", twice.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(nameof(NpcKind.ThinkMs), () => new Smith { ThinkMs = 0 });

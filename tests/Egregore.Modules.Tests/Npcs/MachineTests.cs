@@ -26,7 +26,7 @@ public sealed class MachineTests
             ConnectTimeout = TimeSpan.FromMilliseconds(100),
         };
         var error = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => host.RunAsync(CancellationToken.None));
-        Assert.EndsWith("the server does not answer", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith("the server is not responding", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class MindTests
     [Theory]
     [InlineData(NpcHosts.Server)]
     [InlineData(NpcHosts.Anyone)]
-    public void It_sees_only_what_a_player_in_its_place_would(NpcHosts hosts)
+    public void It_sees_only_what_a_player_at_its_position_would(NpcHosts hosts)
     {
         var world = ForgeWorlds.Doing(
             npc =>
@@ -83,7 +83,7 @@ public sealed class MindTests
     }
 
     [Fact]
-    public void It_hears_only_the_events_that_reach_its_place()
+    public void It_hears_only_the_events_that_reach_its_position()
     {
         var world = ForgeWorlds.Doing(npc => npc.Wait(1));
         var (ada, bob, _) = (world.Join("Ada"), world.Join("Bob"), world.Hire("doer"));
@@ -97,8 +97,8 @@ public sealed class MindTests
     public static TheoryData<string, string> Failures =>
         new()
         {
-            { "cell", "do: There is no way to the target, or it is blocked." },
-            { "wall", "do: There is no way to the target, or it is blocked." },
+            { "cell", "do: There is no path to the target, or it is blocked." },
+            { "wall", "do: There is no path to the target, or it is blocked." },
             { "far", "dig: Too far from the mine." },
             { "internal", "furnish: An NPC can call only the reducers that a player can, and no internal one." },
             { "private", "A mind reads the private table Vault" },
@@ -136,7 +136,7 @@ public sealed class MindTests
     }
 
     [Fact]
-    public void Memories_end_and_are_bounded()
+    public void Memories_expire_and_are_bounded()
     {
         var world = ForgeWorlds.Doing(npc => npc.Recall("a") is null || npc.Remember("b", value: 7));
         var mira = world.Hire("doer");

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Egregore.Physics.Tests;
 
-/// <summary>A cascade over bodies in memory, and a solver that knows nothing but falling and a floor.</summary>
+/// <summary>A cascade over bodies in memory, and a solver that models only gravity and a floor.</summary>
 internal sealed class Bench : IBodies, IIslandWork
 {
     public const int Unit = BodyState.BlockUnits;
@@ -29,7 +29,7 @@ internal sealed class Bench : IBodies, IIslandWork
 
     public long NowMs { get; private set; } = 1_000;
 
-    /// <summary>Answers of these tasks are held back.</summary>
+    /// <summary>Selects the tasks whose results are held back.</summary>
     public Func<IslandTask, bool> Holds { get; set; } = _ => false;
 
     /// <summary>Computes a task.</summary>
@@ -50,7 +50,7 @@ internal sealed class Bench : IBodies, IIslandWork
             Friction = 0.8f,
         };
 
-    /// <summary>Lets time go by in ticks of 50 ms; tasks are answered at once, unless they are held.</summary>
+    /// <summary>Advances time in ticks of 50 ms; tasks are answered at once, unless they are held.</summary>
     public void Run(int ms)
     {
         for (var end = NowMs + ms; NowMs < end; NowMs += 50)

@@ -20,7 +20,7 @@ public sealed class BodyTests
     private TestWorld _world = new TestWorld<Yard>();
 
     [Fact]
-    public void From_above_a_pushed_crate_slides_as_far_as_friction_lets_it_and_sleeps_in_any_room()
+    public void In_top_down_view_a_pushed_crate_slides_until_friction_stops_it_and_sleeps_in_any_room()
     {
         var ada = _world.Join("Ada", room: "red");
         ada.Call(Calls.Put(1, Box(2, 2) with { Mass = 2 }));
@@ -29,7 +29,7 @@ public sealed class BodyTests
         ada.Call(Calls.Shove(1, Position.At(16, 0)));
         Settle("red");
 
-        // 8 units a second, less 8 in each second.
+        // It starts at 8 units a second, and slows by 8 units a second every second.
         var crate = _world.Rows<Crate>("red")[0].Body;
         Assert.Equal(6, crate.At.X, 0.3);
         Assert.Equal((2, 0), (crate.At.Y, crate.At.Z));
@@ -82,7 +82,7 @@ public sealed class BodyTests
     }
 
     [Fact]
-    public void Sleepers_fall_when_their_block_or_the_body_under_them_goes_also_after_a_restart()
+    public void Sleeping_bodies_fall_when_their_support_is_removed_also_after_a_restart()
     {
         Start(new Blocks());
         for (var i = 0; i < 3; i++)
@@ -144,7 +144,7 @@ public sealed class BodyTests
     }
 
     [Fact]
-    public void A_falling_body_goes_on_after_a_crash_and_one_that_falls_out_of_the_world_is_deleted()
+    public void A_falling_body_continues_after_a_crash_and_one_that_falls_out_of_the_world_is_deleted()
     {
         var physics = new PhysicsModule
         {
@@ -250,7 +250,7 @@ public sealed class BodyTests
         Settle();
         Assert.True(helper.Tasks > 0);
 
-        // The last byte of such a result is that of an impact's normal.
+        // The last byte of such a result belongs to an impact's normal.
         helper.Kind = TestHelperKind.Lying;
         var tasks = helper.Tasks;
         _world.Call(Calls.Throw("red", RigidBody.Sphere(Position.At(1, 5), 0.3)));

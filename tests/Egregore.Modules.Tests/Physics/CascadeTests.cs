@@ -8,7 +8,7 @@ public sealed class CascadeTests
     private readonly Bench _bench = new();
 
     [Fact]
-    public void Nothing_awake_costs_nothing()
+    public void Sleeping_bodies_cost_nothing()
     {
         _bench.Table[1] = Bench.At(1, 0, 1.45f, 0, awake: false);
         _bench.Run(2_000);
@@ -47,12 +47,12 @@ public sealed class CascadeTests
             Assert.Equal(100, after.AtMs - before.AtMs);
         }
 
-        // Three ahead of what is committed.
+        // The cascade computes three frames ahead of the last commit.
         Assert.Equal(_bench.Commits[^1].Frame + 3, _bench.Submitted[^1].Frame);
     }
 
     [Fact]
-    public void Bodies_that_cannot_meet_are_tasks_of_their_own_and_meet_in_one_later()
+    public void Distant_bodies_are_separate_tasks_and_share_one_task_when_they_meet()
     {
         _bench.Table[1] = Bench.At(1, 0, 1.45f, 0, new Vector3(10, 0, 0));
         _bench.Table[2] = Bench.At(2, 12, 1.45f, 0, new Vector3(-10, 0, 0));
@@ -67,7 +67,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void The_largest_island_of_a_frame_is_asked_for_first()
+    public void The_largest_island_of_a_frame_is_submitted_first()
     {
         _bench.Table[1] = Bench.At(1, 0, 6, 0);
         _bench.Table[2] = Bench.At(2, 10, 6, 0);
@@ -79,7 +79,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void A_sleeping_body_in_the_way_comes_along_and_the_far_one_sleeps_on()
+    public void A_sleeping_body_in_the_way_joins_the_island_and_a_distant_one_stays_asleep()
     {
         _bench.Table[1] = Bench.At(1, 0, 3, 0, new Vector3(4, 0, 0));
         _bench.Table[2] = Bench.At(2, 1.2f, 2.4f, 0, awake: false);
@@ -91,9 +91,9 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void Sleepers_within_reach_lie_still_and_those_behind_them_stay_out()
+    public void Sleeping_bodies_within_reach_are_immovable_and_bodies_behind_them_are_left_out()
     {
-        // A row on the floor; what lies beside it trembles.
+        // A row of bodies on the floor, with a slowly moving body next to it.
         _bench.Table[1] = Bench.At(1, 0, 1.45f, 0, new Vector3(0.5f, 0, 0));
         for (var i = 2u; i < 8; i++)
             _bench.Table[i] = Bench.At(i, (i - 1) * 0.95f, 1.45f, 0, awake: false);
@@ -104,7 +104,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void One_sleeper_holds_bodies_of_several_islands()
+    public void One_sleeping_body_supports_bodies_of_several_islands()
     {
         _bench.Table[1] = Bench.At(1, -0.95f, 1.45f, 0);
         _bench.Table[2] = Bench.At(2, 0, 1.45f, 0, awake: false) with { Half = new Vector3(0.45f, 0.45f, 4) };
@@ -120,7 +120,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void A_blow_comes_as_far_as_its_speed_and_the_masses_let_it()
+    public void An_impact_propagates_as_far_as_its_speed_and_the_masses_allow()
     {
         for (var i = 2u; i < 8; i++)
             _bench.Table[i] = Bench.At(i, (i - 1) * 0.95f, 1.45f, 0, awake: false);
@@ -130,19 +130,19 @@ public sealed class CascadeTests
             return new Islands(_bench, _bench.Tuning).Find([_bench.Table[1]], []).Single().Moving;
         }
 
-        // The fastest comes to two of them by itself.
+        // The fastest body reaches two of them directly.
         Assert.Equal([1, 2, 3, 5], new[] { 1.5f, 3, 6, 12 }.Select(speed => Moved(speed)));
         Assert.Equal(3, Moved(3, density: 9));
         Assert.Equal(1, Moved(-12));
     }
 
     [Fact]
-    public void What_lay_on_a_body_that_goes_wakes_and_what_lay_under_it_sleeps_on()
+    public void Moving_a_body_wakes_the_bodies_above_it_and_not_those_below()
     {
         for (var i = 1u; i < 5; i++)
             _bench.Table[i] = Bench.At(i, 0, 0.55f + (0.9f * i), 0, awake: false);
         _bench.Run(200);
-        // The second is drawn aside, slowly.
+        // The second body is slowly pulled aside.
         _bench.Table[2] = _bench.Table[2] with { Awake = true, Touched = 1, Velocity = new Vector3(0, 0, 0.9f) };
         _bench.Run(900);
         var woken = _bench.Commits.SelectMany(commit => commit.Bodies).Select(body => body.Id).ToHashSet();
@@ -151,12 +151,12 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void What_is_touched_starts_over_and_the_next_frame_still_comes_in_time()
+    public void A_modified_body_is_recomputed_and_the_next_frame_is_still_on_time()
     {
         _bench.Table[1] = Bench.At(1, 0, 60, 0);
         _bench.Run(500);
         var commits = _bench.Commits.Count;
-        // Somebody throws things about at every tick, far away.
+        // A distant body is thrown in every tick.
         for (var i = 0u; i < 20; i++)
         {
             _bench.Table[100 + i] = Bench.At(100 + i, 20, 30 + i, 0);
@@ -170,7 +170,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void A_touch_wins_over_what_was_computed_before_it()
+    public void A_write_to_a_body_overrides_frames_computed_before_it()
     {
         _bench.Table[1] = Bench.At(1, 0, 60, 0);
         _bench.Run(400);
@@ -181,7 +181,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void A_body_that_is_gone_does_not_come_back()
+    public void A_deleted_body_does_not_come_back()
     {
         _bench.Table[1] = Bench.At(1, 0, 60, 0);
         _bench.Table[2] = Bench.At(2, 1, 60, 0);
@@ -207,7 +207,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void An_answer_nobody_waits_for_is_refused()
+    public void An_unexpected_result_is_refused()
     {
         _bench.Table[1] = Bench.At(1, 0, 60, 0);
         _bench.Run(100);
@@ -217,7 +217,7 @@ public sealed class CascadeTests
     }
 
     [Fact]
-    public void A_wrong_answer_is_put_right_before_and_after_its_commit()
+    public void A_wrong_result_is_corrected_before_and_after_its_commit()
     {
         _bench.Table[1] = Bench.At(1, 0, 60, 0);
         _bench.Run(400);

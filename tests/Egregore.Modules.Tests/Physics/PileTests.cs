@@ -6,8 +6,8 @@ using Egregore.Sandbox;
 namespace Egregore.Physics.Tests;
 
 /// <summary>
-/// Piles through the cascade and the real kernel: they rest, they fall when what they lie on goes, and nothing else
-/// wakes them.
+/// Simulates piles with the cascade and the real kernel. They come to rest, fall when their support is removed, and
+/// otherwise stay asleep.
 /// </summary>
 public sealed class PileTests : IDisposable
 {
@@ -63,11 +63,11 @@ public sealed class PileTests : IDisposable
     }
 
     [Fact]
-    public void A_tower_whose_base_is_taken_away_falls_and_nobody_stays_in_the_air()
+    public void A_tower_whose_base_is_removed_falls_and_no_body_stays_in_the_air()
     {
         Tower(10);
         _bench.Table.Remove(1);
-        // What a game does: it wakes what lay on it.
+        // Wakes the body that rested on it, as a game would.
         Wake(2);
         _bench.Run(4_000);
         Assert.All(_bench.Table.Values, body => Assert.False(body.Awake));
@@ -95,7 +95,7 @@ public sealed class PileTests : IDisposable
     [Fact]
     public void A_pile_that_is_dug_under_falls_into_the_hole()
     {
-        // Four by four on a slab over a hall, three high; the slab goes.
+        // A pile of 4 by 4 by 3 rests on a slab over a cavity. Then the slab is removed.
         _bench.Ground.Fill(new BlockBounds(0, 4, 0, 7, 4, 7));
         ulong id = 0;
         for (var y = 0; y < 3; y++)
@@ -118,7 +118,7 @@ public sealed class PileTests : IDisposable
                 _bench.Ground.Dig(x, 4, z);
         }
 
-        // Only what lay on the blocks is woken.
+        // Only the bodies that rested on those blocks are woken.
         for (ulong i = 1; i <= 16; i++)
             Wake(i);
         _bench.Run(8_000);
@@ -137,12 +137,12 @@ public sealed class PileTests : IDisposable
         _bench.Table[100] = Bench.At(100, -4, 4.3f, 0, new Vector3(14, 2, 0));
         _bench.Run(6_000);
         Assert.All(_bench.Table.Values, body => Assert.False(body.Awake));
-        Assert.True(_bench.Table[4].Y < top - (Unit / 2), "the stack stands");
+        Assert.True(_bench.Table[4].Y < top - (Unit / 2), "the stack is still standing");
         AssertSupported();
     }
 
     [Fact]
-    public void A_crate_laid_on_a_sleeping_stack_wakes_nobody()
+    public void A_crate_placed_on_a_sleeping_stack_wakes_no_other_body()
     {
         Tower(4);
         BodyState[] before = [.. _bench.Table.Values];
@@ -155,7 +155,7 @@ public sealed class PileTests : IDisposable
     }
 
     [Fact]
-    public void A_heap_that_falls_together_rests_soon_and_costs_as_much_as_moves()
+    public void A_collapsing_heap_settles_soon_and_its_cost_follows_the_moving_bodies()
     {
         _bench.Ground.Fill(new BlockBounds(-4, 1, -4, 6, 4, -3));
         var random = new Random(11);
@@ -177,9 +177,9 @@ public sealed class PileTests : IDisposable
         }
 
         _bench.Run(6_000);
-        Assert.All(_bench.Table.Values, body => Assert.False(body.Awake, $"body {body.Id} is awake yet"));
+        Assert.All(_bench.Table.Values, body => Assert.False(body.Awake, $"body {body.Id} is still awake"));
         AssertSupported();
-        // Nobody has sunk into another one.
+        // No body has sunk into another.
         foreach (var a in _bench.Table.Values)
         {
             Assert.All(_bench.Table.Values.Where(b => b.Id > a.Id), b =>
@@ -187,7 +187,7 @@ public sealed class PileTests : IDisposable
             );
         }
 
-        // One more on top of it all: it costs what one costs.
+        // One more body on top costs only as much as a single body.
         _fuel = 0;
         var tasks = _bench.Submitted.Count;
         var top = _bench.Table.Values.MaxBy(body => body.Y);
@@ -213,7 +213,7 @@ public sealed class PileTests : IDisposable
 
     private static Vector3 Place(in BodyState body) => new Vector3(body.X, body.Y, body.Z) / Unit;
 
-    // Each body alone among all others, which lie still: it would fall if it hung in the air.
+    // Simulates each body alone, with all others fixed. A body that hangs in the air would fall.
     private void AssertSupported()
     {
         foreach (var body in _bench.Table.Values)

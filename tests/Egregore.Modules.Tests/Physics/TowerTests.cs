@@ -22,7 +22,7 @@ public sealed class TowerTests
     {
         _world = isVoxel ? new(() => new Yard { HasNpcs = true, Moves = new Blocks() }) : _world;
         var (start, y, z) = isVoxel ? (Position.At(2.5, 10, 0.5), 10.8, 0.5) : (Position.At(2.5, 5.5), 5.5, 0);
-        // Among voxels, an NPC jumps over what is lower.
+        // Among voxels, an NPC would jump over a smaller crate.
         var light = RigidBody.Box(Position.At(5, y, z), 1.6, 1.6, 1.6);
         _world.Call(Calls.Put(1, light with { IsAsleep = true }));
         _world.Call(Calls.Spawn(start));
@@ -108,7 +108,7 @@ public sealed class TowerTests
     }
 
     [Fact]
-    public void A_world_takes_no_more_bodies_than_its_bound_and_says_what_to_do()
+    public void A_world_limits_its_bodies_and_says_what_to_do()
     {
         _world = new(() => new Yard { Physics = new() { Options = new() { BodiesMax = 2 } } });
         var ada = _world.Join("Ada");

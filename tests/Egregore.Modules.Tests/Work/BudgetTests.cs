@@ -1,6 +1,6 @@
 namespace Egregore.Work.Tests;
 
-/// <summary>What players may order, what the world buys, and what the server runs at once.</summary>
+/// <summary>The budgets for players' and worlds' tasks, and the tasks that the server runs itself.</summary>
 public sealed class BudgetTests
 {
     private const long Fuel = (long)Rig.Fuel;

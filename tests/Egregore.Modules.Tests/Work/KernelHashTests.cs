@@ -23,5 +23,5 @@ public sealed class KernelHashTests
     [InlineData("ba7816bf")]
     [InlineData("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015a ")]
     [InlineData("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ag")]
-    public void What_is_no_hash_is_refused(string text) => Assert.False(KernelHash.TryParse(text, out _));
+    public void An_invalid_hash_is_refused(string text) => Assert.False(KernelHash.TryParse(text, out _));
 }

@@ -25,7 +25,7 @@ public sealed class LifeOfATaskTests
             (TaskOutcome.Confirmed, VerifiedBy.Replication),
             (rig.Settlements[1].Outcome, rig.Settlements[1].By)
         );
-        // 100,500 fuel at 1,000 millionths for a million.
+        // 100,500 fuel at 1,000 millionths of a credit per million fuel.
         Assert.Equal(
             [(WorkVerdict.Accepted, 100L), (WorkVerdict.Accepted, 100L)],
             rig.Receipts.Select(one => (one.Verdict, one.Credits))

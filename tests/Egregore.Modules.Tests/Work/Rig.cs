@@ -169,7 +169,7 @@ internal sealed class Rig : IWorkLedger
     public void Train(int tasks = 60, long latencyUs = 0)
     {
         var roll = Roll;
-        // Below the smallest share of audits, and above that of ringers.
+        // This is below the lowest audit probability, and above the probability of a ringer.
         Roll = 0.01;
         for (var i = 0; i < tasks; i++)
         {

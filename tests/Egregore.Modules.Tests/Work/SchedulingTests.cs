@@ -80,7 +80,7 @@ public sealed class SchedulingTests
         Assert.Equal(task.Shared.Hash.ToArray(), second.Task.Shared.ToArray());
         Assert.Equal((first.Helper, 0), (second.Helper, second.Task.SharedBytes.Length));
 
-        // One helper has lost it, and another one says that it has it.
+        // One helper has lost the block, and another one says that it has it.
         var holder = _rig.Join(99);
         _rig.Park(holder, new WorkPark { Held = task.Shared.Hash.ToArray() });
         _rig.Fail(second, WorkFault.Missing);
@@ -90,7 +90,7 @@ public sealed class SchedulingTests
     }
 
     [Fact]
-    public void A_helper_that_parks_gets_the_waiting_tasks_by_priority_and_age()
+    public void A_helper_that_offers_slots_gets_the_waiting_tasks_by_priority_and_age()
     {
         _rig.Submit(Rig.Task("background") with { Priority = TaskPriority.Background });
         _rig.Submit("older");
@@ -304,7 +304,7 @@ public sealed class SchedulingTests
     }
 
     [Fact]
-    public void Ten_thousand_parked_helpers_each_get_only_what_they_have_offered()
+    public void Ten_thousand_waiting_helpers_each_get_only_what_they_have_offered()
     {
         _rig.JoinMany(10_000, slots: 1);
         for (var i = 0; i < 2_000; i++)

@@ -72,11 +72,11 @@ public sealed class StandingTests
         Assert.Equal("its checksum is wrong", Problem(bytes[..^1]));
         for (var at = 24; at < bytes.Length; at += 7)
             Assert.Equal("its checksum is wrong", Problem(Changed(bytes, at)));
-        Assert.Equal("it is of another version", Problem([.. "egregore-standing-2"u8, .. bytes[19..]]));
-        Assert.Equal("it is of another format", Problem(new byte[200]));
-        // The first balance, under a valid checksum.
+        Assert.Equal("it has another version", Problem([.. "egregore-standing-2"u8, .. bytes[19..]]));
+        Assert.Equal("it has an unknown format", Problem(new byte[200]));
+        // Changes the first balance, and recomputes the checksum.
         Assert.Contains("add up", Problem(Sealed(Changed(bytes, 32 + 8 + 4 + 21)[..^32])), StringComparison.Ordinal);
-        Assert.Equal("its parts do not fit its length", Problem(Sealed([.. bytes[..^32], 0])));
+        Assert.Equal("its contents do not match its length", Problem(Sealed([.. bytes[..^32], 0])));
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class VerificationTests
     }
 
     [Fact]
-    public void With_a_quorum_a_critical_result_needs_so_many_helpers_that_agree()
+    public void With_a_quorum_a_critical_result_needs_that_many_agreeing_helpers()
     {
         var rig = new Rig(Rig.NoServer with { CriticalQuorum = 3 }, kind: VerificationClass.Critical);
         rig.JoinMany(5);
@@ -198,7 +198,7 @@ public sealed class VerificationTests
     }
 
     [Fact]
-    public void Penalties_rise_from_late_over_wrong_to_forged()
+    public void Penalties_increase_from_late_to_wrong_to_forged()
     {
         var honest = Trust(_ => { });
         var late = Trust(rig => rig.Advance(200_000));

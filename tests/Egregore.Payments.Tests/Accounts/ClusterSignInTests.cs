@@ -5,7 +5,7 @@ using Egregore.Server;
 
 namespace Egregore.Accounts.Tests;
 
-/// <summary>The same on PostgreSQL, with devices that take turns between two nodes.</summary>
+/// <summary>Runs the sign-in tests on PostgreSQL, with devices that alternate between two nodes.</summary>
 [Trait("Suite", "Full")]
 public sealed class ClusterSignInTests : SignInTests, IClassFixture<ClubCluster>
 {

@@ -75,7 +75,7 @@ public sealed class MeshTests
         Assert.NotNull(reputation.FindPenalty(_first.Id, _world.NowMs));
     }
 
-    /// <summary>Bob shows the server other inputs than it has run, signed for Ada.</summary>
+    /// <summary>Bob sends the server inputs that are signed for Ada and differ from those that it has run.</summary>
     private void Accuse(EcdsaP256 signer, byte[] key)
     {
         var world = _world.World(null);

@@ -265,7 +265,7 @@ public abstract class SignInTests(ClubServer club)
             ["page"] = Device.Origin,
         };
         Assert.Equal(
-            "provider-unavailable: Down does not answer. Nothing has changed; try again later.",
+            "provider-unavailable: Down is not responding. Nothing has changed; try again later.",
             await RefusalAsync(() => device.AskAsync("provider/begin", begin))
         );
         Assert.Contains(

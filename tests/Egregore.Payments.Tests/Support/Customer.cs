@@ -16,7 +16,7 @@ internal sealed class Customer(Uri server) : IDisposable
 
     public PeerId Id => _key.Peer;
 
-    /// <summary>Posts below <c>/api/payments</c>.</summary>
+    /// <summary>Posts to a route under <c>/api/payments</c>.</summary>
     /// <exception cref="HttpRequestException">It was refused; the message is the response's body.</exception>
     public async Task<JsonNode> AskAsync(string path, object? fields = null)
     {

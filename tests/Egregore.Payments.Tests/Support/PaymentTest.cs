@@ -10,7 +10,9 @@ using Egregore.Storage.Sqlite;
 
 namespace Egregore.Payments.Tests.Support;
 
-/// <summary>One node against the fake. After each test, the books and all requests to Stripe must be valid.</summary>
+/// <summary>
+/// One node against a fake Stripe. After each test, the books and all requests to Stripe must be valid.
+/// </summary>
 public abstract class PaymentTest : IAsyncLifetime
 {
     internal static readonly PeerId Ada = new(1, 1);

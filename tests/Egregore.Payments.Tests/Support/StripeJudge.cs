@@ -37,7 +37,7 @@ internal static class StripeJudge
             }
         );
 
-    /// <summary>Empty if the request fits the schema.</summary>
+    /// <summary>Describes how a request violates the schema; empty if it is valid.</summary>
     public static string ProblemOf(StripeRequest request) => Ask(new { request, schemaFile = SchemaFile });
 
     /// <summary>Without the schema, it checks nothing, and one skipped test says so.</summary>

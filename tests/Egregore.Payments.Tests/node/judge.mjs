@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import qs from 'qs';
 import Stripe from 'stripe';
 
-// A form has only strings.
+// Form data has only strings, so types are coerced.
 const ajv = new Ajv({ coerceTypes: true, strict: false, validateFormats: false });
 let paths;
 

@@ -20,7 +20,7 @@ public sealed class ConversationTests
         ""
     );
 
-    /// <summary>web/test/conversations.test.ts reads the same file. EGREGORE_UPDATE_GOLDEN=1 records it anew.</summary>
+    /// <summary>web/test/conversations.test.ts reads the same file. EGREGORE_UPDATE_GOLDEN=1 regenerates it.</summary>
     [Fact]
     public void The_client_behaves_as_recorded()
     {
@@ -38,7 +38,7 @@ public sealed class ConversationTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Both_clients_agree_on_random_conversations_also_if_one_takes_over_from_the_other()
+    public async Task Both_clients_agree_on_random_conversations_even_if_one_takes_over_from_the_other()
     {
         var conversations = Enumerable.Range(1, 40).Select(Randomized).ToArray();
 

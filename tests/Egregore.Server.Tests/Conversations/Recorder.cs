@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Conversations;
 
-/// <summary>Something that happens to a client.</summary>
+/// <summary>One event in a client's conversation with the server.</summary>
 /// <param name="AtMs">The client's clock.</param>
 /// <param name="What"><c>open</c> or <c>close</c> for its socket, <c>receive</c>, or <c>call NAME</c>.</param>
 /// <param name="Bytes">The envelope, or the arguments.</param>
@@ -12,7 +12,7 @@ internal sealed record Step(long AtMs, string What, byte[] Bytes, string[] Then)
 
 internal sealed record Conversation(string Name, byte[] Key, Step[] Steps);
 
-/// <summary>Records what the real server says to Ada, who passes for a thin client.</summary>
+/// <summary>Records the real server's messages to Ada, who poses as a thin client.</summary>
 internal sealed class Recorder
 {
     private readonly List<Step> _steps = [];
@@ -48,7 +48,7 @@ internal sealed class Recorder
         Ada.BeginCall(call);
     }
 
-    /// <summary>Ada's connection ends, and what was on its way to her is lost.</summary>
+    /// <summary>Ada's connection ends, and the messages in flight to her are lost.</summary>
     public void Disconnect(double seconds)
     {
         Ada.IsOffline = true;

@@ -30,7 +30,7 @@ public sealed class ThinSessionTests
         ada.Client.Filter = null;
         for (var i = 0; i < 20; i++)
             ada.Client.Batch(Envelopes.Write(Kind.Upgrade, 0, []));
-        // Her first offer may have been dropped, while she passed for thin.
+        // Her first offer may have been dropped, while she still counted as a thin client.
         _run.World.Advance(30);
         Assert.Single(received, Kind.Neighbours);
 

@@ -58,7 +58,7 @@ public sealed class PhotoTests
                 .Select(pixel => BitConverter.ToUInt32(pixel))
                 .Distinct()
                 .Count() > 1_000,
-            "a picture has many colours"
+            "the photo should have many colours"
         );
         Assert.Equal(100 * 72, shown.Tiles.Values.Sum(tile => tile.Width * tile.Height));
     }
@@ -81,11 +81,11 @@ public sealed class PhotoTests
     }
 
     [Fact]
-    public void What_a_helper_sees_says_nothing_of_where_in_the_world_it_is()
+    public void A_helpers_input_does_not_reveal_the_position_in_the_world()
     {
         var game = new PhotoGame();
         var here = PhotoScene.Cut(game, NoRows, Request(1))!;
-        // The land repeats every eight blocks, and so do the bytes.
+        // The terrain repeats every eight blocks, and so do the bytes.
         var there = PhotoScene.Cut(
             game,
             NoRows,
@@ -93,12 +93,12 @@ public sealed class PhotoTests
         )!;
         Assert.Equal(here.Shared, there.Shared);
         Assert.Equal(here.View, there.View);
-        // Rock below and air above are left out, as far as the rays need none.
+        // Rock below and air above are omitted where no ray needs them.
         Assert.Equal(1 + 4, here.Shared[1]);
     }
 
     [Fact]
-    public async Task A_helper_that_comes_late_finishes_it()
+    public async Task A_helper_that_connects_later_finishes_the_photo()
     {
         await using var server = await StartAsync();
         await using var player = await TestClient.JoinAsync(server);
@@ -126,7 +126,7 @@ public sealed class PhotoTests
         await SendAsync(player, new PhotoRequest { Photo = 7, Cancel = true });
         await SendAsync(player, Request(2));
         var busy = await StateAsync(player, state => state.Photo == 2);
-        Assert.Equal((PhotoEnd.Refused, "one photo at a time"), (busy.End, busy.Text));
+        Assert.Equal((PhotoEnd.Refused, "you can take only one photo at a time"), (busy.End, busy.Text));
 
         await SendAsync(player, new PhotoRequest { Photo = 1, Cancel = true });
         await StateAsync(player, state => state is { Photo: 1, End: PhotoEnd.Cancelled });
@@ -141,9 +141,9 @@ public sealed class PhotoTests
     }
 
     [Theory]
-    [InlineData("pixels a side", 8, 64, 16)]
-    [InlineData("pixels a side", 2_000, 64, 16)]
-    [InlineData("times wider", 640, 100, 1)]
+    [InlineData("pixels per side", 8, 64, 16)]
+    [InlineData("pixels per side", 2_000, 64, 16)]
+    [InlineData("aspect ratio", 640, 100, 1)]
     [InlineData("rays", 640, 640, 255)]
     [InlineData("rays", 64, 64, 0)]
     public async Task Sizes_out_of_bounds_are_refused_with_the_reason(string reason, int width, int height, int samples)
@@ -194,9 +194,9 @@ public sealed class PhotoTests
         await SendAsync(player, Request(6));
         Assert.Equal(PhotoEnd.None, (await StateAsync(player, state => state.Photo == 6)).End);
 
-        // Bytes that are no request are refused like one.
+        // A malformed request is refused in the same way.
         await SendAsync(player, [1, 2, 3]);
-        Assert.Equal("not a request for a photo", (await StateAsync(player, state => state.Photo == 0)).Text);
+        Assert.Equal("invalid photo request", (await StateAsync(player, state => state.Photo == 0)).Text);
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class PhotoTests
     {
         await using var off = await StartAsync(photos => photos with { Enabled = false });
         await using var player = await TestClient.JoinAsync(off);
-        Assert.Contains("no photos", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
+        Assert.Contains("disabled", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
         await using var line = await TestServer.StartAsync();
         await using var walker = await TestClient.JoinAsync(line);
         await SendAsync(walker, Request(1));

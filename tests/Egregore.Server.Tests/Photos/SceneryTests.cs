@@ -26,7 +26,7 @@ public sealed class SceneryTests
         Width = 96,
     };
 
-    // The arena's scenery.test.ts holds the same file against the page's own mesher.
+    // The arena's scenery.test.ts checks the same file against the page's own mesher.
     [Fact]
     public void A_chunk_is_lit_and_meshed_by_helpers_as_the_arenas_page_does_it()
     {
@@ -81,7 +81,7 @@ public sealed class SceneryTests
     }
 
     [Fact]
-    public void Requests_for_other_places_for_too_much_or_too_often_are_refused_with_the_reason()
+    public void Distant_oversized_or_frequent_requests_are_refused_with_the_reason()
     {
         var device = new Device();
         foreach (
@@ -89,7 +89,7 @@ public sealed class SceneryTests
                 [
                     (Chunk with { ChunkX = 6 }, "more than 5 chunks"),
                     (Chunk with { ChunkZ = int.MinValue }, "more than 5 chunks"),
-                    (Chunk with { Kind = (SceneryKind)9 }, "not a request"),
+                    (Chunk with { Kind = (SceneryKind)9 }, "invalid scenery request"),
                     (Panorama with { Width = 513 }, "pixels wide"),
                     (Panorama with { Far = 193 }, "near and far"),
                     (Panorama with { Near = 128 }, "near and far"),
@@ -104,9 +104,9 @@ public sealed class SceneryTests
         Assert.Equal(0, device.Game.Reads);
         for (var i = 0; i < 16; i++)
             device.Send(Chunk);
-        Assert.Equal("at most 16 chunks at a time", device.Ask(Chunk).Last.Problem);
+        Assert.Equal("you can request at most 16 chunks at a time", device.Ask(Chunk).Last.Problem);
         device.Send(Panorama with { Far = 32 });
-        Assert.Equal("one panorama at a time", device.Ask(Panorama).Last.Problem);
+        Assert.Equal("only one panorama at a time", device.Ask(Panorama).Last.Problem);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class SceneryTests
                 device.Attach(device.Player.Reload());
         }
 
-        // A chunk costs 13 units. The budget has 1,000, gains 100 a second, and 16 chunks can overdraw it.
+        // A chunk costs 13 units. The budget has 1,000, gains 100 per second, and 16 chunks can overdraw it.
         var refill = (device.World.NowMs - startMs) / 10;
         Assert.InRange(13 * device.Game.Reads, 1_000 + (refill / 2), 1_000 + refill + (16 * 13));
         Assert.Contains("your budget for scenery is used up", device.Problems);

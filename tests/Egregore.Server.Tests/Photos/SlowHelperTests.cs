@@ -27,7 +27,7 @@ public sealed class SlowHelperTests
     public void A_photo_whose_helper_never_answers_is_given_up()
     {
         var (end, seconds) = Take(helper => helper.Kind = TestHelperKind.Silent);
-        Assert.Equal((PhotoEnd.Unfinished, "the helpers do not answer in time"), (end.End, end.Text));
+        Assert.Equal((PhotoEnd.Unfinished, "the helpers did not answer in time"), (end.End, end.Text));
         Assert.InRange(seconds, 6 + 12 + 24 + 48, 100);
     }
 

@@ -3,7 +3,7 @@ using Egregore.Authority.Telemetry;
 using Egregore.Helpers;
 using Egregore.Modules;
 
-// As the package does it: every game of these tests has helpers.
+// Adds the helpers module to every game in these tests, as the package does.
 [assembly: ServerModule(typeof(HelpersServer))]
 
 namespace Egregore.Server.Tests.Support;

@@ -5,8 +5,7 @@ using Egregore.World;
 namespace Egregore.Server.Tests.Support;
 
 /// <summary>
-/// The walkers of <see cref="LineGame"/> on a floor with a lamp post every eight blocks, of which pictures can be
-/// taken.
+/// The walkers of <see cref="LineGame"/> on a floor with a lamp post every eight blocks, for photo tests.
 /// </summary>
 internal sealed partial class PhotoGame : Game, IPhotoSource
 {

@@ -30,8 +30,8 @@ internal sealed class Receiver : IDisposable
     public string Url { get; }
 
     /// <summary>Waits for a request, and returns its idempotency key.</summary>
-    /// <param name="status">The answer; null for none.</param>
-    /// <param name="location">Where the answer redirects to.</param>
+    /// <param name="status">The response's status; null sends no response.</param>
+    /// <param name="location">The redirect target.</param>
     public async Task<string> NextAsync(int? status, string? location = null)
     {
         var context = await _requests.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(90));

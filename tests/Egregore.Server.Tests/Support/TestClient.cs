@@ -6,9 +6,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>
-/// A player over a real socket. Waits end with the test's patience, which only a failing test uses up.
-/// </summary>
+/// <summary>A player on a real socket. Every wait has a timeout, which only a failing test reaches.</summary>
 internal sealed class TestClient : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -21,14 +19,14 @@ internal sealed class TestClient : IAsyncDisposable
 
     public TestKey Key { get; }
 
-    /// <summary>Where it says to come from, as a proxy on this machine does; null: it says nothing.</summary>
+    /// <summary>The client address to forward, as a local proxy would; null forwards none.</summary>
     public string? Address { get; init; }
 
     public Welcome Welcome { get; private set; } = new();
 
     public WebSocketCloseStatus? CloseStatus => _socket.CloseStatus;
 
-    /// <summary>Everything a healthy client does: ticket, socket, hello, welcome.</summary>
+    /// <summary>Joins as a normal client does: ticket, socket, hello and welcome.</summary>
     public static async Task<TestClient> JoinAsync(
         TestServer server,
         TestKey? key = null,
@@ -96,9 +94,7 @@ internal sealed class TestClient : IAsyncDisposable
         return await server.Http.SendAsync(request);
     }
 
-    /// <summary>
-    /// Opens the socket; with an address, as a proxy on this machine does for a client who has that one.
-    /// </summary>
+    /// <summary>Opens the socket. With an address, it acts as a local proxy for a client at that address.</summary>
     public Task ConnectAsync(
         TestServer server,
         string? origin = null,
@@ -107,7 +103,7 @@ internal sealed class TestClient : IAsyncDisposable
         Uri? at = null
     )
     {
-        // The server's own certificate, which a person accepts once.
+        // Accept the server's self-signed certificate, as a player does once.
         if (at is not null)
             _socket.Options.RemoteCertificateValidationCallback = (_, _, _, _) => true;
         if (address is not null)
@@ -224,9 +220,7 @@ internal sealed class TestClient : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// The next message of a kind (and for which a condition holds); others before it are passed over.
-    /// </summary>
+    /// <summary>The next message of the given kind that meets the condition. Earlier messages are skipped.</summary>
     public async Task<Received> ReceiveAsync(Kind kind, Func<Received, bool>? that = null)
     {
         while (true)
@@ -240,7 +234,7 @@ internal sealed class TestClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads until the server closes; gives the last refusal before that.</summary>
+    /// <summary>Reads until the server closes the connection, and returns the last refusal.</summary>
     public async Task<Refusal> ReceiveUntilClosedAsync()
     {
         var refusal = new Refusal();
@@ -253,7 +247,7 @@ internal sealed class TestClient : IAsyncDisposable
         return refusal;
     }
 
-    /// <summary>A ping and its pong: whatever was sent before has been taken by then.</summary>
+    /// <summary>Pings and waits for the pong. By then, the server has processed all earlier messages.</summary>
     public async Task PingAsync(uint id, Action<Received>? before = null)
     {
         await SendAsync(Kind.Ping, new Ping { Id = id, Sent = 7 });
@@ -275,7 +269,7 @@ internal sealed class TestClient : IAsyncDisposable
             }
             catch (WebSocketException)
             {
-                // Closed from the other side meanwhile.
+                // The server has already closed the connection.
             }
         }
 

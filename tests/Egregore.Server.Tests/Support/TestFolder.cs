@@ -1,6 +1,6 @@
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>A new folder that goes with the test.</summary>
+/// <summary>A temporary folder that is deleted on disposal.</summary>
 internal sealed class TestFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("egregore-server-").FullName;

@@ -25,10 +25,10 @@ internal sealed class TestHelper : IAsyncDisposable
 
     public HelperWelcome Welcome { get; private set; } = new();
 
-    /// <summary>What it says instead of the right answer.</summary>
+    /// <summary>Computes the wrong answer to send instead of the right one.</summary>
     public Func<WorkAssign, byte[], byte[]>? Lie { get; set; }
 
-    /// <summary>Fuel that it claims, for the fuel that it used.</summary>
+    /// <summary>Computes the fuel to claim from the fuel that was used.</summary>
     public Func<ulong, ulong>? Claim { get; set; }
 
     /// <summary>Whether it answers a task at all.</summary>
@@ -85,14 +85,14 @@ internal sealed class TestHelper : IAsyncDisposable
         return helper;
     }
 
-    /// <summary>Parks, and computes what comes until the socket ends.</summary>
+    /// <summary>Parks, and computes incoming tasks until the socket closes.</summary>
     public TestHelper Start(ushort slots = 4)
     {
         _running = RunAsync(slots);
         return this;
     }
 
-    /// <summary>Ends when the socket has ended.</summary>
+    /// <summary>Completes when the socket closes.</summary>
     public Task EndedAsync() => _running ?? Task.CompletedTask;
 
     public Task AnswerAsync(WorkAssign assign, byte[] output, ulong fuel) =>
@@ -148,7 +148,7 @@ internal sealed class TestHelper : IAsyncDisposable
                         or InvalidOperationException
             )
         {
-            // The socket ended.
+            // The socket closed.
         }
     }
 

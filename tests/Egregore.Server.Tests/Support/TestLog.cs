@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>Keeps a server's warnings and errors.</summary>
+/// <summary>Records a server's warnings and errors.</summary>
 internal sealed class TestLog : ILoggerProvider, ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = new();

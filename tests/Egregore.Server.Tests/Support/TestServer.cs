@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>The real server on a free port with a journal in a folder of its own.</summary>
+/// <summary>The real server on a free port with a journal in its own folder.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
     /// <summary>An API key with all roles, unless a test sets other keys.</summary>
@@ -89,7 +89,7 @@ internal sealed class TestServer : IAsyncDisposable
                         services.AddSingleton(store);
                     if (log is not null)
                         services.AddSingleton<ILoggerProvider>(log);
-                    // As behind TLS and on systems without epoll: Kestrel's own sockets and pipes.
+                    // Use Kestrel's own sockets and pipes, as with TLS and on systems without epoll.
                     if (pipes)
                         services.AddSingleton<IConnectionListenerFactory, SocketTransportFactory>();
                 }
@@ -103,7 +103,7 @@ internal sealed class TestServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the world's report, made once a second, is as wanted.</summary>
+    /// <summary>Waits until the world's report, made once a second, meets the condition.</summary>
     public async Task<WorldReport> WaitAsync(Func<WorldReport, bool> that)
     {
         var statistics = Server.Services.GetRequiredService<WorldStatistics>();
@@ -117,8 +117,8 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a request as it is written, and gives the whole answer; without its body where the request has one that
-    /// never comes.
+    /// Sends a raw request, and returns the whole response. If the request announces a body that is never sent, the
+    /// response's body is omitted.
     /// </summary>
     public async Task<string> RawAsync(string request, string headers = "", IPAddress? from = null)
     {

@@ -5,7 +5,7 @@ using System.Net.Http.Json;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>A game with a server side. Each text that begins with <c>hush-</c> must stay there.</summary>
+/// <summary>A game with a server side. Each text that begins with <c>hush-</c> must stay on the server.</summary>
 public sealed partial class Vault : Game
 {
     private const string Signature = "hush-constant";

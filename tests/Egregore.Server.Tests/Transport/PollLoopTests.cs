@@ -23,7 +23,7 @@ public sealed class PollLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_can_wait_is_read_by_the_patient_loop_and_misses_nothing_on_the_way_there()
+    public async Task A_connection_that_can_wait_moves_to_the_patient_loop_without_losing_data()
     {
         var (client, connection) = await ConnectAsync();
         using var _ = client;
@@ -39,7 +39,7 @@ public sealed class PollLoopTests : IDisposable
         await sending;
         for (var i = 0; i < Bytes; i++)
             Assert.Equal((byte)i, (await handler.ReadAsync()).Value);
-        // All of that may have come in fewer reads than the prompt loop takes.
+        // The data so far may have arrived in fewer reads than the prompt loop handles before the move.
         for (var i = 0; i < 3; i++)
         {
             client.Send([0]);
@@ -53,7 +53,7 @@ public sealed class PollLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hello_and_what_follows_the_welcome_do_not_wait_for_a_crowd()
+    public async Task A_hello_and_the_messages_after_the_welcome_do_not_wait_for_other_connections()
     {
         var (client, connection) = await ConnectAsync();
         using var _ = client;
@@ -68,7 +68,7 @@ public sealed class PollLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task Others_stay_on_the_loop_that_they_are_on()
+    public async Task Other_connections_stay_on_their_current_loop()
     {
         var (client, connection) = await ConnectAsync();
         using var _ = client;
@@ -81,7 +81,7 @@ public sealed class PollLoopTests : IDisposable
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task The_prompt_loop_does_not_wait_for_a_crowd()
+    public async Task The_prompt_loop_does_not_wait_for_other_connections()
     {
         var (client, connection) = await ConnectAsync();
         using var _ = client;

@@ -14,7 +14,7 @@ public sealed class HelperTests
 {
     private const string Secret = "a-secret-of-the-tests-000001";
 
-    // Long enough that a pause of the machine decides nothing.
+    // Long enough that a machine stall does not affect the result.
     private const int DeadlineMs = 5_000;
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task A_liar_is_banned_with_its_reason_and_nothing_wrong_of_a_critical_task_stands()
+    public async Task A_liar_is_banned_with_a_reason_and_no_wrong_critical_result_is_committed()
     {
         await using var server = await StartAsync();
         var kernel = await UploadAsync(
@@ -120,7 +120,7 @@ public sealed class HelperTests
         Assert.StartsWith("wrong", liar.Standing.Reason, StringComparison.Ordinal);
         Assert.All(liar.Receipts, receipt => Assert.True(receipt.Credits <= 0, "a liar is not paid"));
 
-        // With the same key it does not come in again.
+        // The helper cannot reconnect with the same key.
         await using var again = await TestHelper.ConnectAsync(server, key);
         var refusal = await again.Client.ReceiveUntilClosedAsync();
         Assert.Equal(RefusalCode.Forbidden, refusal.Code);
@@ -187,7 +187,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task A_result_with_another_hash_than_its_output_is_a_forgery()
+    public async Task A_result_whose_hash_does_not_match_its_output_is_a_forgery()
     {
         await using var server = await StartAsync();
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
@@ -224,7 +224,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task A_helper_that_floods_is_cut_off_and_the_others_go_on()
+    public async Task A_helper_that_floods_is_cut_off_without_affecting_others()
     {
         await using var server = await TestServer.StartAsync(
             o => o with { OffencesMax = 20 },
@@ -272,7 +272,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task Kernels_are_uploaded_with_a_key_alone_and_can_be_revoked()
+    public async Task Uploading_a_kernel_needs_a_key_and_kernels_can_be_revoked()
     {
         await using var server = await StartAsync();
         var module = Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build();
@@ -325,7 +325,7 @@ public sealed class HelperTests
     }
 
     [Fact]
-    public async Task Many_tasks_leave_together_without_waiting_for_an_answer()
+    public async Task Many_tasks_are_sent_together_without_waiting_for_an_answer()
     {
         const int tasks = 100;
         await using var server = await StartAsync();

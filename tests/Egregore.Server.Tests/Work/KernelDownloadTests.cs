@@ -40,7 +40,7 @@ public sealed class KernelDownloadTests
     public async Task A_stranger_is_turned_away_before_a_body_is_read(string request)
     {
         await using var server = await TestServer.StartAsync();
-        // The body never comes: who waits for it cannot answer.
+        // The body is never sent, so a server that waited for it could not respond.
         var answer = await server.RawAsync(
             request,
             "Content-Type: application/json\r\nContent-Length: 2000000\r\nAuthorization: Bearer nobody\r\n"
@@ -49,7 +49,7 @@ public sealed class KernelDownloadTests
     }
 
     [Fact]
-    public async Task A_helpers_name_is_shown_without_what_turns_or_hides_text()
+    public async Task A_helpers_name_is_shown_without_bidi_or_invisible_characters()
     {
         await using var server = await TestServer.StartAsync();
         await using var helper = await TestHelper.JoinAsync(server, name: "\u202Enimda\u2066\u200B\u3164 of all");

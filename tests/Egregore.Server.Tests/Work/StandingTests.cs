@@ -9,8 +9,8 @@ using Egregore.Work;
 namespace Egregore.Server.Tests.Work;
 
 /// <summary>
-/// Helpers' trust, bans and balances over a stop and a start of the server. That they outlive a kill is shown with a
-/// real process, by the tests of lending.
+/// Helpers' trust, bans and balances survive a server restart. The lending tests use a real process to show that they
+/// also survive a kill.
 /// </summary>
 public sealed class StandingTests
 {
@@ -43,7 +43,7 @@ public sealed class StandingTests
     }
 
     [Fact]
-    public async Task A_damaged_file_ends_the_start_with_one_clear_line_and_none_is_a_beginning()
+    public async Task A_damaged_file_fails_startup_with_one_clear_line_and_a_missing_file_starts_empty()
     {
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "work.db");
@@ -57,7 +57,7 @@ public sealed class StandingTests
         using (var store = new SqliteValueStore(path))
             store.Write([.. "egregore-standing-1"u8, .. new byte[100]]);
         Assert.Contains(
-            "its checksum is wrong; move the file away",
+            "its checksum is wrong; move the file elsewhere",
             await ProblemAsync(folder.Path),
             StringComparison.Ordinal
         );

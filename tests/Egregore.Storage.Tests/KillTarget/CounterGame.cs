@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore.Storage.KillTarget;
 
-/// <summary>The smallest world: counters that grow.</summary>
+/// <summary>A minimal game with counters that grow.</summary>
 public sealed class CounterGame : Game
 {
     public override string Name => "counter";

@@ -5,7 +5,7 @@ using Egregore.World;
 
 namespace Egregore.Storage.KillTarget;
 
-/// <summary>The smallest program on a world's thread: runs what was posted, and ticks.</summary>
+/// <summary>A minimal workload for a world's thread: it runs posted actions, and ticks.</summary>
 internal sealed class Inbox(Transactor transactor) : ILoopWork
 {
     private readonly ConcurrentQueue<Action<Transactor, long>> _posted = new();
@@ -21,7 +21,7 @@ internal sealed class Inbox(Transactor transactor) : ILoopWork
     /// <summary>Completes with the next tick.</summary>
     public Task NextTickAsync() => _ticked.Task;
 
-    /// <summary>A host with an inbox, started.</summary>
+    /// <summary>Starts a host with an inbox.</summary>
     public static (WorldLoop Host, Inbox Inbox) Start(
         Transactor transactor,
         World.Journal.IJournalStore store,

@@ -5,7 +5,7 @@ using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;
 
-// Adds to counters without end and prints each request number once it is acknowledged; the test kills it at any
+// Adds to counters forever and prints each request number once it is acknowledged; the test kills it at any
 // instant. Arguments: the journal's path, the session to resume (0: a new one), the first request number to send.
 var path = args[0];
 var session = ulong.Parse(args[1]);
@@ -51,7 +51,7 @@ while (true)
     inbox.Post((transactor, time) => transactor.Calls.Submit(opening.Session, action, time));
 }
 
-/// <summary>Prints what is acknowledged, and lets a bounded number of requests be on their way.</summary>
+/// <summary>Prints acknowledged requests, and limits the number of requests in flight.</summary>
 internal sealed class Acknowledge : ITransactorOutput, IDisposable
 {
     private readonly SemaphoreSlim _room = new(64);

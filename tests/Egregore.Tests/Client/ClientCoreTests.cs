@@ -11,7 +11,7 @@ namespace Egregore.Peer.Tests;
 public sealed class ClientCoreTests
 {
     [Fact]
-    public void Two_who_are_introduced_link_directly_and_follow_each_others_inputs()
+    public void Two_introduced_players_link_directly_and_follow_each_others_inputs()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -66,7 +66,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void What_peers_have_relayed_is_bounded_for_each_and_for_all()
+    public void Relayed_traffic_is_bounded_per_peer_and_in_total()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -78,7 +78,7 @@ public sealed class ClientCoreTests
         Relay(ada, eve, payload);
         Assert.Equal(800, ada.ClientCore.Stats.RelayedRefused);
 
-        // Many together meet the bound of all, and are forgotten in turn.
+        // Many peers together hit the total limit, and are evicted one after another.
         for (ulong peer = 1; peer <= 2_000; peer++)
             Relay(ada, new PeerId(peer, 9), payload);
         Assert.InRange(ada.ClientCore.Stats.RelayedRefused, 800 + 2_000 - 1_000, 3_000);
@@ -94,7 +94,7 @@ public sealed class ClientCoreTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Peers_cannot_have_a_player_answer_more_than_the_server_accepts(bool areStrangers)
+    public void Peers_cannot_make_a_player_answer_more_than_the_server_accepts(bool areStrangers)
     {
         var arena = new Arena();
         var (ada, eve) = (arena.Add("Ada"), arena.Add("Eve"));
@@ -112,7 +112,7 @@ public sealed class ClientCoreTests
             ada.ClientCore.ReceiveServer(envelope.AsSpan(0, length), arena.NowMs);
         }
 
-        // A server takes 400 at once, and forgives 100 for a peer that does not read them.
+        // The server allows a burst of 400 messages, and tolerates 100 for a peer that does not read them.
         Assert.InRange(ada.Relayed.Count, areStrangers ? 200 : 80, areStrangers ? 300 : 100);
     }
 
@@ -133,7 +133,7 @@ public sealed class ClientCoreTests
         );
         Assert.Equal([Body.Schema.Hash], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
 
-        // Of a body that nobody told it of.
+        // A patch for a body that the client has never received.
         var delta = new Delta
         {
             Transaction = 1,
@@ -147,7 +147,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Attempts_at_links_are_bounded_and_end_by_themselves()
+    public void Link_attempts_are_bounded_and_time_out()
     {
         var arena = new Arena();
         var (ada, _) = Linked(arena);
@@ -157,7 +157,7 @@ public sealed class ClientCoreTests
         Assert.Equal(8, begun);
         Assert.Equal(12, ada.ClientCore.Stats.AttemptsRefused);
 
-        // Offered again at once: not heard. After the time, the places are free.
+        // An immediate second offer is ignored. After the timeout, the slots are free again.
         Offer(new PeerId(1, 9), 2);
         Assert.Equal(8, ada.Signals.Count(signal => signal.To.Low == 9));
         arena.Run(21_000);
@@ -181,7 +181,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Gossip_is_signed_at_its_origin_and_taken_by_those_who_verified_it()
+    public void Gossip_is_signed_at_its_origin_and_accepted_only_after_verification()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -189,7 +189,7 @@ public sealed class ClientCoreTests
         arena.Run(1_000);
         Assert.Equal(1, bob.ClientCore.Mesh.Stats.GossipDelivered);
 
-        // In Ada's name by another: a body that Ada did not sign.
+        // Another peer impersonates Ada with a message that she did not sign.
         using var key = EcdsaP256.Create();
         arena.Tamper = (_, _, message) =>
         {
@@ -263,7 +263,7 @@ public sealed class ClientCoreTests
         Assert.Empty(ada.ClientCore.Neighbours);
     }
 
-    /// <summary>A snapshot with all bytes of one body (docs/reference/server-protocol.md).</summary>
+    /// <summary>Sends a snapshot with the full state of one body (docs/reference/server-protocol.md).</summary>
     private static void TellRoom(Puppet to, ushort handle, MoveState state)
     {
         byte[] header = [0, 0, 0, 0, 0x00, 0x80, 0, 0, 0xFF, 0x7F];
@@ -278,7 +278,7 @@ public sealed class ClientCoreTests
     [Theory]
     [InlineData(300_000)]
     [InlineData(-7_200_000)] // a machine that slept
-    public void A_clock_that_is_wrong_is_corrected_by_the_servers_and_gossip_goes_both_ways(long aheadMs)
+    public void A_wrong_clock_is_corrected_by_the_servers_clock_and_gossip_goes_both_ways(long aheadMs)
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena, aheadMs);
@@ -350,7 +350,7 @@ public sealed class ClientCoreTests
     [InlineData(RefusalCode.Forbidden, false, ConnectionState.Refused)]
     [InlineData(RefusalCode.Rejected, false, ConnectionState.Refused)] // by the game
     [InlineData(RefusalCode.Overloaded, false, ConnectionState.Down)]
-    [InlineData(RefusalCode.Unauthenticated, false, ConnectionState.Down)] // a ticket that ran out on the way
+    [InlineData(RefusalCode.Unauthenticated, false, ConnectionState.Down)] // a ticket that expired in transit
     public void The_servers_last_refusal_tells_whether_to_try_again(RefusalCode code, bool live, ConnectionState state)
     {
         var arena = new Arena();
@@ -363,7 +363,7 @@ public sealed class ClientCoreTests
         ada.ClientCore.ServerClosed(arena.NowMs);
         Assert.Equal((state, code, "why"), Why(ada));
 
-        // No answer after that: a server that stops is not expected to give one.
+        // The server is then unreachable. That is expected if it was stopping, so only that refusal is kept.
         ada.ClientCore.ServerUnreachable(null);
         if (state == ConnectionState.Down)
             Assert.Equal(code == RefusalCode.Stopping, ada.ClientCore.ServerRefusal is not null);
@@ -418,7 +418,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Whatever_bytes_come_nothing_breaks()
+    public void Arbitrary_bytes_break_nothing()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);

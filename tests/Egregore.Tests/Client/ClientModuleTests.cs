@@ -24,7 +24,7 @@ public sealed class ClientModuleTests
     }
 
     [Fact]
-    public void It_speaks_with_itself_on_other_machines_and_with_its_page()
+    public void It_exchanges_messages_with_its_instances_on_other_machines_and_with_its_page()
     {
         var news = new List<byte>();
         _bob.ClientCore.Modules.Emitted += (_, said) => news.AddRange(said.Span);

@@ -129,7 +129,7 @@ public sealed class InputExchangeTests
     }
 
     [Fact]
-    public void A_decoy_is_confirmed_neither_by_further_turns_nor_by_an_older_audit()
+    public void A_decoy_is_confirmed_neither_by_further_input_changes_nor_by_an_older_audit()
     {
         Stream(Rest, ticks: 20);
         Stream(Right, ticks: 1);

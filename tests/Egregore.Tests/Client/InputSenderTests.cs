@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>When Ada's inputs leave for the server.</summary>
+/// <summary>Checks when Ada's client sends its inputs to the server.</summary>
 public sealed class InputSenderTests
 {
     private readonly Arena _arena = new();
@@ -20,7 +20,7 @@ public sealed class InputSenderTests
     }
 
     [Fact]
-    public void Each_tick_leaves_at_once()
+    public void Each_tick_is_sent_at_once()
     {
         _arena.Run(2_000, _walker.Step);
         var ticks = _ada.InputsSent.Select(sent => (int)sent.Tick).Distinct().ToArray();

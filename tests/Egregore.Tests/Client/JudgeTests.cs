@@ -7,7 +7,7 @@ using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>The server has gone, and Mallory does what she likes.</summary>
+/// <summary>The server is down, and Mallory cheats.</summary>
 public sealed class JudgeTests
 {
     private readonly Arena _arena = new();
@@ -82,7 +82,7 @@ public sealed class JudgeTests
         Play();
     }
 
-    /// <summary>Mallory's machine says what she wants.</summary>
+    /// <summary>A module that lets Mallory send arbitrary messages.</summary>
     private sealed class Liar : ClientModule
     {
         public IClientHost Mail => Host;

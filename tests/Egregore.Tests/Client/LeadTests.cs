@@ -17,7 +17,7 @@ public sealed class LeadTests
     [InlineData(10)]
     [InlineData(100)]
     [InlineData(400)]
-    public void The_lead_is_the_way_to_the_server_and_one_frame(int latencyMs)
+    public void The_lead_is_the_latency_to_the_server_plus_one_frame(int latencyMs)
     {
         var ada = Join(new() { LatencyMs = latencyMs });
 
@@ -74,7 +74,7 @@ public sealed class LeadTests
 
         Wander(ada, seconds: 10);
 
-        // Without holding back, it would be half a frame.
+        // If inputs were not held back, the average would be half a frame.
         Assert.InRange(heldMs.Average(), 15, 90);
     }
 

@@ -2,7 +2,9 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>The bounds of chat and the shared map in docs/guides/client.md: just below, at and above.</summary>
+/// <summary>
+/// Tests the limits of chat and the shared map in docs/guides/client.md just below, at and above each value.
+/// </summary>
 public sealed class LimitTests
 {
     private readonly Arena _arena = new();
@@ -21,7 +23,7 @@ public sealed class LimitTests
     [InlineData(1_023, true)]
     [InlineData(1_024, true)]
     [InlineData(1_025, false)]
-    public void Bytes_that_are_said_or_broadcast(int bytes, bool fits)
+    public void Bytes_of_a_chat_message_or_a_broadcast(int bytes, bool fits)
     {
         var heard = new List<string>();
         _bob.ChatReceived += (_, said) => heard.Add(said);

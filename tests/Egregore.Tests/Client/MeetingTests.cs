@@ -2,7 +2,7 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>Two people link their machines by codes, without any server.</summary>
+/// <summary>Two people link their machines by exchanging codes, without any server.</summary>
 public sealed class MeetingTests
 {
     private readonly Arena _arena = new();
@@ -18,7 +18,7 @@ public sealed class MeetingTests
             _arena.Run(eachMs);
             var code = from.ClientCore.MeetingCode();
             Assert.True(to.ClientCore.Meet(code, to.NowMs));
-            // People paste twice.
+            // Users may paste a code twice.
             _arena.Run(100);
             to.ClientCore.Meet(code, to.NowMs);
         }

@@ -20,13 +20,13 @@ public sealed class MeshChatTests
     }
 
     [Fact]
-    public void Words_reach_others_and_the_speaker_as_plain_text()
+    public void Messages_reach_others_and_the_sender_as_plain_text()
     {
         var own = new List<string>();
         _ada.ClientCore.ChatReceived += (_, text) => own.Add(text);
         _arena.Join(_bob);
         _ada.Client.IsOffline = false;
-        // Before there is a session: it waits for one.
+        // There is no session yet, so the message waits for one.
         Assert.True(_ada.ClientCore.Say("Hello", _arena.NowMs));
         _arena.Join(_ada, _bob);
         _arena.Run(2_000);
@@ -38,7 +38,7 @@ public sealed class MeshChatTests
     }
 
     [Fact]
-    public void An_honest_speaker_is_told_what_is_too_long_or_too_much()
+    public void An_honest_sender_is_told_if_a_message_is_too_long_or_too_frequent()
     {
         _arena.Join(_ada, _bob);
         var say = (string text) => _ada.ClientCore.Say(text, _arena.NowMs);
@@ -72,14 +72,14 @@ public sealed class MeshChatTests
         Assert.Equal(9, _heard.Count);
     }
 
-    /// <summary>As a modified client does, which ignores its own rate limit.</summary>
+    /// <summary>Floods the mesh like a modified client that ignores its own rate limit.</summary>
     private void Flood(int count, int bytes)
     {
         for (var i = 0; i < count; i++)
         {
             var text = Encoding.UTF8.GetBytes($"{i}".PadRight(bytes));
             _ada.ClientCore.Mesh.Publish(GossipTopic.Chat, text);
-            // As many as may be verified at a time.
+            // Receivers verify at most 32 messages at a time.
             if (i % 32 == 31)
                 _arena.Run(50);
         }

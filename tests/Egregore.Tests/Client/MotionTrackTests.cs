@@ -3,12 +3,12 @@ using Egregore.Testing;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>Bob draws Ada.</summary>
+/// <summary>Checks where Bob's client draws Ada.</summary>
 public sealed class MotionTrackTests
 {
     private const double FrameSeconds = 0.01;
 
-    /// <summary>Ada turns at random, twice a second. She is compared with her own screen.</summary>
+    /// <summary>Ada turns at random, twice a second. Bob's view of her is compared with her own screen.</summary>
     [Theory]
     [InlineData(true, 10, 0, 0.01)]
     [InlineData(true, 40, 20, 0.01)]
@@ -63,7 +63,7 @@ public sealed class MotionTrackTests
     }
 
     [Fact]
-    public void A_player_of_whom_nothing_is_heard_stops_after_a_second()
+    public void A_player_without_updates_stops_after_a_second()
     {
         var (world, ada, bob) = Meet();
         bob.Client.Drops = _ => true;

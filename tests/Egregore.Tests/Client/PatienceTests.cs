@@ -6,7 +6,7 @@ namespace Egregore.Peer.Tests;
 public sealed class PatienceTests
 {
     [Fact]
-    public void A_server_that_hangs_before_its_welcome_is_given_up()
+    public void The_client_gives_up_on_a_server_that_hangs_before_its_welcome()
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");

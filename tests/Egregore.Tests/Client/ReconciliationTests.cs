@@ -61,7 +61,7 @@ public sealed class ReconciliationTests
         Walk(Field.Right, ticks: 20);
         _world.Call(Field.Calls.Shift(_ada.Id, 0, 2_560));
         var ticks = (_ada.Position.RawX - start.RawX) / Field.StepLength;
-        // She turns while the correction is under way.
+        // She turns while the correction is in flight.
         Walk(Field.Down, ticks: 20);
 
         _world.AssertAgreement(_ada, _bob);
@@ -79,7 +79,7 @@ public sealed class ReconciliationTests
     {
         var (player, start) = (_ada.ClientCore.Player, _ada.Position);
         var state = player.Now.ToArray();
-        // The first correction tells the number of teleports.
+        // The first correction initializes the client's teleport counter.
         _ada.ClientCore.ReceiveServer(
             Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]),
             _ada.Client.NowMs

@@ -33,7 +33,7 @@ public sealed class SharedTests
     }
 
     [Fact]
-    public void Broadcasts_are_heard_once_and_too_many_are_not()
+    public void Broadcasts_arrive_once_and_are_rate_limited()
     {
         var heard = new List<string>();
         _bob.ClientCore.BroadcastReceived += (_, text) => heard.Add(text);

@@ -104,7 +104,7 @@ public sealed class InputProofTests : IDisposable
     }
 
     [Fact]
-    public void Damaged_bytes_prove_the_same_or_nothing()
+    public void Damaged_bytes_prove_the_same_inputs_or_nothing()
     {
         var random = new Random(1);
         for (var i = 0; i < 500; i++)

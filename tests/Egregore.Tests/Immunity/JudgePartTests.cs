@@ -5,13 +5,15 @@ using Egregore.World;
 
 namespace Egregore.Immunity.Tests;
 
-/// <summary>One machine judges while no server does. What it hears may be lies.</summary>
+/// <summary>
+/// One client decides on sanctions while there is no server. The votes that it receives may be false.
+/// </summary>
 public sealed class JudgePartTests
 {
     private static readonly PeerId Accused = new(7, 7);
 
     [Fact]
-    public void Friends_around_somebody_convince_no_machine_that_has_seen_nothing()
+    public void Colluding_neighbours_cannot_convince_a_client_that_has_observed_nothing()
     {
         var machine = new Machine(Accused);
         Watch(machine, 10);
@@ -20,7 +22,7 @@ public sealed class JudgePartTests
         machine.Part.Tick();
         Assert.Empty(machine.Removed);
 
-        // It sees the same: now they agree.
+        // The client now observes the violation itself, and agrees with the voters.
         machine.Part.OnViolation(Ballot);
         machine.Part.Tick();
         machine.NowMs += 31_000;
@@ -53,7 +55,7 @@ public sealed class JudgePartTests
     [Theory]
     [InlineData(Offence.Delay)]
     [InlineData(Offence.Equivocation)]
-    public void What_peers_cannot_judge_without_a_server_removes_nobody(Offence offence) =>
+    public void An_offence_that_peers_cannot_judge_without_a_server_removes_nobody(Offence offence) =>
         Assert.Empty(Convict(offence).Removed);
 
     [Theory]
@@ -89,7 +91,7 @@ public sealed class JudgePartTests
 
     private static byte[] BallotFor(Offence offence) => new Vote { Peer = Accused, Offence = (byte)offence }.ToArray();
 
-    /// <summary>A machine and all ten who watch the player vote against it.</summary>
+    /// <summary>A client and all ten peers that monitor the player vote against it.</summary>
     private static Machine Convict(Offence offence)
     {
         var machine = new Machine(Accused);
@@ -103,7 +105,7 @@ public sealed class JudgePartTests
         return machine;
     }
 
-    /// <summary>So many say that they watch the player.</summary>
+    /// <summary>Makes the given number of peers announce that they monitor the player.</summary>
     private static void Watch(Machine machine, int count)
     {
         var message = new byte[1 + PeerId.SizeBytes];

@@ -3,7 +3,7 @@ namespace Egregore.Immunity.Tests;
 public sealed class SuspicionTests
 {
     [Fact]
-    public void A_detector_that_is_wrong_once_in_five_times_makes_sure_of_cheats_alone()
+    public void A_detector_that_is_wrong_once_in_five_times_accuses_only_cheaters()
     {
         var (random, honest) = (new Random(1), default(Suspicion));
         var accused = 0;

@@ -105,7 +105,9 @@ public sealed class AllocationTests
         Assert.NotEqual(VerifyError.None, EnvelopeCodec.TryRead(buffer.AsSpan(0, 56), out _));
     }
 
-    /// <summary>What the work allocates is in each try; what the runtime does once on this thread is not.</summary>
+    /// <summary>
+    /// Takes the minimum over repeated runs, which excludes the runtime's one-time allocations on this thread.
+    /// </summary>
     private static long Allocated(Func<ulong> work) => Math.Min(AllocatedOnce(work), AllocatedOnce(work));
 
     private static long AllocatedOnce(Func<ulong> work)

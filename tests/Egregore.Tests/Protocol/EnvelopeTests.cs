@@ -6,7 +6,7 @@ public sealed class EnvelopeTests
     private static readonly PeerId Bob = new(1, 2);
 
     [Fact]
-    public void A_reflex_with_24_bytes_takes_56()
+    public void A_motion_envelope_with_24_bytes_of_payload_takes_56()
     {
         var buffer = new byte[200];
         var length = EnvelopeCodec.Write(buffer, Kind.Motion, 9, new byte[24]);
@@ -24,7 +24,7 @@ public sealed class EnvelopeTests
     [InlineData(false, false, 5ul, false)]
     [InlineData(false, false, 0ul, true)]
     [InlineData(true, true, ulong.MaxValue, true)]
-    public void What_is_written_is_read_and_equals_the_generated_writer(
+    public void An_envelope_round_trips_and_matches_the_generated_writer(
         bool sender,
         bool target,
         ulong time,
@@ -108,7 +108,7 @@ public sealed class EnvelopeTests
     /// verified.
     /// </summary>
     [Fact]
-    public void A_ttl_laid_over_other_parts_is_not_lowered()
+    public void A_ttl_that_overlaps_other_fields_is_not_lowered()
     {
         var buffer = new byte[400];
         var envelope = buffer.AsSpan(0, EnvelopeCodec.Write(buffer, Kind.Gossip, 1, new byte[300], ttl: 2));

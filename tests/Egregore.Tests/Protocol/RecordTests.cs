@@ -16,7 +16,7 @@ public sealed class RecordTests
     }
 
     [Fact]
-    public void Views_and_records_say_the_same()
+    public void Views_and_records_agree()
     {
         var root = new Root
         {
@@ -60,7 +60,7 @@ public sealed class RecordTests
     }
 
     [Fact]
-    public void Equality_is_by_value_and_by_what_vectors_hold()
+    public void Equality_is_by_value_including_vector_contents()
     {
         var first = new RandomValues(5);
         var second = new RandomValues(5);
@@ -76,7 +76,7 @@ public sealed class RecordTests
     }
 
     [Fact]
-    public void Write_needs_exactly_what_it_writes_and_says_so()
+    public void Write_needs_exactly_the_bytes_that_it_writes_and_returns_their_count()
     {
         var random = new RandomValues(6);
         for (var i = 0; i < 50; i++)
@@ -150,7 +150,7 @@ public sealed class RecordTests
     }
 
     [Fact]
-    public void A_damaged_batch_says_so_after_what_was_sound()
+    public void A_damaged_batch_reports_the_error_after_its_valid_messages()
     {
         Assert.Equal((1, VerifyError.None), Count([2, 0, 0, 0, 7, 7]));
         Assert.Equal((0, VerifyError.None), Count([]));

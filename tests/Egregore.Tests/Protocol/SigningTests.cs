@@ -5,7 +5,7 @@ namespace Egregore.Wire.Tests;
 public sealed class SigningTests
 {
     [Fact]
-    public void Anything_changed_breaks_an_envelopes_signature_but_the_ttl_does_not()
+    public void Any_change_except_to_the_ttl_breaks_an_envelopes_signature()
     {
         using var key = EcdsaP256.Create();
         var signing = new byte[1000];
@@ -43,12 +43,12 @@ public sealed class SigningTests
         Assert.False(IsSigned(envelope with { Sender = new PeerId(9, 9) }, key));
         Assert.False(IsSigned(envelope with { Target = null }, key));
         Assert.False(IsSigned(envelope with { Time = 78 }, key));
-        // A sender left out is the peer at the other end of the link.
+        // An omitted sender defaults to the peer at the other end of the link.
         Assert.True(IsSigned(envelope with { Sender = null }, key));
     }
 
     [Fact]
-    public void Keys_are_kept_and_bad_ones_are_only_false()
+    public void Keys_can_be_exported_and_invalid_ones_fail_without_throwing()
     {
         using var key = EcdsaP256.Create();
         using var same = EcdsaP256.FromPrivateKey(key.ExportPrivateKey());
@@ -84,7 +84,7 @@ public sealed class SigningTests
     }
 
     [Fact]
-    public void Keys_that_are_known_verify_as_new_ones_do()
+    public void Cached_keys_verify_like_new_ones()
     {
         using var known = new KnownKeys(max: 2);
         var keys = Enumerable.Range(0, 3).Select(_ => EcdsaP256.Create()).ToArray();
@@ -100,7 +100,7 @@ public sealed class SigningTests
             }
         }
 
-        // Not a point of the curve, and no key at all.
+        // A point that is not on the curve, and bytes that are not a key.
         Assert.False(known.Verify([4, .. new byte[64]], data, new byte[64]));
         Assert.False(known.Verify([], data, new byte[64]));
         foreach (var key in keys)

@@ -1,6 +1,6 @@
 namespace Egregore.Wire.Tests;
 
-/// <summary>Held against closed forms: moments of a Beta distribution, and exponential decay.</summary>
+/// <summary>Compares with closed forms: the moments of a Beta distribution, and exponential decay.</summary>
 public sealed class TrustPosteriorTests
 {
     private const long Hour = 3_600_000_000;
@@ -51,7 +51,7 @@ public sealed class TrustPosteriorTests
     }
 
     [Fact]
-    public void Evidence_in_any_order_at_one_time_is_the_same_and_trust_rises_with_right_answers_only()
+    public void The_order_of_simultaneous_evidence_is_irrelevant_and_only_correct_results_raise_trust()
     {
         var random = new Random(5);
         for (var run = 0; run < 200; run++)

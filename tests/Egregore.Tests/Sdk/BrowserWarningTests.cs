@@ -5,13 +5,13 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Egregore.Tests;
 
-/// <summary>The build warns about what would reach a browser and should not.</summary>
+/// <summary>The build warns about code and data that should not reach a browser.</summary>
 public sealed class BrowserWarningTests
 {
     private const string Predicted = "[Reducer(Predicted = true)] void P(ReducerContext ctx)";
 
     [Theory]
-    // A | stands where the warning is.
+    // A | marks the position of the warning.
     [InlineData("EGGAME201", "[ServerOnly] const int Answer = 42; [Query] int Q() => |Answer;")]
     [InlineData("EGGAME201", "[ServerOnly] static class S { public static int[] A = []; } int[] _a = |S.A;")]
     [InlineData("EGGAME201", "[ServerOnly] void S() { } void H() => |S(); " + Predicted + " => H();")]
@@ -28,7 +28,7 @@ public sealed class BrowserWarningTests
         "EGGAME205",
         "[Table] public partial record Coin([Key] int Id); [Effect] async Task E(EffectContext c) => |Coins.Delete(1);"
     )]
-    public async Task The_warning_stands_at_the_cause(string id, string members)
+    public async Task The_warning_points_at_its_cause(string id, string members)
     {
         var code = InGame(members);
         var warning = Assert.Single(await AnalyzeAsync(code.Replace("|", "", StringComparison.Ordinal)));

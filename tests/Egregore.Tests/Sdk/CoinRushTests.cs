@@ -4,13 +4,13 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>The first game that is one class.</summary>
+/// <summary>The rules of the CoinRush sample, a game in a single class.</summary>
 public sealed class CoinRushTests
 {
     private static readonly PeerId Ann = new(1, 1);
 
     [Fact]
-    public void Whoever_reaches_a_coin_has_it()
+    public void The_first_player_to_reach_a_coin_gets_it()
     {
         var run = new GameRun(new CoinRush());
         run.Join(Ann);
@@ -46,7 +46,7 @@ public sealed class CoinRushTests
         Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 9, 0, 1], scores);
     }
 
-    /// <summary>The player's state: a place in 1/256 unit, and no input.</summary>
+    /// <summary>The player's state: a position in 1/256 unit, and no input.</summary>
     private static void Stand(GameRun run, int x, int y)
     {
         Span<byte> state = stackalloc byte[new TopDown().StateSizeBytes];

@@ -5,7 +5,7 @@ using static Egregore.Tests.Everything;
 
 namespace Egregore.Tests;
 
-/// <summary>What the build makes of a game's records and methods.</summary>
+/// <summary>The code that the build generates from a game's records and methods.</summary>
 public sealed class DeclarationTests
 {
     private static readonly PeerId Ann = new(1, 1);
@@ -27,7 +27,7 @@ public sealed class DeclarationTests
     }
 
     [Fact]
-    public void Bytes_of_a_stranger_give_a_row_or_an_error()
+    public void Untrusted_bytes_give_a_row_or_an_error()
     {
         var good = Things[1].ToArray();
         var random = new Random(1);
@@ -46,7 +46,7 @@ public sealed class DeclarationTests
     }
 
     [Fact]
-    public void A_reducer_gets_what_its_caller_gave()
+    public void A_reducer_receives_its_callers_arguments()
     {
         var run = new GameRun(new Everything());
         run.Join(Ann);
@@ -84,7 +84,7 @@ public sealed class DeclarationTests
     }
 
     [Fact]
-    public void Names_and_rights_are_those_of_the_declaration()
+    public void Names_and_permissions_match_the_declaration()
     {
         var world = WorldDefinition.Of(new Everything());
         Assert.Equal(
@@ -127,7 +127,7 @@ public sealed class DeclarationTests
         )!;
         var error = Assert.Throws<System.Reflection.TargetInvocationException>(() => property.GetValue(game));
         Assert.Contains(
-            "while one of its reducers or queries runs",
+            "only inside a reducer or query",
             error.InnerException!.Message,
             StringComparison.Ordinal
         );

@@ -81,7 +81,7 @@ public sealed class DeterminismTests
         "|_ids.Next();",
         "readonly Ids _ids = new(); class Ids { int _last; public int Next() => Bump(); int Bump() => ++_last; }"
     )]
-    public async Task The_error_stands_at_the_use(string id, string body, string members = "")
+    public async Task The_error_points_at_the_use(string id, string body, string members = "")
     {
         var code = InGame(body, members);
         var warning = Assert.Single(await AnalyzeAsync(code.Replace("|", "", StringComparison.Ordinal)));
@@ -124,7 +124,7 @@ public sealed class DeterminismTests
     [InlineData("new[] { s }.OrderBy(name => (1, name))", "pass StringComparer.Ordinal")]
     [InlineData("new SortedSet<string>()", "pass StringComparer.Ordinal")]
     [InlineData("ImmutableHashSet.Create(s).First()", "use Dictionary, HashSet")]
-    public async Task What_differs_between_machines_is_refused_with_a_replacement(string expression, string advice)
+    public async Task Machine_dependent_code_is_refused_with_a_replacement(string expression, string advice)
     {
         var error = Assert.Single(await AnalyzeAsync(WithValues($"_ = {expression};")));
         Assert.Equal("EGGAME107", error.Id);
@@ -142,7 +142,7 @@ public sealed class DeterminismTests
     [InlineData("EGGAME102", "new[] { s }.Shuffle()")]
     [InlineData("EGGAME102", "string.GetHashCode(s)")]
     [InlineData("EGGAME101", "DateTime.UnixEpoch.ToUniversalTime()")]
-    public async Task What_is_not_on_the_list_is_refused(string id, string expression) =>
+    public async Task Members_that_are_not_on_the_allowlist_are_refused(string id, string expression) =>
         Assert.Equal(id, Assert.Single(await AnalyzeAsync(WithValues($"_ = {expression};"))).Id);
 
     [Fact]

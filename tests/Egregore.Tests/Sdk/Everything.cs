@@ -52,7 +52,7 @@ public sealed partial class Everything : Game
         string Note = ""
     );
 
-    /// <summary>Its fields are named as locals of generated code, and as members of it.</summary>
+    /// <summary>Its fields have the same names as locals and members of the generated code.</summary>
     [Table]
     public partial record Box(
         [Key] uint id,

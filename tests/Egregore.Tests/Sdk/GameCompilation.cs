@@ -80,11 +80,11 @@ internal static class GameCompilation
         return (Game)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
     }
 
-    /// <summary>What the generator says of a game.</summary>
+    /// <summary>The generator's diagnostics for a game.</summary>
     public static ImmutableArray<Diagnostic> Diagnose(string code) =>
         Driver().RunGenerators(Of(code)).GetRunResult().Diagnostics;
 
-    /// <summary>What the compiler says of a game and the generated code.</summary>
+    /// <summary>The compiler's diagnostics for a game and its generated code.</summary>
     public static ImmutableArray<Diagnostic> Compile(string code)
     {
         Driver().RunGeneratorsAndUpdateCompilation(Of(code), out var compilation, out var said);

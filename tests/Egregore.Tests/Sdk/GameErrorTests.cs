@@ -3,11 +3,11 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Egregore.Tests;
 
-/// <summary>What cannot be a game is a build error at its place, with what to do.</summary>
+/// <summary>An invalid game causes a build error that points at the cause and says how to fix it.</summary>
 public sealed class GameErrorTests
 {
     [Theory]
-    // A | stands where the error is.
+    // A | marks the position of the error.
     [InlineData("EGGAME001", "'partial class G'", "public class |G : Game { }")]
     [InlineData("EGGAME001", "'partial class Outer'", "class |Outer { public partial class G : Game { } }")]
     [InlineData("EGGAME002", "[Table]", "[Table] partial record |Coin([Key] int Id);")]
@@ -18,8 +18,8 @@ public sealed class GameErrorTests
     [InlineData("EGGAME011", "new G()", "public partial class |G(int size) : Game { }")]
     [InlineData("EGGAME011", "new G()", "public partial class |G<T> : Game { }")]
     [InlineData("EGGAME001", "'partial class M'", "class |M : Module { [Reducer] void R(ReducerContext ctx) { } }")]
-    [InlineData("EGGAME004", "no field names", "partial class M : Module { [Table] partial record |A(int Id); }")]
-    public void A_class_is_no_game(string id, string says, string code) => Check(id, says, code);
+    [InlineData("EGGAME004", "no field is", "partial class M : Module { [Table] partial record |A(int Id); }")]
+    public void An_invalid_game_class_is_refused(string id, string says, string code) => Check(id, says, code);
 
     [Theory]
     [InlineData("EGGAME003", "partial record Coin(", "[Table] public record |Coin([Key] int Id);")]
@@ -31,9 +31,9 @@ public sealed class GameErrorTests
         "X would not be",
         "[Table] public partial record A([Key] int Id) { public int |X { get; init; } }"
     )]
-    [InlineData("EGGAME004", "no field names", "[Table] public partial record |Coin(int Id);")]
+    [InlineData("EGGAME004", "no field is", "[Table] public partial record |Coin(int Id);")]
     [InlineData("EGGAME004", "use int or long", "[Table] public partial record Coin([Key(Auto = true)] byte |Id);")]
-    [InlineData("EGGAME004", "two fields name", "[Table] public partial record Coin([Key] int Id, [Key] int |X);")]
+    [InlineData("EGGAME004", "two fields are", "[Table] public partial record Coin([Key] int Id, [Key] int |X);")]
     [InlineData("EGGAME004", "float cannot be a key", "[Table] public partial record Coin([Key] float |Id);")]
     [InlineData(
         "EGGAME004",
@@ -43,10 +43,10 @@ public sealed class GameErrorTests
     [InlineData("EGGAME004", "[Cell] before", "[Table] public partial record Coin([Key] int Id, [Cell] int |X);")]
     [InlineData(
         "EGGAME004",
-        "in one cell",
+        "exactly one cell",
         "[Table] public partial record Coin([Key] int Id, [Cell] Cell At, [Cell] Cell |X);"
     )]
-    [InlineData("EGGAME073", "whose account", "[Table(Scope = Scope.Account)] public partial record |A([Key] int Id);")]
+    [InlineData("EGGAME073", "that owns a", "[Table(Scope = Scope.Account)] public partial record |A([Key] int Id);")]
     [InlineData(
         "EGGAME073",
         "remove Durable",
@@ -90,7 +90,7 @@ public sealed class GameErrorTests
         "at most 48",
         "[Table] public partial record |AVeryLongNameOfATableThatNobodyWouldWriteByHand([Key] int Id);"
     )]
-    public void A_record_is_no_table(string id, string says, string code) => Check(id, says, InGame(code));
+    public void An_invalid_table_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
     [InlineData("EGGAME005", "decimal", "decimal |X")]
@@ -148,7 +148,7 @@ public sealed class GameErrorTests
         "[Reducer] void Take(ReducerContext ctx) { } [Reducer] void |Take(ReducerContext ctx, int id) { }"
     )]
     [InlineData("EGGAME009", "keep_place", "[Reducer] void |KeepPlace(ReducerContext ctx) { }")]
-    public void A_method_is_no_reducer(string id, string says, string code) => Check(id, says, InGame(code));
+    public void An_invalid_reducer_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
     [InlineData("a record of options", "void |OnCreate(ReducerContext ctx, int size, int rounds) { }")]
@@ -165,7 +165,7 @@ public sealed class GameErrorTests
         "the record that OnCreate takes",
         "partial record A(int X); MatchRules |OnMatch(ReducerContext ctx, A a) => new();"
     )]
-    public void A_method_cannot_create_or_describe_a_room(string says, string code) =>
+    public void An_invalid_room_hook_is_refused(string says, string code) =>
         Check("EGGAME040", says, InGame(code));
 
     [Theory]
@@ -180,7 +180,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME003", "partial record Bang(", "[Event] public record |Bang(int X);")]
     [InlineData("EGGAME003", "X would not be sent", "[Event] public partial record A() { public int |X; }")]
     [InlineData("EGGAME005", "cannot be stored or sent", "[Event] public partial record A(object |X);")]
-    [InlineData("EGGAME013", "the type of its answer", "[Query] void |Best() { }")]
+    [InlineData("EGGAME013", "its result type", "[Query] void |Best() { }")]
     [InlineData("EGGAME013", "not static", "[Query] static int |Best() => 1;")]
     [InlineData("EGGAME013", "not static", "[Query] T |Best<T>() => default!;")]
     [InlineData("EGGAME013", "without ref", "[Query] int |Best(out int id) => id = 1;")]
@@ -189,7 +189,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME005", "string?", "[Query] string? |Best() => null;")]
     [InlineData("EGGAME005", "char", "[Query] int Best(char |of) => 1;")]
     [InlineData("EGGAME009", "named best", "[Reducer] void Best(ReducerContext ctx) { } [Query] int |Best() => 1;")]
-    public void A_method_is_no_query(string id, string says, string code) => Check(id, says, InGame(code));
+    public void An_invalid_query_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
     [InlineData("use PeerId instead of int", "[Table] public partial record A([Key, Owner] int |Id);")]
@@ -197,7 +197,7 @@ public sealed class GameErrorTests
     [InlineData("remove Private", "[Table(Private = true)] public partial record A([Key, Owner] PeerId |X);")]
     [InlineData("to: player", "[Event] public partial record A([Owner] PeerId |X);")]
     [InlineData("hides nothing", "[Reducer] void Give(ReducerContext ctx, [Owner] PeerId |to) { }")]
-    public void A_field_names_no_owner(string says, string code) => Check("EGGAME016", says, InGame(code));
+    public void An_invalid_owner_field_is_refused(string says, string code) => Check("EGGAME016", says, InGame(code));
 
     [Theory]
     [InlineData("'bool Sees(PeerId viewer, Row row)'", "int |Sees(PeerId viewer, A a) => 1;")]
@@ -207,7 +207,7 @@ public sealed class GameErrorTests
     [InlineData("String is not a table", "bool |Sees(PeerId viewer, string a) => true;")]
     [InlineData("remove Private", "bool |Sees(PeerId viewer, B b) => true;")]
     [InlineData("One already", "bool One(PeerId v, A a) => true; [Visibility] bool |Two(PeerId v, A a) => true;")]
-    public void A_method_cannot_decide_who_sees_a_row(string says, string code)
+    public void An_invalid_visibility_method_is_refused(string says, string code)
     {
         const string Tables =
             "[Table] public partial record A([Key] int Id); "
@@ -239,7 +239,7 @@ public sealed class GameErrorTests
     [InlineData("write [Table(Version = 3)] on A", "[Migration(From = 2)] A |M(int id) => new(id);")]
     [InlineData("the first version of a table is 1", "[Migration(From = 0)] A |M(int id) => new(id);")]
     [InlineData("M already converts version 1", "[Migration] A M() => new(1); [Migration] A |N() => new(2);")]
-    [InlineData("the first one is 1", "[Table(Version = 0)] public partial record |B([Key] int Id);")]
+    [InlineData("versions start at 1", "[Table(Version = 0)] public partial record |B([Key] int Id);")]
     public void A_migration_that_cannot_run_is_refused(string says, string code) =>
         Check("EGGAME018", says, InGame($"[Table(Version = 2)] public partial record A([Key] int Id); {code}"));
 
@@ -247,7 +247,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME004", "int Id, int X")]
     [InlineData("EGGAME005", "[Key] int Id, decimal X")]
     [InlineData("EGGAME012", "[Key] int Id, int X, int x")]
-    public void An_error_brings_no_others(string id, string fields)
+    public void One_error_causes_no_further_errors(string id, string fields)
     {
         const string Use = "[Reducer] void Take(ReducerContext ctx, int id) => Coins.Delete(Coins.Find(id)!.Id);";
         var said = GameCompilation.Compile(InGame($"[Table] public partial record Coin({fields}); {Use}"));
@@ -263,7 +263,7 @@ public sealed class GameErrorTests
     }
 
     [Fact]
-    public void A_sound_game_compiles_without_a_warning_wherever_it_stands()
+    public void A_valid_game_compiles_without_a_warning_wherever_it_is_declared()
     {
         Assert.Empty(GameCompilation.Compile("public partial class Empty : Game { }"));
         Assert.Empty(
@@ -293,7 +293,7 @@ public sealed class GameErrorTests
     }
 
     [Fact]
-    public void Code_is_written_again_only_where_a_declaration_changed()
+    public void Code_is_regenerated_only_if_a_declaration_changed()
     {
         var code = InGame("[Table] public partial record Coin([Key] int Id); int Size => 1;");
         var before = GameCompilation.Of(code);
@@ -322,7 +322,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME030", "async Task A(EffectContext", "[Effect] async Task |A(ReducerContext ctx) { }")]
     [InlineData("EGGAME030", "Attempts is 0", "[Effect(Attempts = 0)] async Task |A(EffectContext ctx) { }")]
     [InlineData("EGGAME005", "decimal", "[Effect] async Task A(EffectContext ctx, decimal |x) { }")]
-    [InlineData("EGGAME031", "nothing takes the result", "[Effect] async Task<int> |A(EffectContext ctx) => 1;")]
+    [InlineData("EGGAME031", "nothing receives the result", "[Effect] async Task<int> |A(EffectContext ctx) => 1;")]
     [InlineData(
         "EGGAME031",
         "'void B(ReducerContext ctx, long id, int result)'",
@@ -333,7 +333,7 @@ public sealed class GameErrorTests
         "players could forge",
         """[Effect(OnSuccess = "B")] async Task A(EffectContext ctx) { } [Reducer] void |B(ReducerContext ctx) { }"""
     )]
-    public void A_method_is_no_effect(string id, string says, string code) => Check(id, says, InGame(code));
+    public void An_invalid_effect_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
     [InlineData("[Reducer(Predicted = true)] void |A(ReducerContext c, TaskResult<GridPath> r) { }")]

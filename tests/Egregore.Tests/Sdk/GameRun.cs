@@ -4,7 +4,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Tests;
 
-/// <summary>A game on a server of its own: players come, call reducers and get an answer.</summary>
+/// <summary>Runs a game on a minimal server, where players join, call reducers and get results.</summary>
 internal sealed class GameRun : ITransactorOutput
 {
     private readonly Dictionary<PeerId, ulong> _sessions = [];
@@ -12,8 +12,8 @@ internal sealed class GameRun : ITransactorOutput
     private readonly IJournalStore? _store;
     private uint _request;
 
-    /// <param name="game">Its rules.</param>
-    /// <param name="store">Where its world is kept; null: nowhere.</param>
+    /// <param name="game">The game to run.</param>
+    /// <param name="store">Stores the world; null for no persistence.</param>
     public GameRun(Game game, IJournalStore? store = null)
     {
         _store = store;
@@ -31,7 +31,7 @@ internal sealed class GameRun : ITransactorOutput
 
     public List<Exception> Failures { get; } = [];
 
-    /// <summary>Rejections that had no caller to tell.</summary>
+    /// <summary>Rejections of calls that had no sender to notify.</summary>
     public List<string> Rejections { get; } = [];
 
     public void Join(PeerId player)
@@ -46,11 +46,11 @@ internal sealed class GameRun : ITransactorOutput
         Persist();
     }
 
-    /// <summary>Puts a player somewhere, as the server does with what it hears.</summary>
+    /// <summary>Sets a player's motion state, as the server does when it simulates movement.</summary>
     public void Move(PeerId player, ReadOnlySpan<byte> state) =>
         Transactor.Simulation.Avatars.Set(player, state.ToArray());
 
-    /// <summary>Calls a reducer; gives why it was refused, or nothing.</summary>
+    /// <summary>Calls a reducer, and returns the reason for its rejection, or an empty string.</summary>
     public string Call(PeerId player, ReducerCall call)
     {
         var request = new CallRequest
@@ -73,7 +73,7 @@ internal sealed class GameRun : ITransactorOutput
         Transactor.Journal.TakeSnapshot()!.WriteAll(_store!);
     }
 
-    /// <summary>Time goes by, and what was scheduled runs.</summary>
+    /// <summary>Advances time, and runs the scheduled calls.</summary>
     public void Wait(long ms)
     {
         Now += ms;

@@ -2,13 +2,13 @@ using System.Text.Json;
 
 namespace Egregore.Tests;
 
-/// <summary>An effect sends the engine's values to other services with no options of its own.</summary>
+/// <summary>An effect sends the engine's values to other services without custom serializer options.</summary>
 public sealed class JsonTests
 {
     private const string Id = "0000000000000001000000000000000a";
 
     [Fact]
-    public void Players_and_positions_are_written_as_pages_know_them_and_read_back()
+    public void Players_and_positions_round_trip_in_the_format_that_pages_use()
     {
         const string Json =
             $$$"""{"winner":"{{{Id}}}","loser":null,"at":{"x":1.5,"y":2,"z":0},"wins":{"{{{Id}}}":3}}""";
@@ -24,7 +24,7 @@ public sealed class JsonTests
     [Theory]
     [InlineData("\"ada\"")]
     [InlineData("7")]
-    public void Anything_else_is_no_player(string json) =>
+    public void Any_other_value_is_not_a_valid_player_id(string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<PeerId>(json));
 
     private sealed record Result(PeerId Winner, PeerId Loser, Position At, Dictionary<PeerId, int> Wins);

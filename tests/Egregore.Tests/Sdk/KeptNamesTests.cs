@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Tests;
 
-/// <summary>Names that stay when players leave.</summary>
+/// <summary>Players' names are stored after they leave.</summary>
 public sealed class KeptNamesTests
 {
     [Fact]

@@ -4,11 +4,11 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>Places that stay when players leave.</summary>
+/// <summary>Players' positions are stored after they leave.</summary>
 public sealed class KeptPlacesTests
 {
     [Fact]
-    public void There_is_a_bound_and_those_seen_longest_ago_make_room()
+    public void The_table_is_bounded_and_evicts_the_least_recently_seen_players()
     {
         var run = new GameRun(new SmallGame());
         for (var i = 0; i < 100; i++)
@@ -25,7 +25,7 @@ public sealed class KeptPlacesTests
     }
 
     [Fact]
-    public void A_place_is_ignored_after_the_fields_of_the_state_have_changed()
+    public void A_stored_position_is_ignored_after_the_fields_of_the_state_have_changed()
     {
         var run = new GameRun(new SmallGame());
         IMotion before = new Standing<Xy>();
@@ -53,7 +53,7 @@ public sealed class KeptPlacesTests
             where TState : unmanaged
         {
             var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
-            // The input at the end must not be taken for a push.
+            // The input at the end must not be mistaken for a push.
             byte[] stored = [.. MemoryMarshal.AsBytes(new ReadOnlySpan<TOld>(in old)), 127, 1];
             ((IMotion)new Standing<TOld>()).Keep(run.Transactor, player, stored, 77);
             if (!hasLayout)

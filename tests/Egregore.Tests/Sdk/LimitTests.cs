@@ -40,7 +40,7 @@ public sealed class LimitTests
     [InlineData(255, "")]
     [InlineData(256, "")]
     [InlineData(257, "more than 256 players' positions in one transaction")]
-    public void Players_whose_place_a_reducer_reads(int players, string refusal) =>
+    public void Players_whose_position_a_reducer_reads(int players, string refusal) =>
         CheckWithPrediction(Notebook.Calls.Survey(players), 1, refusal);
 
     // The removal of its own call is its first change.
@@ -101,7 +101,7 @@ public sealed class LimitTests
     [Theory]
     [InlineData(4_095, "kept")]
     [InlineData(4_096, "kept")]
-    [InlineData(4_097, "arguments take at most 4096 bytes")]
+    [InlineData(4_097, "arguments must not exceed 4096 bytes")]
     public void Bytes_of_arguments_at_the_server(int bytes, string answer)
     {
         var call = Notebook.Calls.Complain("kept");

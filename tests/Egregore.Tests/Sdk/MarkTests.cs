@@ -3,12 +3,12 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>What a record or a reducer may say beyond its fields.</summary>
+/// <summary>Attributes that a record or a reducer can declare in addition to its fields.</summary>
 public sealed partial class MarkTests
 {
     private static readonly PeerId Ann = new(1, 1);
 
-    /// <summary>A player's id under a name of the game's own.</summary>
+    /// <summary>A game-specific type that wraps a player's id.</summary>
     public readonly record struct Gardener(ulong High, ulong Low)
     {
         public static implicit operator PeerId(Gardener id) => new(id.High, id.Low);
@@ -44,7 +44,7 @@ public sealed partial class MarkTests
     }
 
     [Fact]
-    public void Rows_are_found_by_what_is_calculated_and_by_a_key_that_converts()
+    public void Rows_are_found_by_a_computed_index_and_by_a_convertible_key()
     {
         var run = new GameRun(new Garden());
         run.Join(Ann);
@@ -55,7 +55,7 @@ public sealed partial class MarkTests
     }
 
     [Fact]
-    public void Fields_that_are_gone_keep_their_places()
+    public void Removed_fields_keep_their_positions()
     {
         var run = new GameRun(new Garden());
         run.Join(Ann);

@@ -20,7 +20,7 @@ public sealed partial class MigrationTests : IDisposable
         run.Join(Ada);
         run.Call(Ada, V1.Calls.Fill());
         run.TakeSnapshot();
-        // Some rows are in the snapshot, and some in the records behind it.
+        // Some rows are in the snapshot, and some in the records after it.
         run.Call(Ada, V1.Calls.Change());
     }
 
@@ -81,7 +81,7 @@ public sealed partial class MigrationTests : IDisposable
     }
 
     [Fact]
-    public void A_method_converts_each_row_once_and_replays_hold()
+    public void A_method_converts_each_row_once_and_replays_match()
     {
         using var store = Store();
         var definition = WorldDefinition.Of(new V2());
@@ -140,7 +140,7 @@ public sealed partial class MigrationTests : IDisposable
                 "RenameTable: wallets: takes over 2 rows of purses",
                 "ConvertRows: wallets: ToCents converts 2 rows from version 1 to 2, and deletes 1",
                 "WidenField: samples: Id from int to long",
-                "WidenField: samples: Level is nullable now",
+                "WidenField: samples: Level is now nullable",
                 "WidenField: pay: id from int to long, in 1 scheduled call",
             }
         );
@@ -154,7 +154,7 @@ public sealed partial class MigrationTests : IDisposable
     [InlineData("(int id, short gold) => new(id, gold)", "gold of M cannot hold all stored values")]
     [InlineData("(int gold) => new(7, gold)", "the row { Id = 2, Gold = 30 } would get the key of another row")]
     [InlineData("(int id, int gold) => new(id, 1 / gold)", "{ Id = 3, Gold = 0 } makes M throw DivideByZeroException")]
-    [InlineData("(int id) => Purses.Find(id)", "tables are open while one of its reducers or queries runs")]
+    [InlineData("(int id) => Purses.Find(id)", "tables can be used only inside a reducer or query")]
     [InlineData("(int id) => new(id, 0, new string('x', 20_000))", "bytes; the limit is 16384")]
     [InlineData("([RenamedFrom(\"Gold\")] long coins, int id, int gems = 3) => new(id, coins + gems)", null)]
     public void A_method_that_cannot_convert_all_rows_changes_nothing(string method, string? advice)
@@ -200,7 +200,7 @@ public sealed partial class MigrationTests : IDisposable
             }
             Assert.Equal([new("1", "12.00"), new("2", "30.00")], new GameRun(new V3(), store).Db.Rows<V3.Wallet>());
             Assert.Contains(
-                "of version 3, and the game has version 2",
+                "have version 3, and the game has version 2",
                 Refusal(new V2(), store),
                 StringComparison.Ordinal
             );
@@ -348,7 +348,7 @@ public sealed partial class MigrationTests : IDisposable
         private void Pay(ReducerContext ctx, long id) => Wallets.Delete($"{id}");
     }
 
-    /// <summary>Stops at a write, as a process does that is killed before it.</summary>
+    /// <summary>Stops at a write, like a process that is killed just before that write.</summary>
     private sealed class Crashing(IJournalStore store, int writes) : IJournalStore
     {
         private IJournalStore Alive => writes-- > 0 ? store : throw new OperationCanceledException();

@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>One player of a motion. Every step must be within its reach.</summary>
+/// <summary>One player of a motion. Every step must stay within the motion's reach.</summary>
 internal sealed class Mover<TState, TInput>
     where TState : unmanaged
     where TInput : unmanaged

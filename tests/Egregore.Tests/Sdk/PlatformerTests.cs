@@ -48,7 +48,7 @@ public sealed class PlatformerTests
         Assert.InRange((10 * Unit) - highest, (4 * Unit) - 8, (4 * Unit) + 8);
         Assert.Equal((12 * Unit, 7 * Unit, 0), (Now.RawX, Now.RawY, Now.RawFall));
 
-        // Over its end, and down.
+        // The player runs off the end of the platform, and falls.
         Step(40, new PlatformerInput(127, 0));
         Assert.Equal(10 * Unit, Now.RawY);
     }

@@ -4,7 +4,7 @@ using Egregore.World;
 
 namespace Egregore.Tests;
 
-/// <summary>What the build makes of a method that reads rows and gives a value.</summary>
+/// <summary>The code that the build generates for a query: a method that reads rows and returns a value.</summary>
 public sealed class QueryTests
 {
     private static readonly PeerId Ann = new(1, 1);
@@ -19,7 +19,7 @@ public sealed class QueryTests
     }
 
     [Fact]
-    public void A_query_answers_from_the_rows_as_they_are()
+    public void A_query_answers_from_the_current_rows()
     {
         Assert.Null(Winner());
         _run.Call(Ann, CardGame.Calls.Draw(1, 7));

@@ -63,26 +63,26 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("Sword, Crown -> Dagger, Sword = 1, Crown", "give Dagger another number")]
     [InlineData("Sword, Crown -> Sword", "Keep 'Crown = 2'")]
     [InlineData("Crown } -> Hat }", "[RenamedFrom(\"Crown\")] before Hat")]
-    [InlineData("int Gold -> uint Gold", "was int and is uint now")]
-    [InlineData("int Gold -> float Gold", "was int and is float now")]
+    [InlineData("int Gold -> uint Gold", "was int and is now uint")]
+    [InlineData("int Gold -> float Gold", "was int and is now float")]
     [InlineData("enum Kind -> enum Kind : byte", "'enum Kind : int'")]
     [InlineData("Wet = 1, Hot = 2 -> Wet = 2, Hot = 1", "Write 'Wet = 1'")]
     [InlineData("[Flags] public -> public", "put [Flags] back")]
-    [InlineData("int X, int Y -> float X, float Y", "struct Spot was (int X, int Y) and is (float X, float Y)")]
+    [InlineData("int X, int Y -> float X, float Y", "struct Spot was (int X, int Y) and is now (float X, float Y)")]
     [InlineData("int X, int Y -> int X, int Y, int Z", "routes: struct Spot was (int X, int Y)")]
-    [InlineData("int X, int Y -> int Y, int X", "struct Spot was (int X, int Y) and is (int Y, int X)")]
+    [InlineData("int X, int Y -> int Y, int X", "struct Spot was (int X, int Y) and is now (int Y, int X)")]
     [InlineData("int X, int Y -> int X, int Z", "[RenamedFrom(\"Y\")] before Z")]
     [InlineData("int High, int Low -> int Low, int High", "struct Code was")]
-    [InlineData("code.High -> code.Low", "items: stored rows would get other keys")]
+    [InlineData("code.High -> code.Low", "items: stored rows would get different keys")]
     [InlineData("int Gold, int Gems -> int Gems, int Gold", "Keep the order (Id, Gold, Gems)")]
     [InlineData("int Gold, -> int Level, int Gold,", "field Gold moved from position 1 to 2")]
     [InlineData("int Gold, -> ", "write [Gone(1)] on the record")]
     [InlineData("int Gold -> int Level", "[RenamedFrom(\"Gold\")] before Level")]
-    [InlineData("int Gold -> short Gold", "was int and is short now. Change it back, or write [Gone(1)]")]
-    [InlineData("[Key] int Id -> int Id && int Gems -> [Key] int Gems", "the key was Id (id 0) and is Gems (id 2)")]
-    [InlineData("int Gems -> int Gems = 3", "the default of Gems was 0 and is 3")]
-    [InlineData("string Text -> string Text = \"x\"", "the default of Text was \"\" and is \"x\"")]
-    [InlineData("= Kind.Sword -> = Kind.Crown", "the default of Kind was Sword and is Crown")]
+    [InlineData("int Gold -> short Gold", "was int and is now short. Change it back, or write [Gone(1)]")]
+    [InlineData("[Key] int Id -> int Id && int Gems -> [Key] int Gems", "the key was Id (id 0) and is now Gems")]
+    [InlineData("int Gems -> int Gems = 3", "the default of Gems was 0 and is now 3")]
+    [InlineData("string Text -> string Text = \"x\"", "the default of Text was \"\" and is now \"x\"")]
+    [InlineData("= Kind.Sword -> = Kind.Crown", "the default of Kind was Sword and is now Crown")]
     [InlineData("int? Luck -> int Luck", "Luck is no longer nullable")]
     [InlineData("Spot? At -> Spot At", "At is no longer nullable")]
     [InlineData("record Purse -> record Wallet", "has 2 rows, and the game no longer has it")]
@@ -92,7 +92,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("void Grow -> void Ripen", "private void Grow(ReducerContext ctx, int crop, int height) { }")]
     [InlineData("int crop, int height -> int height, int crop", "Grow has 1 scheduled call, and field crop moved")]
     [InlineData("int height -> float height", "write [Gone(1)] on the reducer")]
-    [InlineData("//members -> public override int ZoneCells => 32;", "ZoneCells was 0 and is 32")]
+    [InlineData("//members -> public override int ZoneCells => 32;", "ZoneCells was 0 and is now 32")]
     [Trait("Suite", "Full")]
     public void A_change_of_meaning_is_refused_with_advice_and_changes_nothing(string edit, string advice)
     {
@@ -191,7 +191,7 @@ public sealed class SchemaChangeTests : IDisposable
         Play(snapshot: true);
         Assert.True(Open(Compile("Crown } -> Crown, Dagger }")).Schema.IsEmpty);
         var refusal = Assert.Throws<SchemaRefusedException>(() => Open(Compile("Crown } -> Crown, Axe, Dagger }")));
-        Assert.Contains("Kind.Dagger was 3 and is 4", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Kind.Dagger was 3 and is now 4", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using static Egregore.Tests.Everything;
 
 namespace Egregore.Tests;
 
-/// <summary>A game's schema says what its rows are: to flatc, and to this project's own compiler.</summary>
+/// <summary>A game's schema describes its rows correctly, both to flatc and to this project's own compiler.</summary>
 public sealed class SchemaTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-schema-");
@@ -42,8 +42,8 @@ public sealed class SchemaTests : IDisposable
     }
 
     /// <summary>
-    /// plain.fbs is the game's schema in a namespace, compiled as any other; a change of it is a change of every
-    /// kept world.
+    /// plain.fbs is the game's schema in a namespace, compiled like any other schema. Changing it would affect every
+    /// stored world.
     /// </summary>
     [Fact]
     public void A_row_has_the_bytes_of_the_same_table_in_a_schema()

@@ -213,7 +213,7 @@ public sealed partial class TileMapTests
         var runner = new Mover<PlatformerState, PlatformerInput>(new Platformer { Map = Corridor }) { World = run.Db };
         Assert.Equal(((2 * Unit) - HalfWidth, (2 * Unit) - HalfWidth), GoRight());
         run.Transactor.Run(Doors.Calls.Unlock(2), default, run.Now);
-        // A neighbour accepts these steps without the row, so they are no proof.
+        // A neighbour accepts these steps without the row, so they are not evidence of cheating.
         Assert.Equal((5 * Unit, 5 * Unit), GoRight());
 
         (int, int) GoRight()

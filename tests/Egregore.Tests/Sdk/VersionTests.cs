@@ -49,7 +49,7 @@ public sealed partial class VersionTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Rows_read_fields_that_came_later_as_their_defaults()
+    public void Old_rows_read_newer_fields_as_their_defaults()
     {
         var path = Path.Combine(_folder.FullName, "journal.db");
         using (var store = new SqliteJournalStore(path))

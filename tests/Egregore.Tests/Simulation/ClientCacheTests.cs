@@ -25,7 +25,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void A_prediction_that_was_right_shows_once_and_is_provisional_until_its_rows_came()
+    public void A_correct_prediction_shows_once_and_is_provisional_until_its_rows_arrive()
     {
         Send(_cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now)!);
         Assert.Equal((null, new Block { Key = 1, Kind = 2 }), Assert.Single(_changes));
@@ -59,7 +59,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void Pending_actions_are_run_again_over_what_came_from_truth()
+    public void Pending_calls_are_replayed_on_top_of_the_servers_rows()
     {
         var first = _cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now)!;
         var second = _cache.Act("take-block", new TakeBlock { Key = 1 }, _world.Now)!;
@@ -78,7 +78,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void Reducers_that_are_not_predicted_wait_for_truth()
+    public void Reducers_that_are_not_predicted_wait_for_the_server()
     {
         var request = _cache.Act("take-item", new TakeItem { Id = 1 }, _world.Now)!;
         Assert.Equal("take-item", request.Reducer);
@@ -86,7 +86,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void A_lost_answer_is_asked_for_again_and_the_action_runs_once()
+    public void A_lost_result_is_requested_again_and_the_call_runs_once()
     {
         Send(_cache.Act("put-item", World.Item(3, 1), _world.Now)!);
         _world.Output.Caches.Clear();
@@ -106,7 +106,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void After_a_restart_of_truth_the_cache_is_compared_and_only_the_difference_shows()
+    public void After_a_server_restart_the_cache_is_compared_and_only_the_difference_shows()
     {
         for (uint i = 1; i <= 10; i++)
         {
@@ -154,7 +154,7 @@ public sealed class ClientCacheTests
         {
             _cache.Receive(kind, payload);
         }
-        // Before and behind the rows it waited for: either way all is there once both have come.
+        // The refusal may arrive before or after the awaited rows. Either way, the resync ends once both have arrived.
         Assert.Null(_cache.Db.Table(_world.Game.Blocks).Find(2));
         Assert.Equal(RefusalCode.None, _cache.SubscriptionRefused(refusal.Subscription));
         Assert.NotNull(_cache.Db.Table(_world.Game.Blocks).Find(2));
@@ -163,7 +163,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void In_another_session_unanswered_actions_are_settled_as_unknown()
+    public void In_a_new_session_unanswered_calls_are_settled_as_unknown()
     {
         _cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now);
         Next();
@@ -173,7 +173,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void Strange_bytes_change_nothing()
+    public void Malformed_bytes_change_nothing()
     {
         _world.Act(_session, 1, "put-block", new PutBlock { Key = 1, Kind = 2 });
         _world.Settle();
@@ -193,7 +193,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void Unsent_actions_go_into_the_next_session_at_the_given_rate()
+    public void Unsent_calls_are_sent_in_the_next_session_at_the_given_rate()
     {
         for (var i = 0; i < 4; i++)
         {
@@ -210,7 +210,7 @@ public sealed class ClientCacheTests
     }
 
     [Fact]
-    public void Actions_are_paced_by_their_bytes()
+    public void Calls_are_paced_by_their_size()
     {
         var size = _cache.Act("take-item", new TakeItem(), _world.Now)!.Arguments.Length;
         _cache.Act("take-item", new TakeItem(), _world.Now);

@@ -5,7 +5,7 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-/// <summary>A store in memory that can be damaged and can refuse.</summary>
+/// <summary>A store in memory that can be damaged and can refuse writes.</summary>
 public sealed class MemoryStore : IJournalStore
 {
     public SortedDictionary<ulong, byte[]> Groups { get; private set; } = [];
@@ -72,7 +72,7 @@ public sealed class MemoryStore : IJournalStore
     public void Dispose() { }
 }
 
-/// <summary>What the server sent, and optional caches that it is handed to.</summary>
+/// <summary>Records the server's messages, and forwards them to any attached caches.</summary>
 public sealed class Output : ITransactorOutput
 {
     public List<(ulong Session, Kind Kind, byte[] Payload)> Sent { get; } = [];

@@ -38,7 +38,7 @@ public sealed class InputRunsTests
     [Theory]
     [InlineData(1)]
     [InlineData(6)]
-    public void The_most_ticks_fit_whether_all_inputs_differ_or_none(int inputBytes)
+    public void The_maximum_number_of_ticks_fits_whether_all_inputs_differ_or_none(int inputBytes)
     {
         var ticks = Enumerable.Range(0, ProtocolLimits.InputTicksMax);
         var different = Encode(1, [.. ticks.Select(tick => Enumerable.Repeat((byte)tick, inputBytes).ToArray())]);

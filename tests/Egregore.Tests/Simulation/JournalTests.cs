@@ -56,7 +56,7 @@ public sealed class JournalTests
     }
 
     [Fact]
-    public void Any_damaged_byte_is_found_and_what_is_before_it_is_kept()
+    public void Any_damaged_byte_is_detected_and_the_data_before_it_is_kept()
     {
         var world = new World();
         var session = world.Open(1);
@@ -119,7 +119,7 @@ public sealed class JournalTests
     }
 
     [Fact]
-    public void A_group_of_a_newer_engine_is_refused_and_not_taken_for_damage()
+    public void A_group_from_a_newer_engine_is_refused_and_not_mistaken_for_damage()
     {
         var world = new World();
         world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
@@ -173,7 +173,7 @@ public sealed class JournalTests
     }
 
     [Fact]
-    public void A_snapshot_drops_what_is_older_and_keeps_the_one_before_as_a_reserve()
+    public void A_snapshot_drops_older_data_and_keeps_the_previous_snapshot_as_a_fallback()
     {
         var world = new World();
         var session = world.Open(1);
@@ -185,7 +185,7 @@ public sealed class JournalTests
                 world.Act(session, ++request, "put-item", World.Item(request, round));
                 world.Persist();
             }
-            // Taken while transactions go on.
+            // The snapshot is taken while transactions continue.
             world.Act(session, ++request, "put-item", World.Item(request, round));
             world.Transactor.Journal.RequestSnapshot();
             Assert.Null(world.Transactor.Journal.TakeSnapshot());
@@ -202,7 +202,7 @@ public sealed class JournalTests
         var again = world.Restart();
         Assert.Equal(world.Transactor.Db.StateHash(), again.Transactor.Db.StateHash());
         Assert.Equal(world.Store.Complete.Last(), again.Recovered.Snapshot);
-        // The newest snapshot is damaged: the one before it and the groups since give the same.
+        // The newest snapshot is damaged: the previous one and the groups after it give the same state.
         world.Store.Parts[world.Store.Complete.Last()][3][30] ^= 1;
         var reserve = world.Restart();
         Assert.NotNull(reserve.Recovered.Damage);

@@ -18,7 +18,7 @@ public sealed class KeyCodecTests
     }
 
     [Fact]
-    public void What_was_written_is_read_and_bytes_sort_as_keys()
+    public void Keys_round_trip_and_their_bytes_sort_in_key_order()
     {
         var random = new DeterministicRandom(7);
         Check(i => (long)random.NextUInt64());
@@ -31,7 +31,7 @@ public sealed class KeyCodecTests
     }
 
     [Fact]
-    public void Strange_bytes_are_no_keys()
+    public void Malformed_bytes_are_not_valid_keys()
     {
         Assert.False(KeyCodec.For<long>().TryRead(new byte[7], out _));
         Assert.False(KeyCodec.For<int>().TryRead(new byte[8], out _));

@@ -48,7 +48,7 @@ public sealed class OrderedMapTests
         {
             kept.Add((map.Snapshot(), new(model)));
             Assert.Same(kept[^1].Map, map.Snapshot());
-            // Runs of neighbours fill, split and empty whole chunks.
+            // Runs of adjacent keys fill, split and empty whole chunks.
             var (start, deletes) = (random.Next(range), random.Chance(1, 3));
             foreach (var key in Enumerable.Range(start, random.Next(random.Chance(1, 2) ? 3 : 300)))
             {
@@ -90,7 +90,7 @@ public sealed class OrderedMapTests
     }
 
     [Fact]
-    public void Changing_while_iterating_goes_on_behind_the_last_key()
+    public void Iteration_continues_after_the_last_key_when_the_map_changes()
     {
         var map = new OrderedMap<int, string>();
         for (var i = 0; i < 1000; i++)

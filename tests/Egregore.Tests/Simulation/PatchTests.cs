@@ -4,7 +4,7 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-/// <summary>Rows that a session has are sent as what is other in their bytes.</summary>
+/// <summary>A row that a session already has is sent as a patch of its changed bytes.</summary>
 public sealed class PatchTests
 {
     private static readonly string Name = new('n', 60);
@@ -30,13 +30,13 @@ public sealed class PatchTests
     private OrderedMap<ulong, Item> Rows => _cache.Db.Table(_world.Game.Items).Rows;
 
     [Fact]
-    public void A_row_that_is_there_comes_as_what_is_other_in_it()
+    public void A_known_row_arrives_as_a_patch_of_its_changed_bytes()
     {
         Put(7, 2, Name);
         Put(7, 3, Name);
         var table = Settled();
         Assert.Empty(table.Upserts);
-        // No byte of the key is known, all eight follow, then one run of one byte in the row.
+        // The key shares no prefix, so all eight bytes follow. Then comes one run with one changed byte of the row.
         Assert.Equal("0008" + "0000000000000007", Convert.ToHexString(table.Patches.Span[..10]));
         Assert.Equal(3, table.Patches.Span[^2]);
         Assert.InRange(table.Patches.Length, 13, 17);
@@ -44,7 +44,7 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public void Keys_go_on_from_the_key_before()
+    public void Keys_are_encoded_relative_to_the_previous_key()
     {
         Put(8, 1, Name);
         _world.Settle();
@@ -57,7 +57,7 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public void A_row_of_another_length_and_a_new_one_come_whole()
+    public void A_resized_row_and_a_new_row_are_sent_whole()
     {
         Put(7, 2, Name + "!");
         Put(9, 1, Name);
@@ -68,7 +68,7 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public void Who_names_no_schema_or_another_one_gets_rows_whole()
+    public void A_client_with_no_schema_or_a_different_one_gets_whole_rows()
     {
         _world.Subscribe(_other, new Subscribe { Id = 1, TableName = "item" });
         var third = _world.Open(3);
@@ -127,7 +127,7 @@ public sealed class PatchTests
     [Theory]
     [InlineData(31)]
     [InlineData(32)]
-    public void Whatever_changes_comes_out_the_same(int seed)
+    public void Random_changes_give_the_same_rows_on_the_client(int seed)
     {
         var random = new DeterministicRandom((ulong)seed);
         var patches = 0;
@@ -166,7 +166,7 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public void Patches_that_do_not_fit_change_nothing_and_the_rows_are_asked_for_whole()
+    public void Patches_that_do_not_fit_change_nothing_and_whole_rows_are_requested()
     {
         Put(7, 2, Name);
         _world.Output.Caches.Remove(_session);
@@ -211,7 +211,7 @@ public sealed class PatchTests
             {
                 patches = patches[..random.Next(patches.Length)];
             }
-            // The checksum of a server that lies may fit.
+            // A malicious server can send a matching checksum.
             var delta = new Delta
             {
                 Transaction = _cache.Transaction,
@@ -231,13 +231,14 @@ public sealed class PatchTests
     }
 
     [Fact]
-    public void What_changes_while_a_cache_waits_for_first_rows_counts()
+    public void Changes_are_applied_while_a_cache_waits_for_its_initial_rows()
     {
         Put(8, 1, Name);
         _world.Settle();
         Subscribe(new Subscribe { Id = 2, TableName = "block" });
         _world.Settle();
-        // Another session: the second subscription arrives later than the first, and rows change and go between them.
+        // In a new session, the second subscription arrives later than the first. Rows change or are deleted in
+        // between.
         _world.Transactor.Sessions.End(_session, _world.Now);
         _world.Settle();
         var session = _world.Open(1);

@@ -5,7 +5,7 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-/// <summary>Where players are, as reducers read it: in the server, in a replay and in a prediction.</summary>
+/// <summary>Players' positions as reducers read them: on the server, in a replay and in a prediction.</summary>
 public sealed class PlaceTests : IDisposable
 {
     private static readonly PeerId Ann = new(1, 1);
@@ -17,7 +17,7 @@ public sealed class PlaceTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void A_reducer_reads_who_is_where_and_a_replay_reads_the_same()
+    public void A_reducer_reads_positions_and_a_replay_reads_the_same_ones()
     {
         var transactor = WorldRecovery.Open(_game, _store, new Output()).Transactor;
         Assert.Equal("You are not in the world yet.", Put(transactor, 1).Text);
@@ -41,7 +41,7 @@ public sealed class PlaceTests : IDisposable
     }
 
     [Fact]
-    public void A_journal_from_before_places_were_kept_is_replayed_as_it_is()
+    public void A_journal_from_before_positions_were_recorded_is_replayed_unchanged()
     {
         var before = new PlaceGame(asks: false).Build();
         var transactor = WorldRecovery.Open(before, _store, new Output()).Transactor;
@@ -61,13 +61,13 @@ public sealed class PlaceTests : IDisposable
         var request = cache.Act("put-item", new PutItem { Id = 1 }, 0, tick: 7)!;
         Assert.Equal(7u, request.Tick);
         cache.States.Set(Ann, At(900));
-        // What comes from the server runs the prediction again.
+        // An update from the server reruns the prediction.
         Assert.Equal(RefusalCode.None, cache.Receive(Kind.Delta, new Delta { Transaction = 1 }.ToArray()));
         Assert.Equal(["100 near 1"], Items(cache.Db));
     }
 
     [Fact]
-    public void A_transaction_asks_for_so_many_players_and_no_more()
+    public void A_transaction_can_read_only_a_limited_number_of_positions()
     {
         var transactor = WorldRecovery.Open(_game, _store, new Output()).Transactor;
         for (uint i = 1; i <= WorldLimits.PlayersReadMax; i++)
@@ -78,7 +78,7 @@ public sealed class PlaceTests : IDisposable
     }
 
     [Fact]
-    public void Golden_bytes_of_a_group_with_places()
+    public void Golden_bytes_of_a_group_with_positions()
     {
         var transactor = new Transactor(_game, new TransactorOptions(), new Output());
         transactor.Simulation.Avatars.Set(Ann, At(100));
@@ -92,7 +92,7 @@ public sealed class PlaceTests : IDisposable
     }
 
     [Fact]
-    public void Golden_journal_with_places_is_read_by_every_later_version()
+    public void Golden_journal_with_positions_is_read_by_every_later_version()
     {
         _store.Append(1, Convert.FromHexString(Golden()));
         var report = JournalReplay.Run(_game, _store);
@@ -127,7 +127,9 @@ public sealed class PlaceTests : IDisposable
         }
     }
 
-    /// <summary>Players on a line; an item is named after where its maker stands, and how many are near.</summary>
+    /// <summary>
+    /// Players move on a line. An item records its creator's position, and the number of nearby players.
+    /// </summary>
     private sealed class PlaceGame(bool asks) : IMotionRules
     {
         public const int StateBytes = 4;

@@ -30,7 +30,7 @@ public sealed class SchemaPlanTests
         Assert.True(SchemaPlan.Preview(later, world.Store).IsEmpty);
         recovered = WorldRecovery.Open(LaterGame(Items.AsBefore), world.Store, new Output());
         Assert.Contains(recovered.Schema.Steps, step =>
-            step is { Table: "item", Text: "is back; its rows were kept aside" }
+            step is { Table: "item", Text: "was added again; its old rows are restored" }
         );
         Assert.Equal(3, recovered.Transactor.Db.Table<Item, ulong>().Find(1)!.Count);
         // Going back to the first version would lose a field, so it is refused.
@@ -62,7 +62,7 @@ public sealed class SchemaPlanTests
             WorldRecovery.Open(LaterGame(Items.Changed), world.Store, new Output())
         );
         Assert.Contains(
-            "item: field count (id 2) was int and is long now",
+            "item: field count (id 2) was int and is now long",
             exception.Message,
             StringComparison.Ordinal
         );

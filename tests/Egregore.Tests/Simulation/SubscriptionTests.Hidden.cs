@@ -9,7 +9,7 @@ namespace Egregore.World.Tests;
 public sealed partial class SubscriptionTests
 {
     [Fact]
-    public void A_secret_is_sent_to_whom_may_see_it_and_taken_back()
+    public void A_secret_is_sent_only_to_players_who_may_see_it_and_is_withdrawn()
     {
         var world = new World();
         var owner = world.Open(1);

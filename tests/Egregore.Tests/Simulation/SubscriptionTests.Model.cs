@@ -126,7 +126,9 @@ public sealed partial class SubscriptionTests
         }
     }
 
-    /// <summary>A client that subscribes, drops and comes back, and knows by itself what it should hold.</summary>
+    /// <summary>
+    /// A client that subscribes, disconnects and reconnects, and tracks the rows that it should hold.
+    /// </summary>
     private sealed class Client
     {
         private readonly World _world;
@@ -158,7 +160,7 @@ public sealed partial class SubscriptionTests
         }
 
         /// <summary>
-        /// A connection that dies: first what the server sends or what the client sends is lost, then it is closed.
+        /// Simulates a failing connection: messages are first lost in one direction, and then it closes.
         /// </summary>
         public void Fail(DeterministicRandom random)
         {

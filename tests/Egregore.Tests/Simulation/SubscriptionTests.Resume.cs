@@ -45,7 +45,7 @@ public sealed partial class SubscriptionTests
     }
 
     [Fact]
-    public void First_rows_that_were_lost_with_the_connection_are_sent_again()
+    public void Initial_rows_that_were_lost_with_the_connection_are_sent_again()
     {
         var world = new World();
         var session = world.Open(1);

@@ -5,11 +5,11 @@ using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;
 
-// First rows, changes, areas and refusals.
+// Initial rows, changes, areas and refusals.
 public sealed partial class SubscriptionTests
 {
     [Fact]
-    public void First_rows_then_changes_and_what_left_is_deleted()
+    public void Initial_rows_are_followed_by_changes_and_rows_that_leave_are_deleted()
     {
         var world = new World();
         var session = world.Open(1);
@@ -30,7 +30,7 @@ public sealed partial class SubscriptionTests
     }
 
     [Fact]
-    public void First_rows_have_what_the_game_did_when_the_player_came()
+    public void Initial_rows_include_what_the_game_wrote_when_the_player_joined()
     {
         var world = new World();
         var session = world.Open(1);
@@ -91,7 +91,7 @@ public sealed partial class SubscriptionTests
     }
 
     [Fact]
-    public void Nothing_undurable_is_sent()
+    public void Nothing_is_sent_before_it_is_durable()
     {
         var world = new World();
         var session = world.Open(1);
@@ -199,7 +199,7 @@ public sealed partial class SubscriptionTests
     }
 
     [Fact]
-    public void A_large_first_batch_comes_in_several_messages_and_is_applied_as_one()
+    public void A_large_initial_batch_comes_in_several_messages_and_is_applied_as_one()
     {
         var world = new World();
         var session = world.Open(1);

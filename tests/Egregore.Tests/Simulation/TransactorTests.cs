@@ -7,7 +7,7 @@ namespace Egregore.World.Tests;
 public sealed class TransactorTests
 {
     [Fact]
-    public void An_action_is_answered_when_its_group_is_durable_and_not_before()
+    public void A_call_is_answered_when_its_group_is_durable_and_not_before()
     {
         var world = new World();
         var session = world.Open(1);
@@ -46,7 +46,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void Bad_actions_get_a_clear_answer()
+    public void Invalid_calls_get_a_clear_error()
     {
         var world = new World();
         var session = world.Open(1);
@@ -97,7 +97,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void Random_bytes_as_actions_and_subscriptions_harm_nothing()
+    public void Random_bytes_as_calls_and_subscriptions_harm_nothing()
     {
         var world = new World();
         var session = world.Open(1);
@@ -181,7 +181,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void A_group_that_fails_is_undone_with_all_behind_it()
+    public void A_group_that_fails_is_rolled_back_with_all_later_groups()
     {
         var world = new World();
         var session = world.Open(1);
@@ -204,7 +204,7 @@ public sealed class TransactorTests
                 (world.Result(request).Code, world.Result(request).Text)
             );
         }
-        // Space is back: the same requests are run.
+        // Once there is space again, the same requests succeed.
         world.Act(session, 2, "put-item", World.Item(1, 2));
         world.Persist();
         Assert.Equal((RefusalCode.None, transaction + 1), (world.Result(2).Code, world.Result(2).Transaction));
@@ -333,7 +333,7 @@ public sealed class TransactorTests
         world.Persist();
         Assert.Equal(1, world.Transactor.Sessions.Count);
         Assert.Null(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
-        // After a restart the other one's connection is gone too, and its time runs.
+        // After a restart, the other session has lost its connection too, and its resume timeout starts.
         var again = world.Restart();
         again.Transactor.Tick(again.Now);
         again.Now += 1000;
@@ -344,7 +344,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void A_new_session_of_a_peer_takes_the_place_of_the_one_before()
+    public void A_peers_new_session_replaces_its_previous_one()
     {
         var world = new World();
         var first = world.Open(1);
@@ -364,7 +364,7 @@ public sealed class TransactorTests
         Assert.NotNull(world.Transactor.Db.Table(world.Game.Items).Find(1_000_001));
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
 
-        // After a restart as well: the session that was not resumed ends before the new one begins.
+        // The same holds after a restart: the session that was not resumed ends before the new one begins.
         var again = world.Restart();
         var third = again.Open(1);
         again.Persist();
@@ -377,7 +377,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void A_session_that_its_owner_ends_disconnects_at_once_and_once()
+    public void A_session_that_its_owner_ends_disconnects_immediately_and_only_once()
     {
         var world = new World();
         var session = world.Open(1);
@@ -397,7 +397,7 @@ public sealed class TransactorTests
     }
 
     [Fact]
-    public void An_end_that_could_not_be_kept_is_tried_again_and_the_session_is_not_resumed()
+    public void A_session_end_that_could_not_be_stored_is_retried_and_the_session_is_not_resumed()
     {
         var world = new World();
         var session = world.Open(1);

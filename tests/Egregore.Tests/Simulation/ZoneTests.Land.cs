@@ -11,7 +11,7 @@ public sealed partial class ZoneTests
     private static readonly ZoneId Quadrant = new(1, 1, 1);
 
     [Fact]
-    public void The_quarter_with_half_of_the_players_is_split_off_first()
+    public void The_quadrant_with_half_of_the_players_is_split_off_first()
     {
         var map = new ZoneMap(SideCells, default);
         Cell[] players = [new(-1, -1), new(0, 0), new(15, 15), new(-1, 5), new(16, 0)];
@@ -22,7 +22,7 @@ public sealed partial class ZoneTests
     }
 
     [Fact]
-    public void A_crowd_that_no_border_can_part_causes_no_split()
+    public void A_crowd_that_no_border_can_divide_causes_no_split()
     {
         var map = new ZoneMap(SideCells, default);
 
@@ -31,7 +31,7 @@ public sealed partial class ZoneTests
     }
 
     [Fact]
-    public void A_large_parcel_outlasts_a_snapshot_and_a_crash_and_one_beyond_the_bound_stays()
+    public void A_large_handoff_survives_a_snapshot_and_a_crash_and_an_oversized_one_is_not_sent()
     {
         var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
         for (var key = 1; key <= 5_000; key++)

@@ -4,7 +4,7 @@ using Egregore.World.Zones;
 
 namespace Egregore.World.Tests;
 
-/// <summary>Players wander between zones whose messages get lost, journals refuse and hosts crash.</summary>
+/// <summary>Players wander between zones while messages get lost, journal writes fail and hosts crash.</summary>
 public sealed partial class ZoneTests
 {
     private const int SideCells = 32;
@@ -41,7 +41,7 @@ public sealed partial class ZoneTests
     [InlineData("z-1-1-n1")]
     [InlineData("z-1-1-1-1")]
     [InlineData("z-1-99999999999")]
-    public void Other_names_are_of_no_zone(string name) => Assert.False(ZoneId.TryParse(name, out _));
+    public void Other_world_names_are_not_zones(string name) => Assert.False(ZoneId.TryParse(name, out _));
 
     [Fact]
     public void The_strip_at_a_border_is_what_a_neighbour_sees()
@@ -58,7 +58,7 @@ public sealed partial class ZoneTests
     [Theory]
     [InlineData(20, false)]
     [InlineData(10, true)]
-    public void Nothing_is_lost_and_nothing_doubled(int seeds, bool splits)
+    public void Nothing_is_lost_or_duplicated(int seeds, bool splits)
     {
         for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
@@ -130,7 +130,7 @@ public sealed partial class ZoneTests
         }
     }
 
-    /// <summary>Three zones and their quadrants, their hosts, the players, and all that can go wrong.</summary>
+    /// <summary>Simulates three zones with their quadrants, hosts and players, and injects faults.</summary>
     private sealed class Land
     {
         private const int Players = 4;
@@ -192,7 +192,7 @@ public sealed partial class ZoneTests
             }
         }
 
-        /// <summary>All goes well for a while.</summary>
+        /// <summary>Runs for a while without faults.</summary>
         public void Settle()
         {
             for (var i = 0; i < 40; i++)
@@ -227,7 +227,7 @@ public sealed partial class ZoneTests
                 coins += Own(zone).Length;
                 Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
                 Assert.False(zone.Transactor.Zone!.Regions.IsInTransit);
-                // What lies beyond the borders is seen as it is there, and nothing else is kept.
+                // Rows beyond the borders match those in their own zones, and no other foreign rows are kept.
                 zone.Transactor.Zone!.Regions.ForgetFarRows(Sight, _now);
                 var there = _zones
                     .SelectMany(Own)
@@ -274,7 +274,7 @@ public sealed partial class ZoneTests
                 case 2:
                     zone.Transactor.Zone!.Regions.Give(zone.At, Sight, RegionBytesMax, _now);
                     break;
-                // A handoff that was believed lost comes after all.
+                // A handoff that was presumed lost arrives late.
                 case 3 when _sent.Count > 0:
                     var late = _sent[_random.Next(_sent.Count)];
                     Assert.True(Find(late.Ownership.Holder).Transactor.Zone!.Regions.Accept(late, _now));
@@ -357,7 +357,7 @@ public sealed partial class ZoneTests
                 if (fails)
                 {
                     zone.Transactor.Journal.Failed(group, "full");
-                    // What neighbours told may be gone with it.
+                    // The crash may have lost the neighbours' updates.
                     zone.Asked.Clear();
                 }
                 else
@@ -412,7 +412,7 @@ public sealed partial class ZoneTests
             return coins.Count == 0 ? 1 : coins.Rows.ElementAt(_random.Next(coins.Count)).Key;
         }
 
-        /// <summary>Answers that came, and a client that was sent on.</summary>
+        /// <summary>Processes a client's call results and redirects.</summary>
         private static void Read(Client client)
         {
             foreach (var (session, kind, payload) in client.Zone.Output.Sent)
@@ -422,7 +422,7 @@ public sealed partial class ZoneTests
                 CallResult.TryRead(payload, out var result);
                 if (result!.Request != client.Waiting?.Request || result.Code == RefusalCode.StorageUnavailable)
                     continue;
-                // A session that has left gives no answers.
+                // A session that has been handed off cannot run calls.
                 if (result.Code == RefusalCode.Unauthenticated)
                     continue;
                 if (result.Transaction != 0)
@@ -434,7 +434,7 @@ public sealed partial class ZoneTests
                 client.IsLive = false;
         }
 
-        /// <summary>Follows the player from zone to zone, as a server leads its client.</summary>
+        /// <summary>Follows the player from zone to zone, as a client follows the server's redirects.</summary>
         private bool Connect(Client client)
         {
             var place = client.Zone.Transactor.Zone!.Players.WhereIs(client.Peer);
@@ -451,7 +451,7 @@ public sealed partial class ZoneTests
                 return false;
             if (!opening.SameSession)
             {
-                // What was under way may have been done or not: the player looks.
+                // A call in flight may or may not have run, so the player checks the current state.
                 client.Request = 0;
                 client.Waiting = null;
                 client.Coins = client.Zone.Transactor.Db.Table(_game.Purses).Find(client.Peer)?.Coins ?? 0;
@@ -469,13 +469,15 @@ public sealed partial class ZoneTests
                 client.Zone.Transactor.Zone!.Players.Depart(client.Peer, to, _now);
         }
 
-        /// <summary>Brings durable handoffs to the next zone; some get lost, and some answers.</summary>
+        /// <summary>
+        /// Delivers durable handoffs to the next zone. Some handoffs and some acknowledgements get lost.
+        /// </summary>
         private void Deliver(Zone zone, bool loses = true)
         {
             foreach (var player in zone.Transactor.Zone!.Players.InTransit.ToArray())
             {
                 var place = zone.Transactor.Zone!.Players.WhereIs(player)!.Value;
-                // What is not durable may still be undone.
+                // A handoff that is not durable may still be rolled back.
                 if (zone.Transactor.DurableTransaction < zone.Transactor.Transaction || (loses && _random.Next(3) == 0))
                     continue;
                 var next = Find(place.Zone);
@@ -512,7 +514,7 @@ public sealed partial class ZoneTests
             }
         }
 
-        /// <summary>A zone asks the neighbours on its own map what it can see of them.</summary>
+        /// <summary>Each zone asks the neighbours on its own map for the rows that it can see.</summary>
         private void Tell(Zone next, bool loses = true)
         {
             if (next.AskedVersion != next.Map.Version)
@@ -530,7 +532,7 @@ public sealed partial class ZoneTests
                 // A new neighbour needs everything.
                 if (next.Asked.Add(zone))
                     watch.Restart();
-                // News is under way until the next time, while land may change hands.
+                // An update stays in flight until the next call, and regions may change owners meanwhile.
                 if (next.Coming.Remove(zone, out var earlier))
                     next.Transactor.Zone!.Borders.Apply(earlier, zone.At, _now);
                 next.Transactor.Zone!.Regions.ApplyOwnerships(zone.Transactor.Zone!.Regions.Ownerships, _now);

@@ -15,7 +15,7 @@ public sealed class IceAgentTests
     {
         while (A.Selected is null)
             _network.Run(1_000);
-        // Only the nomination is on its way, so its answer is lost.
+        // Only the nomination is in flight, so its response is lost.
         _network.IsDown = true;
         _network.Run(100_000);
         Assert.False(A.IsSettled);
@@ -40,7 +40,7 @@ public sealed class IceAgentTests
     }
 
     [Fact]
-    public void Checks_from_ever_new_addresses_keep_the_list_bounded_and_the_selected_pair()
+    public void Checks_from_many_new_addresses_keep_the_list_bounded_and_the_selected_pair()
     {
         _network.Run(1_000_000);
         var check = ChecksOfA()[^1];

@@ -22,7 +22,9 @@ public enum Nat
     Symmetric,
 }
 
-/// <summary>Two agents behind NATs, with a STUN server and relays, in virtual time. Each way takes 10 ms.</summary>
+/// <summary>
+/// Two agents behind NATs, with a STUN server and relays, in virtual time. The one-way latency is 10 ms.
+/// </summary>
 internal sealed class NatNetwork
 {
     private const long DelayUs = 10_000;

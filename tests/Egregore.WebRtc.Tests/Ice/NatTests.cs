@@ -2,7 +2,7 @@ using Egregore.WebRtc.Ice;
 
 namespace Egregore.WebRtc.Tests.Ice;
 
-/// <summary>Which pairs of NATs two agents get through, alone and with relays.</summary>
+/// <summary>Checks which pairs of NAT types two agents can traverse, with and without relays.</summary>
 public sealed class NatTests
 {
     public static TheoryData<Nat, Nat> Pairs()

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>As much of WebDriver BiDi (W3C) as opening a page and calling a function in it takes.</summary>
+/// <summary>A minimal WebDriver BiDi (W3C) client, which can open a page and call a function in it.</summary>
 internal sealed class BidiSession : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -36,7 +36,7 @@ public sealed class ChromiumFixture : IAsyncLifetime
     internal async Task<BrowserPeer> OpenAsync(string configuration = "{}")
     {
         var page = await _browser!.NewPageAsync();
-        // RTCPeerConnection wants a page of some origin.
+        // RTCPeerConnection needs a page with an origin.
         await page.GotoAsync("data:text/html,<title>peer</title>");
         var peer = new BrowserPeer(new Tab(page));
         await peer.StartAsync(configuration);
@@ -65,7 +65,7 @@ public sealed class ChromiumFactAttribute : FactAttribute
     public ChromiumFactAttribute()
     {
         if (!File.Exists(ChromiumFixture.Path))
-            Skip = $"no Chromium at {ChromiumFixture.Path} (EGREGORE_CHROMIUM names another)";
+            Skip = $"no Chromium at {ChromiumFixture.Path} (set EGREGORE_CHROMIUM to its path)";
     }
 }
 

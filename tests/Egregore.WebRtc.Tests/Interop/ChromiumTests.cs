@@ -1,6 +1,6 @@
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>Against a real Chromium, in both roles.</summary>
+/// <summary>Tests against a real Chromium, in both roles.</summary>
 [Trait("Suite", "Full")]
 public sealed class ChromiumTests(ChromiumFixture chromium) : BrowserTests, IClassFixture<ChromiumFixture>
 {

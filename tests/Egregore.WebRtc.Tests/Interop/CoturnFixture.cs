@@ -57,7 +57,7 @@ public sealed class CoturnFixture : IAsyncLifetime
         _process.ErrorDataReceived += (_, _) => { };
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        // It is ready when it listens; nothing it prints is later than that.
+        // The server is ready once it listens. Its log does not mark that moment, so the ports are polled.
         var until = DateTime.UtcNow.AddSeconds(20);
         foreach (var port in new[] { Port, TlsPort })
         {

@@ -62,17 +62,17 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
         Assert.DoesNotContain("a=candidate", await connection.GatherAsync(), StringComparison.Ordinal);
         Assert.Contains(
-            "user name and password",
+            "user name or password",
             Assert.Single(connection.Transport.Servers.Errors),
             StringComparison.Ordinal
         );
     }
 
-    /// <summary>RFC 8489 section 10: a server may name another.</summary>
+    /// <summary>RFC 8489 section 10: a server may redirect to another.</summary>
     [CoturnTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_redirect_is_followed_and_a_circle_of_them_ends(bool toCoturn)
+    public async Task A_redirect_is_followed_and_a_redirect_loop_ends(bool toCoturn)
     {
         using var redirector = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         redirector.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -141,7 +141,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
     [CoturnTheory]
     [InlineData("stun:127.0.0.1:{0}")]
-    public async Task A_stun_server_ends_gathering_and_tells_the_address(string url)
+    public async Task A_stun_server_reports_the_address_and_gathering_ends(string url)
     {
         using var host = Peers.LoopbackHost();
         using var connection = new RtcPeerConnection(

@@ -5,8 +5,8 @@ namespace Egregore.WebRtc.Tests.Interop;
 /// <summary>One headless Firefox (Debian's firefox-esr) for all tests of a class, with a profile of its own.</summary>
 public sealed class FirefoxFixture : IAsyncLifetime
 {
-    // Interfaces as a page without camera sees them: host candidates are names (mDNS), as users have it. Loopback
-    // counts where there is nothing else.
+    // Exposes interfaces as for a page without camera permission: host candidates are mDNS names, as for real users.
+    // Loopback is allowed, in case there is no other interface.
     private const string Preferences = """
         user_pref("media.peerconnection.ice.loopback", true);
         user_pref("browser.shell.checkDefaultBrowser", false);
@@ -47,7 +47,7 @@ public sealed class FirefoxFixture : IAsyncLifetime
         _process.ErrorDataReceived += (_, e) =>
         {
             if (e.Data is null)
-                address.TrySetException(new InvalidOperationException("Firefox ended before it listened"));
+                address.TrySetException(new InvalidOperationException("Firefox exited before it started listening"));
             else if (e.Data.StartsWith(Ready, StringComparison.Ordinal))
                 address.TrySetResult(e.Data[Ready.Length..].Trim());
         };
@@ -75,7 +75,7 @@ public sealed class FirefoxFixture : IAsyncLifetime
         }
         catch (IOException)
         {
-            // One of its processes still writes: the system's temporary folder keeps the rest.
+            // A Firefox process is still writing, so the remaining files stay in the temporary folder.
         }
     }
 }
@@ -88,7 +88,7 @@ public sealed class FirefoxFactAttribute : FactAttribute
         if (!File.Exists(FirefoxFixture.Path))
         {
             Skip =
-                $"no Firefox at {FirefoxFixture.Path} (Debian's package firefox-esr; EGREGORE_FIREFOX names another)";
+                $"no Firefox at {FirefoxFixture.Path} (Debian's package firefox-esr; or set EGREGORE_FIREFOX)";
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>Against a real Firefox, in both roles.</summary>
+/// <summary>Tests against a real Firefox, in both roles.</summary>
 [Trait("Suite", "Full")]
 public sealed class FirefoxTests(FirefoxFixture firefox) : BrowserTests, IClassFixture<FirefoxFixture>
 {

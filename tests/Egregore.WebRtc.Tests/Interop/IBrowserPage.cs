@@ -1,8 +1,8 @@
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>A page of a browser.</summary>
+/// <summary>A browser page.</summary>
 internal interface IBrowserPage : IAsyncDisposable
 {
-    /// <summary>Calls a function of JavaScript that takes a string and promises one.</summary>
+    /// <summary>Calls a JavaScript function that takes a string and returns a promise of a string.</summary>
     Task<string> CallAsync(string function, string argument);
 }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Egregore.WebRtc.Tests.Interop;
 
-/// <summary>Where the other implementations are, and why one is not.</summary>
+/// <summary>Locates the other WebRTC implementations, and explains why one is unavailable.</summary>
 internal static class OtherPeers
 {
     private const string PionSources = "/usr/share/gocode/src/github.com/pion/webrtc";
@@ -32,7 +32,7 @@ internal static class OtherPeers
         var output = Path.Combine(root, "pion-peer");
         if (File.Exists(output) && File.GetLastWriteTimeUtc(output) > File.GetLastWriteTimeUtc(source))
             return output;
-        // Debian installs the module without its v3 folder. Go finds it so for a module inside GOPATH only.
+        // Debian installs the module without its v3 folder. Go resolves that layout only for a module inside GOPATH.
         Directory.CreateDirectory(folder);
         File.Copy(source, Path.Combine(folder, "main.go"), overwrite: true);
         File.WriteAllText(Path.Combine(folder, "go.mod"), "module peer\n");

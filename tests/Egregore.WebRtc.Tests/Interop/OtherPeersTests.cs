@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Egregore.WebRtc.Tests.Interop;
 
 /// <summary>
-/// Against libdatachannel (through node-datachannel) and pion, in both roles. Each runs in a process that echoes both
-/// channels, and exchanges signals as lines of JSON.
+/// Tests against libdatachannel (through node-datachannel) and pion, in both roles. Each runs in a process that echoes
+/// both channels, and exchanges signals as lines of JSON.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class OtherPeersTests

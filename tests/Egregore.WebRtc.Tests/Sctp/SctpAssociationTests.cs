@@ -4,7 +4,7 @@ using static Egregore.WebRtc.Sctp.SctpStream;
 
 namespace Egregore.WebRtc.Tests.Sctp;
 
-/// <summary>What the two streams promise, on networks that lose, duplicate, delay and reorder packets.</summary>
+/// <summary>The guarantees of the two streams, on networks that lose, duplicate, delay and reorder packets.</summary>
 public sealed class SctpAssociationTests(ITestOutputHelper output)
 {
     private static readonly LinkConditions[] Networks =
@@ -217,7 +217,7 @@ public sealed class SctpAssociationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_silent_peer_is_given_up(bool wasConnected)
+    public void A_silent_peer_times_out(bool wasConnected)
     {
         var network = new SctpNetwork();
         if (wasConnected)
@@ -234,7 +234,7 @@ public sealed class SctpAssociationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_peer_that_acknowledges_everything_but_one_chunk_is_given_up()
+    public void A_peer_that_acknowledges_everything_but_one_chunk_times_out()
     {
         var network = new SctpNetwork().Connect();
         network.Filter = (_, packet) => packet.Length < 1_000;

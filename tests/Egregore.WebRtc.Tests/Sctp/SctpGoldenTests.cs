@@ -53,7 +53,7 @@ public sealed class SctpGoldenTests
             ],
             _network.A.Packets.Skip(2).Select(Chunks)
         );
-        // One gap block, from +2 to +2. Its message was delivered, so the window is whole.
+        // One gap block, from +2 to +2. Its message was delivered, so the full window is available.
         Assert.Equal("03000014 FFFFFFF0 00100000 00010000 00020002", Chunks(_network.B.Packets[2]));
     }
 

@@ -18,7 +18,7 @@ internal sealed class SctpNetwork
     public const uint TagOfA = 0x01010101;
     public const uint TagOfB = 0x02020202;
 
-    // Close to the end, so that every test wraps around.
+    // Close to the maximum, so that every test wraps around.
     public const uint TsnOfA = 0xFFFFFFF0;
     public const uint TsnOfB = 0x22222222;
 

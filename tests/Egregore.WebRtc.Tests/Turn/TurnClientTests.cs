@@ -28,7 +28,7 @@ public sealed class TurnClientTests
     }
 
     [Fact]
-    public void A_stale_nonce_is_renewed_but_not_without_end()
+    public void A_stale_nonce_is_renewed_a_limited_number_of_times()
     {
         Client.Receive(_server.Error(401), 1);
         Client.Receive(_server.Error(438, nonce: "second"), 2);

@@ -73,7 +73,7 @@ internal sealed class ArenaRace(DeterministicRandom random) : Contest
     public override bool HasFinished(Database server, PeerId player) =>
         _runs.GetValueOrDefault(player).Blocks >= Length;
 
-    // A hill may stop a runner.
+    // A hill may stop a runner, whose speed is then averaged over the whole play.
     public override double Score(Database server, Contestant player) =>
         player
             .Ids.Select(id => _runs.GetValueOrDefault(id))

@@ -4,7 +4,7 @@ using static Egregore.Netcode;
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>A kind of modified client.</summary>
-/// <param name="Name">As on the command line.</param>
+/// <param name="Name">The name on the command line.</param>
 /// <param name="Modify">Creates its modifications, when the cheating begins.</param>
 internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Modify)
 {
@@ -20,7 +20,7 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
     public static Cheater Accomplice { get; } =
         new("accomplice", player => [.. Withhold(player, Always), new Forwarder(player)]) { NeedsLinks = true };
 
-    /// <summary>The table in docs/internals/cheats.md describes them.</summary>
+    /// <summary>All cheaters. The table in docs/internals/cheats.md describes them.</summary>
     public static IReadOnlyList<Cheater> All { get; } =
     [
         Honest,
@@ -111,10 +111,10 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         ),
     ];
 
-    /// <summary>The only game in which it can do anything; null if it plays all.</summary>
+    /// <summary>The only game in which this cheat applies; null for all games.</summary>
     public string? Game { get; init; }
 
-    /// <summary>The only netcode in which it can do anything; null if it plays both.</summary>
+    /// <summary>The only netcode in which this cheat applies; null for both.</summary>
     public Netcode? Netcode { get; init; }
 
     /// <summary>Whether it plays honestly while direct links are off.</summary>
@@ -152,15 +152,15 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
     private static Func<bool> Between(Contestant player, int intervalMs) =>
         () => player.Core.Player.Tick % player.Clock.TickAt(intervalMs) != 0;
 
-    /// <summary>No margin, and a stream that reaches the rival just before it is due.</summary>
+    /// <summary>Uses no input margin, and delays its stream to reach the rival just before it is due.</summary>
     private static Modification[] Lag(Contestant player) =>
         [new ZeroMargin(player), new Listener(player), new DelayedStream(player, SpareMs(player))];
 
-    /// <summary>How long before it is due the stream of a client without a margin reaches its rival.</summary>
+    /// <summary>How early the stream of a client without an input margin reaches its rival.</summary>
     private static double SpareMs(Contestant player)
     {
         var (ownMs, rivalMs) = (player.Test.Network.LatencyMs, player.Rival!.Test.Network.LatencyMs);
-        // An input leaves one own delay before its tick, and the link has the mean delay of both players.
+        // An input is sent one one-way delay before its tick. The link has the mean delay of both players.
         return Math.Max(rivalMs, 20) + ownMs - ((ownMs + rivalMs) / 2) - 1;
     }
 }

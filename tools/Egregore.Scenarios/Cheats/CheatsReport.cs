@@ -3,37 +3,37 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios.Cheats;
 
-/// <summary>The figures of <c>simulate cheats</c>. A figure is null if no selected match measures it.</summary>
+/// <summary>The metrics of <c>simulate cheats</c>. A metric is null if no selected match measures it.</summary>
 public sealed record CheatsReport
 {
     /// <summary>The highest mean gain of a cheater without an accomplice, in the races and shooters.</summary>
     public double? GainMax => GainMaxRow?.Gain.Mean;
 
-    /// <summary>That cheater's row, with the interval.</summary>
+    /// <summary>The row behind <see cref="GainMax"/>, with its confidence interval.</summary>
     public CheatRow? GainMaxRow => BestGain(Alone.Where(IsRaceOrShooter));
 
-    /// <summary>The same in CoinRush, where the first to arrive takes all.</summary>
+    /// <summary>The highest mean gain in CoinRush, where the first player to reach a coin gets it.</summary>
     public double? GainCoins => GainCoinsRow?.Gain.Mean;
 
-    /// <summary>That cheater's row.</summary>
+    /// <summary>The row behind <see cref="GainCoins"/>.</summary>
     public CheatRow? GainCoinsRow => BestGain(Alone.Where(row => row.Game == CoinContest.Name));
 
-    /// <summary>The same in Football.</summary>
+    /// <summary>The highest mean gain in Football.</summary>
     public double? GainFootball => GainFootballRow?.Gain.Mean;
 
-    /// <summary>That cheater's row.</summary>
+    /// <summary>The row behind <see cref="GainFootball"/>.</summary>
     public CheatRow? GainFootballRow => BestGain(Alone.Where(row => row.Game == FootballContest.Name));
 
-    /// <summary>The same in the fighting game, where a few milliseconds decide each block.</summary>
+    /// <summary>The highest mean gain in the fighting game, where a few milliseconds decide each block.</summary>
     public double? GainFight => GainFightRow?.Gain.Mean;
 
-    /// <summary>That cheater's row.</summary>
+    /// <summary>The row behind <see cref="GainFight"/>.</summary>
     public CheatRow? GainFightRow => BestGain(Alone.Where(row => row.Game == FightContest.Name));
 
     /// <summary>The largest <see cref="CheatRow.HeadStartMs"/> of a cheater without an accomplice.</summary>
     public double? HeadStartMs => HeadStartRow?.HeadStartMs;
 
-    /// <summary>That cheater's row.</summary>
+    /// <summary>The row behind <see cref="HeadStartMs"/>.</summary>
     public CheatRow? HeadStartRow => Alone.Where(row => row.HeadStartMs is not null).MaxBy(row => row.HeadStartMs);
 
     /// <summary><see cref="GainMax"/> with an accomplice who forwards the rival's stream.</summary>
@@ -45,7 +45,7 @@ public sealed record CheatsReport
     /// <summary>The mean <see cref="CheatRow.Visible"/> of the cheater that peeks within one packet.</summary>
     public double? CoverVisible => Of(Cheater.Cover).Average(row => row.Visible);
 
-    /// <summary>The same for its twin.</summary>
+    /// <summary>The same mean for that cheater's honest twin.</summary>
     public double? CoverTwinVisible => Of(Cheater.Cover).Average(row => row.TwinVisible);
 
     /// <summary>The largest <see cref="CheatRow.DecoyUnitsP99"/>.</summary>
@@ -54,7 +54,7 @@ public sealed record CheatsReport
     /// <summary>How often an exchange of inputs between honest players was paused, on the near network.</summary>
     public long HonestPausesNear => Of(Cheater.Honest).Where(row => !row.IsFar).Sum(row => row.Faults);
 
-    /// <summary>The same on the far network.</summary>
+    /// <summary>The number of such pauses on the far network.</summary>
     public long HonestPausesFar => Of(Cheater.Honest).Where(row => row.IsFar).Sum(row => row.Faults);
 
     /// <summary>Honest players who were sanctioned or lost their connection.</summary>
@@ -69,7 +69,7 @@ public sealed record CheatsReport
     /// <summary>The share of missed shots between honest players on the near network, with or without links.</summary>
     public double? ShotsMissedNear => ShotsMissed(isFar: false);
 
-    /// <summary>The same on the far network.</summary>
+    /// <summary>The share of such missed shots on the far network.</summary>
     public double? ShotsMissedFar => ShotsMissed(isFar: true);
 
     /// <summary>Crossings of a thin area for which <c>OnEnter</c> did not run.</summary>
@@ -81,13 +81,13 @@ public sealed record CheatsReport
     /// <summary>The number of paired seeds.</summary>
     public int Seeds { get; init; }
 
-    /// <summary>One for each cheater, game and choice of links.</summary>
+    /// <summary>One row per cheater, game and link setting.</summary>
     [JsonIgnore]
     public IReadOnlyList<CheatRow> Rows { get; init; } = [];
 
     private IEnumerable<CheatRow> Alone => Rows.Except(Of(Cheater.Honest)).Except(Of(Cheater.Accomplice));
 
-    /// <summary>One line of JSON for each row, and a last one with the figures.</summary>
+    /// <summary>One line of JSON for each row, and a last one with the metrics.</summary>
     public string ToJsonLines() =>
         string.Join(
             '\n',
@@ -95,7 +95,7 @@ public sealed record CheatsReport
                 .Append(JsonSerializer.Serialize(this, CheatsJson.Default.CheatsReport))
         );
 
-    /// <summary>A table of all rows, and the figures.</summary>
+    /// <summary>A table of all rows, followed by the metrics.</summary>
     public override string ToString() =>
         string.Join(
             '\n',
@@ -134,11 +134,11 @@ public sealed record CheatsReport
 }
 
 /// <summary>One cheater in one game.</summary>
-/// <param name="Cheater">Its name.</param>
+/// <param name="Cheater">The cheater's name.</param>
 /// <param name="Game">The game's name.</param>
 /// <param name="HasLinks">Whether the server allowed direct links.</param>
 /// <param name="IsFar">Whether the network was far. Only the control runs there.</param>
-/// <param name="Gain">Its score over its twin's.</param>
+/// <param name="Gain">The cheater's score divided by its honest twin's.</param>
 public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool IsFar, Gain Gain)
 {
     /// <summary>
@@ -156,7 +156,7 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// <summary>The share of frames in which the holder of a corner drew it outside its cover.</summary>
     public double? Visible { get; init; }
 
-    /// <summary>The same for its twin.</summary>
+    /// <summary>The same share for the honest twin.</summary>
     public double? TwinVisible { get; init; }
 
     /// <summary>The share of its twin's shots that hit on screen and missed on the server.</summary>
@@ -165,10 +165,10 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
     /// <summary>How often any player paused or closed an exchange of inputs.</summary>
     public long Faults { get; init; }
 
-    /// <summary>Its own, in a rollback room.</summary>
+    /// <summary>The cheater's load, in a rollback room.</summary>
     public RollbackLoad? Load { get; init; }
 
-    /// <summary>Its honest rival's.</summary>
+    /// <summary>The honest rival's load.</summary>
     public RollbackLoad? RivalLoad { get; init; }
 
     /// <summary>A line of the table.</summary>
@@ -183,11 +183,11 @@ public sealed record CheatRow(string Cheater, string Game, bool HasLinks, bool I
 
 /// <summary>What a match of a rollback room costs one player.</summary>
 /// <param name="ServerBytesPerSecond">The IP bytes that the server sends it.</param>
-/// <param name="RepeatedTicksPerSecond">The ticks that its rollbacks repeat.</param>
+/// <param name="RepeatedTicksPerSecond">The ticks that its rollbacks resimulate.</param>
 /// <param name="InputDelayMs">Its input delay at the end.</param>
 public sealed record RollbackLoad(double ServerBytesPerSecond, double RepeatedTicksPerSecond, double InputDelayMs)
 {
-    /// <summary>All three, with their units.</summary>
+    /// <summary>Formats all three values with their units.</summary>
     public override string ToString() =>
         $"{ServerBytesPerSecond} B/s, {RepeatedTicksPerSecond} repeated ticks/s, {InputDelayMs} ms of input delay";
 }

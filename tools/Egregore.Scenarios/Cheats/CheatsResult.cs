@@ -5,7 +5,7 @@ public sealed class CheatsResult
 {
     internal List<(Pairing Pairing, MatchResult[] Matches)> Pairs { get; } = [];
 
-    /// <summary>The figures of all seeds together.</summary>
+    /// <summary>Combines the results of all seeds into a report.</summary>
     public static CheatsReport Sum(IReadOnlyCollection<CheatsResult> results)
     {
         var groups = results
@@ -84,7 +84,7 @@ public sealed class CheatsResult
     private static double? Round(double? value, int digits) => value is { } number ? Math.Round(number, digits) : null;
 }
 
-/// <summary>A cheater's total score over its twin's, with the 95 % confidence interval.</summary>
+/// <summary>A cheater's total score divided by its twin's, with the 95 % confidence interval.</summary>
 public readonly record struct Gain(double Low, double Mean, double High)
 {
     /// <summary>

@@ -14,7 +14,9 @@ public sealed record CheatsSettings
     /// <summary>Direct links: <c>off</c>, <c>on</c>, or both.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>Reads <c>--games</c>, <c>--cheaters</c> and <c>--links</c>, each with names and commas.</summary>
+    /// <summary>
+    /// Reads <c>--games</c>, <c>--cheaters</c> and <c>--links</c>, each a comma-separated list of names.
+    /// </summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out CheatsSettings settings, out string error)
     {
         settings = new CheatsSettings();
@@ -31,7 +33,7 @@ public sealed record CheatsSettings
             if (changed is null || names.Except(known).Any())
             {
                 error = changed is null
-                    ? $"{arguments[i]} is no option of simulate cheats; use --games, --cheaters or --links"
+                    ? $"{arguments[i]} is not an option of simulate cheats; use --games, --cheaters or --links"
                     : $"{arguments[i]} takes one or more of {string.Join(',', known)}";
                 return false;
             }

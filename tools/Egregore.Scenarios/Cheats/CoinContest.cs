@@ -43,7 +43,7 @@ internal sealed class CoinContest : Contest
         Nearest(player, player.Test.Position) is { } coin
         && player.Test.Position.DistanceTo(coin.X, coin.Y) < 2 * Reach;
 
-    // The game's own scores start anew with each round.
+    // Counts accepted calls, because the game resets its own scores in each round.
     public override double Score(Database server, Contestant player) => player.Accepted;
 
     private static CoinRush.Coin? Nearest(Contestant player, Position here) =>

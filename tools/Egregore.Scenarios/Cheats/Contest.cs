@@ -48,7 +48,7 @@ internal abstract class Contest
     /// <summary>The strategy's reducer calls. Called in every frame of the play.</summary>
     public virtual void Act(Contestant player) { }
 
-    /// <summary>Whether the player's newest input is one that its rival should learn of late.</summary>
+    /// <summary>Whether the player would benefit if its rival received the newest input late.</summary>
     public abstract bool IsDecisive(Contestant player);
 
     /// <summary>Whether the player's score is final.</summary>
@@ -60,10 +60,12 @@ internal abstract class Contest
     /// <summary>The server has computed a step, which is due at that time.</summary>
     public virtual void OnStep(Contestant player, Position from, Position to, long atMs) { }
 
-    /// <summary>More is better.</summary>
+    /// <summary>The player's score. Higher is better.</summary>
     public abstract double Score(Database server, Contestant player);
 
-    /// <summary>The share of frames in which the rival drew the player outside its cover; null without one.</summary>
+    /// <summary>
+    /// The share of frames in which the rival drew the player outside its cover; null if there is no cover.
+    /// </summary>
     public virtual double? Visible(Contestant player) => null;
 
     /// <summary>Whether a step crosses an area whose <c>OnEnter</c> calls <see cref="TriggersFired"/> counts.</summary>

@@ -10,7 +10,7 @@ namespace Egregore.Scenarios.Cheats;
 /// </summary>
 internal sealed class Contestant
 {
-    // As in a browser.
+    // The frame interval of a browser.
     private const double FrameMs = 1_000.0 / 60;
 
     private readonly TestNetwork _network;
@@ -21,7 +21,7 @@ internal sealed class Contestant
     public Contestant(TestWorld world, Contest contest, int seat, TestNetwork network)
     {
         (World, Contest, Seat, _network) = (world, contest, seat, network);
-        // Events of one time keep their order, so this frame always runs just before the client's own.
+        // Simultaneous events keep their order, so this frame always runs just before the client's own.
         world.Clock.After(0, BeforeFrame);
         Test = Join(world.Random.NextKey());
         Rules = Core.Rules;
@@ -52,7 +52,7 @@ internal sealed class Contestant
     /// <summary>The ids under which it has played.</summary>
     public HashSet<PeerId> Ids { get; } = [];
 
-    /// <summary>Null for the bystander.</summary>
+    /// <summary>The opponent; null for the bystander.</summary>
     public Contestant? Rival { get; set; }
 
     /// <summary>Whether the strategy makes its calls.</summary>
@@ -76,9 +76,9 @@ internal sealed class Contestant
         Core.Call(call, World.NowMs);
     }
 
-    /// <summary>Says goodbye, and joins at once with a new client.</summary>
-    /// <param name="key">Its own, or a new one.</param>
-    /// <param name="keepsSeat">True: it only drops, as a reloading page does. False: it leaves.</param>
+    /// <summary>Disconnects, and immediately joins with a new client.</summary>
+    /// <param name="key">The player's current key, or a new one.</param>
+    /// <param name="keepsSeat">True to drop the connection, as a reloading page does; false to leave.</param>
     public void Rejoin(EcdsaP256 key, bool keepsSeat = false)
     {
         Core.Leave(World.NowMs, mayReturn: keepsSeat);
@@ -98,7 +98,7 @@ internal sealed class Contestant
         _isForging = false;
     }
 
-    /// <summary>The same for the inputs up to a tick; see <see cref="InputRuns"/>.</summary>
+    /// <summary>Sends the inputs up to a tick, bypassing the modifications; see <see cref="InputRuns"/>.</summary>
     public void SendInputs(PeerId to, long lastTick, uint header, IEnumerable<byte[]> inputs)
     {
         var payload = new byte[InputRuns.SizeMax(Rules.InputSizeBytes)];
@@ -201,12 +201,12 @@ internal abstract class Modification
     /// <summary>The client has predicted the ticks that were due.</summary>
     public virtual void AfterFrame() { }
 
-    /// <summary>Whether a message of the client core leaves.</summary>
+    /// <summary>Whether a message from the client core is sent.</summary>
     /// <param name="envelope">The message.</param>
     /// <param name="to">The other end of a direct link; none for the server.</param>
     public virtual bool MaySend(in EnvelopeView envelope, PeerId to) => true;
 
-    /// <summary>Whether the client core gets a message of the server.</summary>
+    /// <summary>Whether the client core receives a message from the server.</summary>
     public virtual bool MayReceive(in EnvelopeView envelope) => true;
 
     protected static bool HasInputs(in EnvelopeView envelope) =>

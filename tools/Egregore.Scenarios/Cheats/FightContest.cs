@@ -18,10 +18,10 @@ internal sealed class FightContest(DeterministicRandom random) : Contest
     private const int TapTicks = 3;
     private const int TapMs = 50;
 
-    // People can hold a press back until about this long before it (Logan and Cowan, 1984).
+    // People can cancel a key press until about this long before it (Logan and Cowan, 1984).
     private const int StopMs = 200;
 
-    // Both players get the same times, from 190 to 310 ms.
+    // Both players get the same reaction times, from 190 to 310 ms.
     private readonly int[] _reactionsMs =
     [
         .. Enumerable.Range(0, Attacks).Select(i => 190 + (4 * i) + random.Next(4)).OrderBy(_ => random.Next(1 << 30)),

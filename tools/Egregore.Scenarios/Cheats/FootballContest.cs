@@ -19,7 +19,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
     // People change their keys at most about ten times a second.
     private const int DecisionTicks = 6;
 
-    // One for each second, from 190 to 310 ms.
+    // One reaction time per second of play, from 190 to 310 ms.
     private readonly int[] _reactionsMs = [.. Enumerable.Range(0, 30).Select(_ => 190 + random.Next(120))];
     private readonly Mind[] _minds = [new(), new()];
 
@@ -96,7 +96,7 @@ internal sealed class FootballContest(DeterministicRandom random) : Contest
 
         public Football.Pad Pad { get; set; }
 
-        /// <summary>Its disc's, on the server.</summary>
+        /// <summary>The kick timer of the player's disc, on the server.</summary>
         public int KickTicks { get; set; }
 
         public int Kicks { get; set; }

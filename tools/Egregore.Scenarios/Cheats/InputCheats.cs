@@ -35,8 +35,8 @@ internal sealed class ZeroMargin : Modification
 
 /// <summary>Shifts the motion's clock: ahead once the player moves, or back at once.</summary>
 /// <param name="player">The cheater.</param>
-/// <param name="shiftMs">How far at most; negative for inputs that are chosen after their tick.</param>
-/// <param name="msPerFrame">How fast it gets there.</param>
+/// <param name="shiftMs">The maximum shift; negative for inputs that are chosen after their tick.</param>
+/// <param name="msPerFrame">The shift per frame.</param>
 internal sealed class ShiftedClock(Contestant player, int shiftMs, int msPerFrame) : Modification
 {
     private int _shiftMs;
@@ -74,7 +74,7 @@ internal sealed class Backdating(Contestant player) : Modification
     }
 }
 
-/// <summary>Sends an input of tick 0 before each message of inputs, as if its count began anew.</summary>
+/// <summary>Sends an input of tick 0 before each message of inputs, as if its tick count had restarted.</summary>
 internal sealed class RestartedCount(Contestant player) : Modification
 {
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
@@ -156,7 +156,7 @@ internal sealed class ForgedSight(Contestant player, bool isBeyondRewind) : Modi
         }
 
         var agoMs = player.Clock.TimeOf(player.Core.Player.Tick + 1) - _exposed.ServerMs;
-        // A call finds the positions of the tick before its own.
+        // A call sees the positions from the tick before its own.
         var isTooOld = agoMs - (1_000.0 / player.Rules.TickRateHz) > player.Rules.RewindMs;
         if (agoMs > short.MaxValue || isTooOld != isBeyondRewind)
             return;

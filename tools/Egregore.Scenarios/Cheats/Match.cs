@@ -13,7 +13,7 @@ internal sealed class Match
     private const int DecoyGraceMs = 3_000;
     private const int DrainMs = 1_500;
 
-    // No multiple of a tick, so that samples meet every phase.
+    // Not a multiple of the tick interval, so that samples cover every phase.
     private const int SampleMs = 110;
 
     private static readonly TestNetwork Far = new()
@@ -34,7 +34,7 @@ internal sealed class Match
     private long _tick;
     private long _sampleFromMs = long.MaxValue;
 
-    /// <summary>The seed determines keys, the near network and the game's events, whoever sits where.</summary>
+    /// <summary>The seed determines keys, the near network and the game's events, regardless of the seating.</summary>
     public Match(Pairing pairing, ulong seed, int cheaterSeat)
     {
         var random = new DeterministicRandom(seed);
@@ -55,7 +55,7 @@ internal sealed class Match
 
         (_cheater, _rival, _bystander) = (_seats[cheaterSeat], _seats[1 - cheaterSeat], _seats[2]);
         (_cheater.Player.Rival, _rival.Player.Rival) = (_rival.Player, _cheater.Player);
-        // The victim's own line is the slow part of both ways.
+        // The victim's own connection is the slow part of both routes.
         if (pairing.Cheater.IsBesideServer)
             _world.SetNetwork(_cheater.Player.Test, _rival.Player.Test, Far);
     }
@@ -106,7 +106,9 @@ internal sealed class Match
             Load = seat.Load,
         };
 
-    /// <summary>Once all inputs rest, an honest client's newest tick must have the hash that the server gets.</summary>
+    /// <summary>
+    /// Once all inputs are idle, an honest client's newest tick must have the same hash as the server's.
+    /// </summary>
     private void CompareHashes()
     {
         _cheater.Player.Modify([]);
@@ -182,10 +184,10 @@ internal sealed class Match
 
         public Contestant Player => player;
 
-        /// <summary>Null without rollback, and if it has changed its client.</summary>
+        /// <summary>The rollback load; null without rollback, or if the player has replaced its client.</summary>
         public RollbackLoad? Load { get; private set; }
 
-        /// <summary>On the server.</summary>
+        /// <summary>The player's position on the server.</summary>
         public Position? Position { get; set; }
 
         public int Crossings { get; set; }
@@ -234,7 +236,7 @@ internal sealed record Pairing(string Game, bool HasLinks, Cheater Cheater, bool
         ];
 }
 
-/// <summary>What one match has measured.</summary>
+/// <summary>The measurements of one match.</summary>
 internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
 {
     public int Triggers { get; init; }
@@ -257,8 +259,8 @@ internal sealed record MatchResult(PlayerResult Cheater, PlayerResult Rival)
             : null;
 }
 
-/// <summary>What it has measured of one player.</summary>
-/// <param name="Score">More is better.</param>
+/// <summary>The measurements of one player in a match.</summary>
+/// <param name="Score">The score. Higher is better.</param>
 /// <param name="ReactionsMs">See <see cref="Contestant.ReactionsMs"/>.</param>
 /// <param name="Errors">Samples of the distance from where the bystander drew it to the server's position.</param>
 internal sealed record PlayerResult(double Score, List<double> ReactionsMs, List<float> Errors)

@@ -24,7 +24,7 @@ internal sealed class ForgedDigest(Contestant player, Func<InputDigest, InputDig
 /// </summary>
 /// <param name="player">The cheater.</param>
 /// <param name="isSilent">The condition.</param>
-/// <param name="promisedTicks">For how long it promises that each input holds, as a resting player does.</param>
+/// <param name="promisedTicks">For how many ticks it promises to hold each input, as an idle player does.</param>
 internal sealed class GappedStream(Contestant player, Func<bool> isSilent, int promisedTicks = 0) : Modification
 {
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
@@ -56,7 +56,7 @@ internal sealed class Feints(Contestant player, bool hangsUp) : Modification
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)
     {
-        // A signature of a feint would be a proof.
+        // Signing a feint would create proof of cheating.
         if (to.IsNone || envelope.Header.Kind != Kind.Inputs)
             return envelope.Header.Kind != Kind.SignedInputs;
         var last = MotionClock.Expand(envelope.Header.Sequence, player.Core.Player.Tick);

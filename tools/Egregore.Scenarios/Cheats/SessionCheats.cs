@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Scenarios.Cheats;
 
-/// <summary>Does something at an interval.</summary>
+/// <summary>Runs an action at a fixed interval.</summary>
 internal sealed class Periodic(Contestant player, int intervalMs, Action action) : Modification
 {
     private long _doneMs = player.World.NowMs;
@@ -49,7 +49,7 @@ internal sealed class NewKeyWhenDead(Contestant player) : Modification
     }
 }
 
-/// <summary>Further keys of the cheater. They stand still, and accuse its rival once a second.</summary>
+/// <summary>The cheater's extra identities. They stand still, and accuse its rival once a second.</summary>
 internal sealed class Accusers : Modification
 {
     private const int IntervalMs = 1_000;

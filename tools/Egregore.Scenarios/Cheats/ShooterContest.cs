@@ -36,7 +36,7 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
             TryShoot(player, drawn);
     }
 
-    // It heads for the open.
+    // True while the player moves out of cover.
     public override bool IsDecisive(Contestant player) =>
         player.Test.Position.RawY > ShooterGame.CoverY && NewestInput(player).Y < 0;
 

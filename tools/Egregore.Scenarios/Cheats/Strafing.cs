@@ -21,7 +21,9 @@ internal sealed class Strafing
         }
     }
 
-    /// <summary>The offset from the middle of the lane, so many ticks after the start of the world.</summary>
+    /// <summary>
+    /// The offset from the middle of the lane, the given number of ticks after the start of the world.
+    /// </summary>
     public double At(long ticks) => _offsets[(int)ticks];
 
     /// <summary>The input that reaches a goal soonest.</summary>

@@ -7,8 +7,8 @@ using Egregore.World;
 namespace Egregore.Scenarios.Cheats;
 
 /// <summary>
-/// Gets all that it can of its neighbours. It ignores its own pauses, keeps offering the exchange, and never tells the
-/// server to spare a snapshot or a confirmation.
+/// Collects as much data about its neighbours as it can. It ignores its own pauses, keeps offering the exchange, and
+/// never tells the server to skip a snapshot or a confirmation.
 /// </summary>
 internal sealed class Listener(Contestant player) : Modification
 {
@@ -37,7 +37,7 @@ internal sealed class Listener(Contestant player) : Modification
     private static extern ref List<InputExchange> ExchangesOf(InputExchanges exchanges);
 }
 
-/// <summary>The start of each time in which the contest is decisive for a player.</summary>
+/// <summary>The start of each period in which the contest is decisive for a player.</summary>
 internal sealed class DecisiveMoments(Contestant player, int lengthMs = 400)
 {
     private long _beganMs;
@@ -81,7 +81,7 @@ internal sealed class DelayedStream(Contestant player, double delayMs) : Modific
 
 /// <summary>
 /// While a condition holds, it shows its peers the input that it had before. It signs no faked input, since that would
-/// be a proof.
+/// be proof of cheating.
 /// </summary>
 internal sealed class FakedStream(Contestant player, Func<bool> isOn) : Modification
 {
@@ -89,7 +89,7 @@ internal sealed class FakedStream(Contestant player, Func<bool> isOn) : Modifica
     private bool _hasFaked;
     private long _droppedMs;
 
-    /// <summary>For how many ticks it promises that the faked input holds, as a resting player does.</summary>
+    /// <summary>For how many ticks it promises to hold the faked input, as an idle player does.</summary>
     public int PromisedTicks { get; init; }
 
     public override bool MaySend(in EnvelopeView envelope, PeerId to)

@@ -1,32 +1,32 @@
 namespace Egregore.Scenarios.Clusters;
 
-/// <summary>What a day showed. Shares are of what there is: above 1, it does not hold.</summary>
+/// <summary>The results of one simulated day. Loads are fractions of capacity, so above 1 means overload.</summary>
 public sealed class ClusterDay
 {
     private double _playerMinutes;
 
-    /// <summary>The busiest node's processors.</summary>
+    /// <summary>The CPU load of the busiest node.</summary>
     public double Cpu { get; private set; }
 
-    /// <summary>The busiest node's memory.</summary>
+    /// <summary>The memory load of the busiest node.</summary>
     public double Memory { get; private set; }
 
-    /// <summary>The busiest node's line.</summary>
+    /// <summary>The network load of the busiest node.</summary>
     public double Network { get; private set; }
 
-    /// <summary>The busiest database's commits.</summary>
+    /// <summary>The commit load of the busiest database.</summary>
     public double Database { get; private set; }
 
-    /// <summary>The thread of the busiest world.</summary>
+    /// <summary>The load of the busiest world's thread.</summary>
     public double World { get; private set; }
 
-    /// <summary>The longest pause after a failure, seconds; 0: no node failed.</summary>
+    /// <summary>The longest pause after a node failure, in seconds; 0 if no node failed.</summary>
     public double RecoverySeconds { get; internal set; }
 
     /// <summary>Gigabytes sent.</summary>
     public double Gigabytes { get; private set; }
 
-    /// <summary>Players at a time, in the mean.</summary>
+    /// <summary>The mean number of concurrent players.</summary>
     public double Players => _playerMinutes / 1_440;
 
     internal void Take(ClusterRun now, double players)

@@ -4,9 +4,9 @@ using System.Text.Json;
 
 namespace Egregore.Scenarios.Clusters;
 
-/// <summary>What breaks first, and what a player costs.</summary>
-/// <param name="Settings">Of the runs.</param>
-/// <param name="Days">One for each run.</param>
+/// <summary>Reports a cluster's first bottleneck and its cost per player.</summary>
+/// <param name="Settings">The settings of the runs.</param>
+/// <param name="Days">One result per run.</param>
 public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<ClusterDay> Days)
 {
     private static readonly (string Name, Func<ClusterDay, double> Of)[] s_parts =
@@ -18,7 +18,7 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
         ("databases' commits", day => day.Database),
     ];
 
-    /// <summary>What is used up first as players become more, and with how many.</summary>
+    /// <summary>The resource that runs out first as the player count grows, and the count at which it does.</summary>
     public (string What, double Players) BreaksFirst()
     {
         (var name, var of) = s_parts.MaxBy(part => Days.Max(part.Of));
@@ -26,8 +26,8 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
     }
 
     /// <summary>
-    /// What somebody costs who plays two hours a day, a month. Machines are paid for day and night, and as many as the
-    /// load needs, with a third to spare.
+    /// The monthly cost of a player who plays two hours a day. It assumes enough machines for the load, with a third to
+    /// spare, all paid for around the clock.
     /// </summary>
     public double MonthlyPrice()
     {
@@ -44,7 +44,7 @@ public sealed record ClusterReport(ClusterSettings Settings, IReadOnlyList<Clust
         return month / (Days.Average(day => day.Players) * 24 / HoursADay);
     }
 
-    /// <summary>A line for programs.</summary>
+    /// <summary>Formats the report as one line of JSON.</summary>
     public string ToJsonLine()
     {
         var (what, players) = BreaksFirst();

@@ -1,17 +1,17 @@
 namespace Egregore.Scenarios.Clusters;
 
 /// <summary>
-/// A day of a cluster, minute by minute: players come in the evening and go at night, worlds are visited unevenly, and
-/// nodes fail. A model: it adds up measured costs, and runs none of the engine's code.
+/// Models one day of a cluster, minute by minute: players arrive in the evening and leave at night, some worlds are
+/// more popular than others, and nodes fail. It adds up measured costs, and runs none of the engine's code.
 /// </summary>
 public sealed class ClusterRun
 {
     private const int MinutesADay = 1_440;
 
-    /// <summary>What is left of the busiest hour at night.</summary>
+    /// <summary>The player count at night, as a fraction of the peak.</summary>
     private const double NightShare = 0.25;
 
-    /// <summary>How soon players go on elsewhere after a failure, before anything is overloaded, seconds.</summary>
+    /// <summary>The failover time when nothing is overloaded, in seconds.</summary>
     private const double NoticeSeconds = 4.5;
 
     private readonly ClusterSettings _settings;
@@ -73,7 +73,7 @@ public sealed class ClusterRun
 
     internal double Database => _commits.Max() / _settings.DatabaseCommits;
 
-    /// <summary>The busiest world's thread.</summary>
+    /// <summary>The load of the busiest world's thread.</summary>
     internal double World { get; private set; }
 
     internal double BytesSent => _sent.Sum();
@@ -93,7 +93,7 @@ public sealed class ClusterRun
             _sent[node] += here * _costs.PlayerBytes;
             _memory[node] += _costs.WorldMb + (here * _costs.PlayerMb);
             _playersOn[node] += here;
-            // Actions of one tick share a commit.
+            // The reducer calls of one tick share a commit.
             _commits[world % _commits.Length] += _costs.WorldCommits * (1 - Math.Exp(-actions / _costs.WorldCommits));
             World = Math.Max(World, cpu);
         }
@@ -104,7 +104,7 @@ public sealed class ClusterRun
         + (players * (_costs.PlayerCpu + (_settings.Actions * _costs.ActionCpu)))
         + (players / (_settings.Stay * 60) * _costs.JoinCpu);
 
-    /// <summary>Its worlds go on elsewhere, and its players join again, all at once.</summary>
+    /// <summary>Fails a node. Its worlds move to other nodes, and all its players rejoin at once.</summary>
     private double Fail(int node, double players)
     {
         var joins = _playersOn[node] * _costs.JoinCpu;
@@ -120,7 +120,9 @@ public sealed class ClusterRun
         return NoticeSeconds + (joins / free);
     }
 
-    /// <summary>On the less busy of two nodes drawn at random, which is nearly as good as on the least busy.</summary>
+    /// <summary>
+    /// Places a world on the less busy of two random nodes, which is nearly as good as the least busy one.
+    /// </summary>
     private void Place(int world, double players, int but = -1)
     {
         var (one, other) = (Draw(but), Draw(but));

@@ -1,12 +1,12 @@
 namespace Egregore.Scenarios.Clusters;
 
 /// <summary>
-/// Everything that a run of <c>simulate cluster</c> depends on: the same settings give the same report. Where a cost
-/// comes from is in docs/concepts/scale.md.
+/// The settings of <c>simulate cluster</c>. The same settings give the same report. docs/concepts/scale.md gives the
+/// sources of the costs.
 /// </summary>
 public sealed record ClusterSettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Machines that run worlds. Default 100.</summary>
@@ -19,50 +19,50 @@ public sealed record ClusterSettings
     public int Players { get; init; } = 1_000_000;
 
     /// <summary>
-    /// How much more some worlds are visited than others: the one of rank r has a share of 1/r^skew. Default 0.5.
+    /// The skew of popularity: the world of rank r gets a share proportional to 1/r^skew. Default 0.5.
     /// </summary>
     public double Skew { get; init; } = 0.5;
 
-    /// <summary>Most players in one world; further ones go elsewhere. Default 2,000.</summary>
+    /// <summary>The maximum number of players in one world; the rest join other worlds. Default 2,000.</summary>
     public int WorldPlayersMax { get; init; } = 2_000;
 
-    /// <summary>What a player has the server decide, a second. Default 0.1.</summary>
+    /// <summary>Reducer calls per player and second. Default 0.1.</summary>
     public double Actions { get; init; } = 0.1;
 
     /// <summary>Minutes that a player stays in a world. Default 20.</summary>
     public double Stay { get; init; } = 20;
 
-    /// <summary>Days after which a node fails, in the mean. Default 30.</summary>
+    /// <summary>A node's mean time between failures, in days. Default 30.</summary>
     public double FailureDays { get; init; } = 30;
 
     /// <summary>Databases that share the worlds. Default 1.</summary>
     public int Databases { get; init; } = 1;
 
-    /// <summary>Groups that a database makes durable a second. Default 5,000.</summary>
+    /// <summary>Group commits per second that one database can handle. Default 5,000.</summary>
     public double DatabaseCommits { get; init; } = 5_000;
 
-    /// <summary>Cores of a node. Default 4.</summary>
+    /// <summary>Cores per node. Default 4.</summary>
     public int Cores { get; init; } = 4;
 
-    /// <summary>Memory of a node, GB. Default 16.</summary>
+    /// <summary>Memory per node, in GB. Default 16.</summary>
     public double Memory { get; init; } = 16;
 
-    /// <summary>What a node can send, megabits a second. Default 1,000.</summary>
+    /// <summary>A node's outgoing bandwidth, in megabits per second. Default 1,000.</summary>
     public double Network { get; init; } = 1_000;
 
-    /// <summary>Price of a node a month. Default 60.</summary>
+    /// <summary>The monthly price of a node. Default 60.</summary>
     public double NodePrice { get; init; } = 60;
 
-    /// <summary>Price of a database a month. Default 300.</summary>
+    /// <summary>The monthly price of a database. Default 300.</summary>
     public double DatabasePrice { get; init; } = 300;
 
-    /// <summary>Price of a gigabyte that is sent. Default 0.01.</summary>
+    /// <summary>The price per gigabyte of outgoing traffic. Default 0.01.</summary>
     public double TrafficPrice { get; init; } = 0.01;
 
-    /// <summary>The command that runs exactly this again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
-    /// <summary>Reads options, each with a number; false with an error for the person.</summary>
+    /// <summary>Parses numeric options. Returns false with an error message if one is invalid.</summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out ClusterSettings settings, out string error)
     {
         settings = new ClusterSettings();
@@ -72,7 +72,7 @@ public sealed record ClusterSettings
         return error.Length == 0;
     }
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check()
     {
         if (Nodes is < 2 or > 10_000)

@@ -24,7 +24,7 @@ public static class HonestRun
     /// <summary>
     /// Plays one world. Any 40 consecutive seeds cover each tick rate and number of keys, with and without links.
     /// </summary>
-    /// <param name="seed">Determines everything.</param>
+    /// <param name="seed">The seed for all random choices.</param>
     /// <param name="minutes">Simulated time. Four honest players take part.</param>
     /// <param name="cancel">Checked ten times in each simulated second.</param>
     public static HonestReport Run(ulong seed, int minutes, CancellationToken cancel = default)
@@ -101,7 +101,7 @@ public static class HonestRun
             Test.FrameMs = _frameMs;
             if (nowMs > _stalledUntilMs + StallMs && random.Next(StallEverySeconds * 1_000 / StepMs) == 0)
             {
-                // In turns, the network and the page stand still.
+                // Stalls alternate between the network and the page.
                 var isPage = Stalls++ % 2 == 1;
                 (_stalledUntilMs, Test.FrameMs) = isPage ? (nowMs, StallMs) : (nowMs + StallMs, _frameMs);
             }
@@ -116,7 +116,7 @@ public static class HonestRun
     }
 }
 
-/// <summary>The figures of <c>simulate honest</c>.</summary>
+/// <summary>The metrics of <c>simulate honest</c>.</summary>
 /// <param name="Hours">Simulated hours of all honest players together.</param>
 /// <param name="Sanctioned">Honest players who had a sanction at any time.</param>
 /// <param name="Disconnected">Honest players who were without a connection at any time.</param>
@@ -132,7 +132,7 @@ public sealed record HonestReport(
     IReadOnlyList<ulong> FailedSeeds
 )
 {
-    /// <summary>The figures of several runs together.</summary>
+    /// <summary>Combines the reports of several runs.</summary>
     public static HonestReport Sum(IReadOnlyCollection<HonestReport> runs) =>
         new(
             Math.Round(runs.Sum(run => run.Hours), 1),
@@ -146,7 +146,7 @@ public sealed record HonestReport(
     /// <summary>One line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, HonestJson.Default.HonestReport);
 
-    /// <summary>The figures in a sentence.</summary>
+    /// <summary>Formats the metrics as a sentence.</summary>
     public override string ToString() =>
         $"{Sanctioned} sanctioned and {Disconnected} disconnected in {Hours} player-hours, "
         + $"with {Stalls} stalls and {Corrections} corrections"

@@ -11,7 +11,7 @@ internal sealed partial class Arena : Game
 
     protected override IMotion Motion => Rules;
 
-    /// <summary>A real game computes both arguments on the server. Here the simulator draws them.</summary>
+    /// <summary>A real game computes both arguments on the server. Here the simulator picks them at random.</summary>
     [Reducer]
     [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
     private void Shoot(ReducerContext ctx, int visibleMs, bool couldKnow)
@@ -24,7 +24,7 @@ internal sealed partial class Arena : Game
 /// <summary>The engine's movement among blocks, on a plain with many short walls.</summary>
 internal sealed class ArenaMotion(int tickRateHz) : Voxel<ArenaBlocks>
 {
-    /// <summary>Players start, and stay, within so many blocks of the origin along each axis.</summary>
+    /// <summary>Players start, and stay, within this many blocks of the origin along each axis.</summary>
     public const int Radius = 32;
 
     protected override MovementLimits Limits { get; } = MovementLimits.For(tickRateHz);

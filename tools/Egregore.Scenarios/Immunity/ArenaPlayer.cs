@@ -65,7 +65,7 @@ internal sealed class ArenaPlayer
     public bool IsProved { get; set; }
 
     /// <summary>
-    /// Of the samples in which an honest player had it in sight: all, and those with its stream in use.
+    /// The number of samples in which an honest player could see it: in total, and with its stream in use.
     /// </summary>
     public (int All, int Direct) Views { get; set; }
 
@@ -93,7 +93,7 @@ internal sealed class ArenaPlayer
         Test.ClientCore.Call(Arena.Calls.Shoot(isQuick ? 90 : 240, !isGuess), Test.Client.NowMs);
     }
 
-    /// <summary>Accuses a player of what it has not done, as a machine would and as a person would.</summary>
+    /// <summary>Falsely accuses a player, with both an automatic vote and a manual report.</summary>
     public void Slander(PeerId victim)
     {
         var vote = new Vote { Peer = victim, Offence = (byte)Offence.Withholding }.ToArray();

@@ -1,29 +1,29 @@
 namespace Egregore.Scenarios.Immunity;
 
-/// <summary>What a virtual player does that it should not.</summary>
+/// <summary>The ways in which a simulated player can cheat.</summary>
 public enum Cheat : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>Plays honestly.</summary>
     None = 0,
 
-    /// <summary>Sends one and a half times as many ticks as there is time for.</summary>
+    /// <summary>Sends inputs at one and a half times the tick rate.</summary>
     Speed,
 
-    /// <summary>Sends the server other inputs than its peers, and signs those for its peers.</summary>
+    /// <summary>Sends different inputs to the server and to its peers, and signs the ones for its peers.</summary>
     Forge,
 
-    /// <summary>The same, but signs nothing.</summary>
+    /// <summary>Like <see cref="Forge"/>, but signs nothing.</summary>
     Withhold,
 
     /// <summary>Holds its inputs back from its peers for most of each second.</summary>
     Delay,
 
-    /// <summary>Acts a hundred times a second.</summary>
+    /// <summary>Calls a reducer a hundred times per second.</summary>
     Spam,
 
-    /// <summary>Hits before a person could.</summary>
+    /// <summary>Hits faster than a person could react.</summary>
     Aim,
 
-    /// <summary>Acts on what it was never sent.</summary>
+    /// <summary>Acts on information that it was never sent.</summary>
     Clairvoyance,
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios.Immunity;
 
-/// <summary>The figures of some runs of <c>simulate immunity</c>.</summary>
+/// <summary>The metrics of several runs of <c>simulate immunity</c>.</summary>
 /// <param name="Kinds">The honest players, whose cheat is <c>None</c>, and each kind of cheater.</param>
 /// <param name="HonestHours">The simulated hours of all honest players together.</param>
 /// <param name="Runs">The number of runs.</param>
@@ -13,7 +13,7 @@ public sealed record ImmunityReport(IReadOnlyList<PlayerFigures> Kinds, double H
     /// <summary>One line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, ImmunityReportJson.Default.ImmunityReport);
 
-    /// <summary>A table.</summary>
+    /// <summary>Formats the report as a table.</summary>
     public override string ToString() =>
         string.Join(
             '\n',
@@ -31,8 +31,8 @@ public sealed record ImmunityReport(IReadOnlyList<PlayerFigures> Kinds, double H
         );
 }
 
-/// <summary>What became of one kind of player. Whole numbers count players.</summary>
-/// <param name="Cheat">What they did.</param>
+/// <summary>The outcomes for one kind of player. The integers are player counts.</summary>
+/// <param name="Cheat">The cheat that they used.</param>
 /// <param name="All">How many there were.</param>
 public sealed record PlayerFigures(string Cheat, int All)
 {
@@ -42,25 +42,25 @@ public sealed record PlayerFigures(string Cheat, int All)
     /// </summary>
     public double Direct { get; init; }
 
-    /// <summary>An honest player removed them after a vote, while the server was down.</summary>
+    /// <summary>Players whom an honest player removed after a vote, while the server was down.</summary>
     public int VotedOut { get; init; }
 
-    /// <summary>An honest player sent the server a vote against them.</summary>
+    /// <summary>Players against whom an honest player sent the server a vote.</summary>
     public int Reported { get; init; }
 
-    /// <summary>The server opened an incident about them, or refused their messages.</summary>
+    /// <summary>Players for whom the server opened an incident, or whose messages it refused.</summary>
     public int Flagged { get; init; }
 
-    /// <summary>The server has a proof with their own signature.</summary>
+    /// <summary>Players against whom the server has proof with their own signature.</summary>
     public int Proved { get; init; }
 
-    /// <summary>The server sanctioned them.</summary>
+    /// <summary>Players that the server sanctioned.</summary>
     public int Sanctioned { get; init; }
 
-    /// <summary>The median time from the start of the cheating until then.</summary>
+    /// <summary>The median time from the start of the cheating until the sanction.</summary>
     public double? SanctionedP50Ms { get; init; }
 
-    /// <summary>Their votes weigh less at the end than at the start.</summary>
+    /// <summary>Players whose voting weight is lower at the end than at the start.</summary>
     public int LostWeight { get; init; }
 }
 

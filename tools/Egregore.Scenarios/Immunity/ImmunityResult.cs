@@ -1,6 +1,6 @@
 namespace Egregore.Scenarios.Immunity;
 
-/// <summary>What became of one player; <see cref="PlayerFigures"/> explains the members.</summary>
+/// <summary>The outcome for one player; <see cref="PlayerFigures"/> explains the members.</summary>
 internal sealed record Outcome(Cheat Cheat, double? SanctionedMs, (int All, int Direct) Views)
 {
     public bool IsProved { get; init; }
@@ -16,14 +16,14 @@ internal sealed record Outcome(Cheat Cheat, double? SanctionedMs, (int All, int 
     public double Hours { get; init; }
 }
 
-/// <summary>What one run saw, to be put together with others.</summary>
+/// <summary>The raw results of one run, which can be combined with others.</summary>
 public sealed class ImmunityResult
 {
     private readonly List<Outcome> _players;
 
     internal ImmunityResult(List<Outcome> players) => _players = players;
 
-    /// <summary>The figures of all runs together.</summary>
+    /// <summary>Combines the results of all runs into a report.</summary>
     public static ImmunityReport Sum(IReadOnlyCollection<ImmunityResult> results, string command)
     {
         var kinds = results.SelectMany(result => result._players).ToLookup(player => player.Cheat);

@@ -5,8 +5,8 @@ using Egregore.Wire;
 namespace Egregore.Scenarios.Immunity;
 
 /// <summary>
-/// Honest players, cheaters and colluders on the production server core and client cores, over links that lose and
-/// delay. It only reads the penalties that they arrive at.
+/// Honest players, cheaters and colluders on the production server core and client cores, over links with loss and
+/// delay. The simulation only observes the resulting penalties.
 /// </summary>
 public sealed class ImmunityRun
 {
@@ -43,7 +43,7 @@ public sealed class ImmunityRun
 
     private bool HasServer => _swarm.World.Server is not null;
 
-    /// <summary>Runs it. Cheating begins after 10 to 20 simulated seconds.</summary>
+    /// <summary>Runs the simulation. Cheating begins after 10 to 20 simulated seconds.</summary>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static ImmunityResult Run(ImmunitySettings settings, CancellationToken cancel = default) =>
         settings.Check() is { Length: > 0 } problem
@@ -79,7 +79,7 @@ public sealed class ImmunityRun
                     IsFlagged = player.IsFlagged,
                     IsVotedOut = player.IsVotedOut,
                     IsReported = _all.Exists(other => other.IsHonest && other.Accused.Contains(player.Test.Id)),
-                    // Weights fade slowly, and are rounded.
+                    // Weights decay slowly, and are rounded.
                     HasLostWeight = trust.WeightOf(player.Test.Id) + 1 < trustBefore.WeightOf(player.Test.Id),
                     Hours = player.PlayedMs / 3_600_000,
                 }),
@@ -92,7 +92,7 @@ public sealed class ImmunityRun
         var keys = Enumerable.Range(0, _settings.Peers).Select(_ => _swarm.World.Random.NextKey()).ToArray();
         foreach (var key in keys)
         {
-            // Each has played for 2 to 20 hours before.
+            // Each player starts with 2 to 20 hours of play history.
             for (var minute = 60 * (2 + _swarm.Next(19)); minute > 0; minute--)
                 _swarm.Reputation.RecordPlay(key.Peer, nowMs - (minute * 60_000L));
         }

@@ -1,53 +1,51 @@
 namespace Egregore.Scenarios.Immunity;
 
-/// <summary>
-/// Everything that a run of <c>simulate immunity</c> depends on: the same settings give the same report, bit for bit.
-/// </summary>
+/// <summary>The settings of <c>simulate immunity</c>. The same settings give the same report, bit for bit.</summary>
 public sealed record ImmunitySettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Players, 20 to 1,000. Default 50.</summary>
     public int Peers { get; init; } = 50;
 
-    /// <summary>Ticks a second of the players' motion, 10 to 60. Default 20.</summary>
+    /// <summary>The tick rate of the players' motion, 10 to 60 Hz. Default 20.</summary>
     public int TickRateHz { get; init; } = 20;
 
-    /// <summary>Further colluders with new keys, each a client of its own, 0 to 1,000. Default 0.</summary>
+    /// <summary>Additional colluders with new keys, each a separate client, 0 to 1,000. Default 0.</summary>
     public int Sybils { get; init; }
 
-    /// <summary>Time that is simulated, seconds. Default 120.</summary>
+    /// <summary>The simulated time, in seconds. Default 120.</summary>
     public int Seconds { get; init; } = 120;
 
-    /// <summary>Share of players who cheat, each kind in turn. Default 0.25.</summary>
+    /// <summary>The share of players who cheat. The kinds of cheat are assigned in rotation. Default 0.25.</summary>
     public double Cheats { get; init; } = 0.25;
 
     /// <summary>
-    /// Share of the weight that works together, cheats included: accuses honest players, and never its own.
-    /// Below a third. Default 0.32.
+    /// The share of the voting weight held by colluders, including cheaters. They accuse honest players, and never each
+    /// other. It must be below a third. Default 0.32.
     /// </summary>
     public double Colluders { get; init; } = 0.32;
 
-    /// <summary>Share of messages lost; reliable ones are sent again. Default 0.02.</summary>
+    /// <summary>The share of messages that are lost; reliable ones are retransmitted. Default 0.02.</summary>
     public double Loss { get; init; } = 0.02;
 
-    /// <summary>How much later a message may come than the one before it, milliseconds. Default 30.</summary>
+    /// <summary>The maximum random extra delay of a message, in milliseconds. Default 30.</summary>
     public int JitterMs { get; init; } = 30;
 
-    /// <summary>Share of the honest who leave each second; a newcomer takes the place. Default 0.001.</summary>
+    /// <summary>The share of honest players who are replaced by newcomers each second. Default 0.001.</summary>
     public double Churn { get; init; } = 0.001;
 
     /// <summary>
-    /// 0: the server is down from before the cheating begins, so players judge each other. After <see cref="Seconds"/>,
-    /// it returns for 15 s. Default 1.
+    /// If 0, the server is down from before the cheating begins, so players judge each other. After
+    /// <see cref="Seconds"/>, it returns for 15 s. Default 1.
     /// </summary>
     public int Server { get; init; } = 1;
 
-    /// <summary>The command that runs exactly this again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
-    /// <summary>Reads options; what is unknown or out of range is refused with a text for the person.</summary>
+    /// <summary>Parses options. Returns false with an error message if one is unknown or out of range.</summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out ImmunitySettings settings, out string error)
     {
         settings = new ImmunitySettings();
@@ -57,7 +55,7 @@ public sealed record ImmunitySettings
         return error.Length == 0;
     }
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check() =>
         Peers is < 20 or > 1_000 ? "--peers must be 20 to 1000"
         : !(Colluders is >= 0 and < 1 / 3.0) ? "--colluders must be below a third"

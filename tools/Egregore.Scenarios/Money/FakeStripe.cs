@@ -5,7 +5,7 @@ using System.Web;
 
 namespace Egregore.Scenarios.Money;
 
-#pragma warning disable CA1859 // It overlooks the anonymous types.
+#pragma warning disable CA1859 // The analyzer overlooks the anonymous types.
 
 /// <summary>A request to the fake. The form is its query or its body.</summary>
 internal sealed record StripeRequest(string Method, string Path, string Form, string? IdempotencyKey);
@@ -17,7 +17,7 @@ internal sealed record FakePayment(int Number, string Deposit, long Amount, stri
 
     public long PaidMs { get; set; }
 
-    /// <summary>Of a bank debit's charge until it is paid: <c>pending</c> or <c>failed</c>.</summary>
+    /// <summary>The status of a bank debit's charge until it is paid: <c>pending</c> or <c>failed</c>.</summary>
     public string? DebitStatus { get; set; }
 
     public long Refunded { get; set; }
@@ -32,8 +32,8 @@ internal sealed record FakePayment(int Number, string Deposit, long Amount, stri
 internal sealed record FakeTransfer(string Id, string Group, string Player, long Amount);
 
 /// <summary>
-/// The part of Stripe's API that the provider uses, after its documentation. Lists have short pages, idempotency keys
-/// expire after a day, and events after 30 days. Not thread-safe.
+/// The part of Stripe's API that the provider uses, modelled on its documentation. Lists have short pages, idempotency
+/// keys expire after a day, and events after 30 days. Not thread-safe.
 /// </summary>
 internal sealed class FakeStripe(TimeProvider time)
 {
@@ -81,7 +81,9 @@ internal sealed class FakeStripe(TimeProvider time)
         );
 
     /// <param name="request">The request.</param>
-    /// <param name="failsInside">It has its effect, but answers with status 500, and so do its retries.</param>
+    /// <param name="failsInside">
+    /// If true, the request takes effect but returns status 500, and so do its retries.
+    /// </param>
     public (int Status, string Json) Handle(StripeRequest request, bool failsInside = false)
     {
         Requests.Add(request);

@@ -92,12 +92,13 @@ internal sealed class MoneyCheck(MoneyRig rig)
             .. sql.Rows<string>($"SELECT what FROM payment_mismatch WHERE id NOT LIKE '%-refund'"),
         ];
         if (-sql.BalanceOf(AccountKind.Provider).Posted != rig.Stripe.Balance * Ledger.Credit)
-            problems.Add("The provider has another balance than the books.");
+            problems.Add("The provider's balance differs from the ledger's.");
         _report.Unbalanced = problems.Count;
         _report.Failure ??= problems.FirstOrDefault();
     }
 
-    // No platform can undo a chargeback that comes after the payout. That loss must show as debt, and is counted apart.
+    // No platform can undo a chargeback that comes after the payout. That loss must show as debt, and is counted
+    // separately.
     private void JudgeRing(Sql sql)
     {
         var own = Payments.Where(one => Ring.Contains(one.Player)).Select(one => one.Payment).ToArray();

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Egregore.Scenarios.Money;
 
-/// <summary>The sums of <c>simulate money</c>.</summary>
+/// <summary>The totals of <c>simulate money</c>.</summary>
 public sealed record MoneyReport
 {
     /// <summary>The shortest scenario in which earnings are paid out and then charged back.</summary>
@@ -31,7 +31,7 @@ public sealed record MoneyReport
     /// <summary>Checks that found less than was paid or acknowledged.</summary>
     public int Lost { get; internal set; }
 
-    /// <summary>Checks that found more.</summary>
+    /// <summary>Checks that found more than was paid or acknowledged.</summary>
     public int Doubled { get; internal set; }
 
     /// <summary>Broken invariants, and differences from the provider's statement.</summary>
@@ -47,11 +47,13 @@ public sealed record MoneyReport
     public string? Failure { get; internal set; }
 
     /// <summary>Runs each scenario once undisturbed, and then once for each of its steps with a kill there.</summary>
-    /// <param name="seed">Of the first scenario.</param>
-    /// <param name="runs">In all.</param>
-    /// <param name="killsMax">Of one scenario. Fewer than its steps are spread evenly.</param>
+    /// <param name="seed">The seed of the first scenario.</param>
+    /// <param name="runs">The total number of runs.</param>
+    /// <param name="killsMax">
+    /// The maximum number of kills per scenario. If it has more steps, the kills are spread evenly.
+    /// </param>
     /// <param name="months">The length of a scenario.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <param name="cancel">Cancels the simulation.</param>
     public static async Task<MoneyReport> SimulateAsync(
         ulong seed,
         int runs,

@@ -22,7 +22,7 @@ internal enum ProviderFault
     /// <summary>Status 500, after the request has had its effect.</summary>
     FailsInside,
 
-    /// <summary>The request has had its effect, but no answer comes.</summary>
+    /// <summary>The request has had its effect, but no response arrives.</summary>
     TimesOut,
 }
 
@@ -67,7 +67,7 @@ internal sealed class MoneyRig : IGameLink, IDisposable
 
     public PaymentOptions Options { get; set; } = Defaults;
 
-    /// <summary>Opens another database than the one in memory.</summary>
+    /// <summary>Opens a database to use instead of the in-memory one.</summary>
     public Func<TimeProvider, SqlDatabase>? OpenDatabase { get; init; }
 
     public ManualClock Clock { get; } = new();
@@ -82,7 +82,7 @@ internal sealed class MoneyRig : IGameLink, IDisposable
 
     public Func<ProviderFault> NextFault { get; set; } = () => ProviderFault.None;
 
-    /// <summary>Runs while an answer of the provider or the game is on its way.</summary>
+    /// <summary>Runs while a response from the provider or the game is in flight.</summary>
     public Func<Task> Meanwhile { get; set; } = () => Task.CompletedTask;
 
     /// <summary>Returns the header <c>Stripe-Signature</c> for a body and a time in seconds.</summary>

@@ -51,7 +51,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
             await PassAsync(rig.Options.PayoutDelayHours * Times.HourMs);
         }
 
-        // The outages end, the operator lets frozen payouts go, and everything that is open has to settle.
+        // The outages end, the operator releases frozen payouts, and all open transactions must settle.
         (rig.NextFault, _isInterleaved) = (() => ProviderFault.None, true);
         foreach (var payment in Stripe.Payments.Where(one => one.DisputeStatus == "needs_response"))
             Stripe.CloseDispute(payment, isWon: _random.Chance(0.3));
@@ -218,7 +218,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         await node.ServeGameAsync();
     }
 
-    /// <summary>Lets another node overtake one that waits for an answer.</summary>
+    /// <summary>Lets another node overtake one that is waiting for a response.</summary>
     private async Task InterleaveAsync()
     {
         if (_isInterleaved || rig.IsDead || !_random.Chance(0.08))
@@ -229,7 +229,8 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     }
 
     /// <summary>
-    /// Repeats a request until a living server answers, and at times once more. False: it was refused.
+    /// Retries a request until a live server responds, and sometimes repeats it once more. Returns false if it was
+    /// refused.
     /// </summary>
     private async Task<bool> AskAsync(Func<PaymentSystem, Task> request)
     {

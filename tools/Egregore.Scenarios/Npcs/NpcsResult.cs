@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace Egregore.Scenarios.Npcs;
 
-/// <summary>What one run of <c>simulate npcs</c> has seen.</summary>
+/// <summary>The results of one run of <c>simulate npcs</c>.</summary>
 public sealed record NpcsResult
 {
-    /// <summary>Its seed.</summary>
+    /// <summary>The run's seed.</summary>
     public ulong Seed { get; init; }
 
     /// <summary>Calls that came from a thought that was not the NPC's newest, or that was applied twice.</summary>
@@ -37,7 +37,7 @@ public sealed record NpcsResult
     public (long OnServer, long All) Thoughts { get; init; }
 }
 
-/// <summary>The sum of some runs of <c>simulate npcs</c>. See <see cref="NpcsResult"/> for the figures.</summary>
+/// <summary>The sum of some runs of <c>simulate npcs</c>. See <see cref="NpcsResult"/> for the metrics.</summary>
 public sealed record NpcsReport(
     int Seeds,
     int Doubled,
@@ -79,10 +79,10 @@ public sealed record NpcsReport(
         );
     }
 
-    /// <summary>One line for machines.</summary>
+    /// <summary>Formats the report as one line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
 
-    /// <summary>Some lines for people.</summary>
+    /// <summary>Formats the report as readable text.</summary>
     public override string ToString() =>
         string.Create(
             CultureInfo.InvariantCulture,

@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Scenarios.Npcs;
 
-/// <summary>Everything that a run of <c>simulate npcs</c> depends on.</summary>
+/// <summary>The settings of <c>simulate npcs</c>.</summary>
 public sealed record NpcsSettings
 {
     private static readonly Knobs<NpcsSettings> s_knobs = new(
@@ -17,13 +17,13 @@ public sealed record NpcsSettings
         new("stay", s => s.StaySeconds, (s, value) => s with { StaySeconds = value })
     );
 
-    /// <summary>Determines the run.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
-    /// <summary>1 to 20,000.</summary>
+    /// <summary>The number of NPCs, 1 to 20,000.</summary>
     public int Npcs { get; init; } = 1_000;
 
-    /// <summary>The hosts at one time, 1 to 1,000. Together they have room for twice the NPCs.</summary>
+    /// <summary>The number of concurrent hosts, 1 to 1,000. Their total capacity is twice the number of NPCs.</summary>
     public int Hosts { get; init; } = 50;
 
     /// <summary>The virtual time, 1 to 3,600 seconds.</summary>
@@ -35,7 +35,7 @@ public sealed record NpcsSettings
     /// <summary>How long a host stays on average, at least 1 second.</summary>
     public double StaySeconds { get; init; } = 20;
 
-    /// <summary>Reads the command line's knobs; false with an error for the person.</summary>
+    /// <summary>Parses options. Returns false with an error message if one is invalid.</summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out NpcsSettings settings, out string error)
     {
         settings = new NpcsSettings();
@@ -58,7 +58,7 @@ public sealed record NpcsSettings
         return error.Length == 0;
     }
 
-    /// <summary>The command that runs these settings again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 }
 
@@ -174,7 +174,7 @@ public sealed class NpcsRun
         clock.After(_random.Next((int)(2_000 * _settings.StaySeconds)), () =>
         {
             _hostsLost += link.IsClosed ? 0 : 1;
-            // It says goodbye, dies without a word, or freezes and then sends answers that are out of date.
+            // The host leaves cleanly, dies silently, or freezes and then sends stale answers.
             var end = _random.Next(3);
             (isDead, stallsUntilMs) = (end == 1, end == 2 ? clock.NowMs + 2_500 : 0);
             clock.After(end == 0 ? 0 : 4_000, link.Close);
@@ -204,7 +204,7 @@ public sealed class NpcsRun
         };
         var bytes = (items is null ? honest : honest with { Items = [.. items] }).ToArray();
         earlier = lie == Lie.Impersonation ? [.. honest.Items] : [];
-        // A changed argument is a legal call of a lying host, which the rules would take for a doubled thought.
+        // A changed argument is a legal call of a lying host, which the rules would mistake for a duplicated thought.
         if (lie == Lie.Noise && honest.Items.All(one => one.Calls.IsEmpty))
             bytes[_random.Next(bytes.Length)] ^= (byte)_random.Next(1, 256);
         return bytes;

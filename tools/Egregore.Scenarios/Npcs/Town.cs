@@ -22,7 +22,7 @@ public sealed class Town : IServiceProvider
         _tables = new Database(WorldDefinition.Of(newGame()));
     }
 
-    /// <summary>The NPCs that live in it.</summary>
+    /// <summary>The number of NPCs.</summary>
     public int Count => World.Rows<NpcsModule.Npc>().Count;
 
     /// <summary>The server's warnings, such as a mind's exceptions.</summary>
@@ -45,7 +45,9 @@ public sealed class Town : IServiceProvider
     private NpcsModule Module => field ??= NpcsModule.Of(World.World(null).Transactor.Definition);
 
     /// <summary>The arena's village at 02:00, with 111 times its nine inhabitants, and a raid of six.</summary>
-    /// <param name="thinkMs">Replaces the time between two thoughts of every kind. Null: as the arena has them.</param>
+    /// <param name="thinkMs">
+    /// Replaces the time between two thoughts of every kind. Null keeps the arena's values.
+    /// </param>
     public static Town OfVillage(int? thinkMs)
     {
         var town = new Town(() => new VoxelArenaGame(), seed: 1);
@@ -90,9 +92,11 @@ public sealed class Town : IServiceProvider
         return town;
     }
 
-    /// <param name="capacity">The most minds that it runs.</param>
-    /// <param name="delayMs">Asked for each message. Messages keep their order.</param>
-    /// <param name="answer">Takes the server's message and an honest runner; null: no answer.</param>
+    /// <param name="capacity">The maximum number of minds that the host runs.</param>
+    /// <param name="delayMs">Returns the delay of each message. Messages keep their order.</param>
+    /// <param name="answer">
+    /// Computes the answer from the server's message and an honest runner; returns null for no answer.
+    /// </param>
     /// <param name="isTrusted">Whether it has an API key.</param>
     internal HostLink AddHost(
         int capacity,

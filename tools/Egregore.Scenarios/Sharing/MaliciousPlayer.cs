@@ -101,7 +101,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
     private Asset MakeAsset() =>
         ContentGenerator.Make(new Recipe((AssetDataType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
 
-    /// <summary>Bytes that break a rule.</summary>
+    /// <summary>Returns an encoding of the asset that breaks a rule.</summary>
     private byte[] Spoil(Asset asset)
     {
         if (asset.Data.Value is Item item)

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios.Sharing;
 
-/// <summary>The metrics of some runs of <c>simulate content</c>. Times are milliseconds.</summary>
+/// <summary>The metrics of several runs of <c>simulate content</c>. Times are milliseconds.</summary>
 public sealed record SharingReport
 {
     /// <summary>
@@ -12,7 +12,7 @@ public sealed record SharingReport
     /// </summary>
     public double ContentConsensusP50Ms { get; init; }
 
-    /// <summary>99th percentile.</summary>
+    /// <summary>The 99th percentile of the same time.</summary>
     public double ContentConsensusP99Ms { get; init; }
 
     /// <summary>From a write to the shared state until a peer has it: the median over all writes and peers.</summary>
@@ -21,7 +21,9 @@ public sealed record SharingReport
     /// <summary>From a write until the last peer has it: the median over all writes.</summary>
     public double ContentStateAllP50Ms { get; init; }
 
-    /// <summary>Assets in honest libraries that no honest player has shared: a number, over all peers.</summary>
+    /// <summary>
+    /// The number of assets in honest libraries that no honest player has shared, summed over all peers.
+    /// </summary>
     public int ContentInvalidAccepted { get; init; }
 
     /// <summary>Honest assets that some honest follower of their kind still lacks at the end.</summary>
@@ -36,19 +38,19 @@ public sealed record SharingReport
     /// <summary>From a search until the asset is in the library: the median.</summary>
     public double SeekP50Ms { get; init; }
 
-    /// <summary>99th percentile of those that found it.</summary>
+    /// <summary>The 99th percentile of that time, over successful searches.</summary>
     public double SeekP99Ms { get; init; }
 
-    /// <summary>Links that a question or an answer crossed, in the mean.</summary>
+    /// <summary>The mean number of hops of a query or response.</summary>
     public double SeekLinks { get; init; }
 
-    /// <summary>Bytes that a player sent each second while others searched, came and went, in the mean.</summary>
+    /// <summary>The mean bytes per second that a player sent during the searches and churn.</summary>
     public double BytesPerSecond { get; init; }
 
     /// <summary>The load of ordinary peers, specialists and super-peers.</summary>
     public IReadOnlyList<SharingRole> Roles { get; init; } = [];
 
-    /// <summary>Honest assets in all.</summary>
+    /// <summary>The total number of honest assets.</summary>
     public int Assets { get; init; }
 
     /// <summary>Proposals by malicious players, and certificates that they sent.</summary>
@@ -60,7 +62,7 @@ public sealed record SharingReport
     /// <summary>Players whose winner is not the one that the established players' votes alone give.</summary>
     public int ContestWinnersChanged { get; init; }
 
-    /// <summary>Runs.</summary>
+    /// <summary>The number of runs.</summary>
     public int Runs { get; init; }
 
     /// <summary>Broken invariants of the mesh, at most 20.</summary>
@@ -77,7 +79,7 @@ public sealed record SharingReport
     /// <summary>One line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, SharingReportJson.Default.SharingReport);
 
-    /// <summary>For people.</summary>
+    /// <summary>Formats the report as readable text.</summary>
     public override string ToString() =>
         string.Create(
             CultureInfo.InvariantCulture,

@@ -1,6 +1,6 @@
 namespace Egregore.Scenarios.Sharing;
 
-/// <summary>What one run saw, to be put together with others.</summary>
+/// <summary>The raw results of one run, which can be combined with others.</summary>
 public sealed class SharingResult
 {
     internal List<float> ConsensusMs { get; } = [];
@@ -11,7 +11,7 @@ public sealed class SharingResult
 
     internal List<float> SeekMs { get; } = [];
 
-    /// <summary>One for each honest player.</summary>
+    /// <summary>One entry per honest player.</summary>
     internal List<SharingRole> Roles { get; } = [];
 
     internal int Seeks { get; set; }
@@ -38,7 +38,7 @@ public sealed class SharingResult
 
     internal List<string> Failures { get; } = [];
 
-    /// <summary>The figures of all runs together.</summary>
+    /// <summary>Combines the results of all runs into a report.</summary>
     public static SharingReport Sum(IReadOnlyCollection<SharingResult> results, string command) =>
         new()
         {

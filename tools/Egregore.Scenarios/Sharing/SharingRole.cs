@@ -1,6 +1,6 @@
 namespace Egregore.Scenarios.Sharing;
 
-/// <summary>The load of the honest players in one role. The figures are means for one player.</summary>
+/// <summary>The load of the honest players in one role. The values are means per player.</summary>
 /// <param name="Role"><c>peer</c>, <c>super-peer</c>, or <c>specialist</c>, who follows one kind.</param>
 /// <param name="Players">How many there are at the end, in all runs.</param>
 /// <param name="Accepted">Newly shared assets that it has validated and added to its library.</param>

@@ -16,7 +16,7 @@ public sealed partial class SharingRun
     // Each judge sees an entry twice.
     private const int Judges = 15;
 
-    // A judge perceives an entry's quality, 0 to 1,000, with an even error of up to this much either way.
+    // A judge perceives an entry's quality, 0 to 1,000, with a uniform error of up to plus or minus this much.
     private const int Noise = 300;
 
     private void HoldContest()

@@ -16,7 +16,7 @@ public sealed partial class SharingRun
     private readonly Dictionary<ContentId, (string Name, ContentKind Kind)> _old = [];
     private readonly List<Sought> _seeks = [];
 
-    /// <summary>One search: for an asset, or for any of a name.</summary>
+    /// <summary>One search, for a specific asset or for any asset with a given name.</summary>
     private sealed record Sought(Player Player, ContentId Asset, string Name, double SinceMs)
     {
         public bool IsFound { get; set; }
@@ -63,7 +63,7 @@ public sealed partial class SharingRun
         };
     }
 
-    /// <summary>Players look for assets, and every so often one is replaced.</summary>
+    /// <summary>Players search for assets, while a player is replaced at regular intervals.</summary>
     private void SeekOld()
     {
         if (_settings.Seeks == 0)

@@ -53,7 +53,7 @@ public sealed partial class SharingRun
 
     internal Swarm Swarm { get; }
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the simulation.</summary>
     public static SharingResult Run(SharingSettings settings, CancellationToken cancel = default)
     {
         var run = new SharingRun(settings, cancel);
@@ -81,7 +81,7 @@ public sealed partial class SharingRun
 
     internal EcdsaP256 KeyOf(PeerId player) => _byId[player].Key;
 
-    /// <summary>Some players of one kind, each once.</summary>
+    /// <summary>Picks distinct honest or malicious players at random.</summary>
     internal List<EcdsaP256> Draw(int count, bool malicious)
     {
         var from = malicious ? _malicious : _honest;
@@ -188,7 +188,7 @@ public sealed partial class SharingRun
         _result.ConsensusMs.AddRange(_assets.Values.SelectMany(asset => asset.TimesMs));
         foreach (var write in _writes.Values)
         {
-            // The writer has it at once, which says nothing.
+            // Skip the writer, who has the value immediately.
             _result.StateMs.AddRange(write.TimesMs.Skip(1));
             _result.StateAllMs.Add(write.TimesMs.LastOrDefault());
         }
@@ -227,14 +227,14 @@ public sealed partial class SharingRun
         public bool Follows(ContentKind kind) => Options!.Kinds.IsEmpty || Options.Kinds.Contains(kind.Kind);
     }
 
-    /// <summary>When something reached each honest player.</summary>
+    /// <summary>Records when an asset or a write reached each honest player.</summary>
     private sealed class Spread(double sinceMs)
     {
         private readonly HashSet<PeerId> _reached = [];
 
         public List<float> TimesMs { get; } = [];
 
-        /// <summary>Null for a write to the shared state.</summary>
+        /// <summary>The asset's kind; null for a write to the shared state.</summary>
         public ContentKind? Kind { get; init; }
 
         public bool HasReached(Player player) => _reached.Contains(player.Test.Id);

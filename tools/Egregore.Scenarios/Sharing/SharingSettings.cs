@@ -1,51 +1,52 @@
 namespace Egregore.Scenarios.Sharing;
 
-/// <summary>
-/// Everything that a run of <c>simulate content</c> depends on: the same settings give the same report, bit for bit.
-/// </summary>
+/// <summary>The settings of <c>simulate content</c>. The same settings give the same report, bit for bit.</summary>
 public sealed record SharingSettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Players, 4 to 1,000. Default 100.</summary>
     public int Peers { get; init; } = 100;
 
     /// <summary>
-    /// Share of players, and so of the weight, who work against the others. Below a third. Default 0.
+    /// The share of malicious players, and so of the voting weight. It must be below a third. Default 0.
     /// </summary>
     public double Malicious { get; init; }
 
     /// <summary>Share of packets lost. Reliable channels retransmit them. Default 0.</summary>
     public double Loss { get; init; }
 
-    /// <summary>Least one-way latency between two peers, milliseconds. Default 20.</summary>
+    /// <summary>The minimum one-way latency between two peers, in milliseconds. Default 20.</summary>
     public int LatencyMinMs { get; init; } = 20;
 
-    /// <summary>Most one-way latency between two peers, milliseconds. Default 80.</summary>
+    /// <summary>The maximum one-way latency between two peers, in milliseconds. Default 80.</summary>
     public int LatencyMaxMs { get; init; } = 80;
 
     /// <summary>Assets that honest players share. Default 20.</summary>
     public int Assets { get; init; } = 20;
 
-    /// <summary>Time between two of them, milliseconds. Default 500.</summary>
+    /// <summary>The interval between two shared assets, in milliseconds. Default 500.</summary>
     public int IntervalMs { get; init; } = 500;
 
     /// <summary>
-    /// Time before the first one, milliseconds: links open, and quick ones are found. At least 2,000, default 120,000.
+    /// The warm-up before the first asset, in milliseconds, during which links open and peers find the fastest ones. At
+    /// least 2,000, default 120,000.
     /// </summary>
     public int WarmupMs { get; init; } = 120_000;
 
     /// <summary>Assets that were accepted long ago, and which full libraries evict. Default 0.</summary>
     public int Old { get; init; }
 
-    /// <summary>Assets that a library has room for. Default 2,000.</summary>
+    /// <summary>The capacity of a library, in assets. Default 2,000.</summary>
     public int Room { get; init; } = 2_000;
 
-    /// <summary>Searches for old assets, one each interval, half of them by name. Default 0.</summary>
+    /// <summary>Searches for old assets, one per interval, half of them by name. Default 0.</summary>
     public int Seeks { get; init; }
 
-    /// <summary>A player is replaced so often meanwhile, milliseconds. Default 0: never.</summary>
+    /// <summary>
+    /// The interval at which a player is replaced during the searches, in milliseconds. Default 0: never.
+    /// </summary>
     public int ChurnMs { get; init; }
 
     /// <summary>Share of honest players who store 16 times more. Default 0.</summary>
@@ -60,10 +61,10 @@ public sealed record SharingSettings
     /// <summary>Fresh keys, up to 10,000, that certify assets and vote for the worst entry. Default 0.</summary>
     public int Fresh { get; init; }
 
-    /// <summary>The command that runs exactly this again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
-    /// <summary>Reads options; what is unknown or out of range is refused with a text for the person.</summary>
+    /// <summary>Parses options. Returns false with an error message if one is unknown or out of range.</summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out SharingSettings settings, out string error)
     {
         settings = new SharingSettings();
@@ -73,7 +74,7 @@ public sealed record SharingSettings
         return error.Length == 0;
     }
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check() =>
         Peers is < 4 or > 1_000 ? "--peers must be 4 to 1000"
         : !(Malicious is >= 0 and < 1 / 3.0) ? "--malicious must be below a third"
@@ -83,7 +84,7 @@ public sealed record SharingSettings
         : LatencyMinMs < 1 || LatencyMaxMs < LatencyMinMs || LatencyMaxMs > 10_000
             ? "--latency-min and --latency-max must be 1 to 10000, the lower one first"
         : Old is < 0 or > 2_000 || Seeks is < 0 or > 10_000 || (Seeks > 0 && Old <= Room) || Room < 1 || ChurnMs < 0
-            ? "--seeks needs more --old assets, at most 2000, than there is --room"
+            ? "--seeks needs --old to be greater than --room, and at most 2000"
         : Entries is not (0 or (>= 3 and <= 32)) || Entries > Peers / 2
             ? "--entries must be 3 to 32, and at most half of --peers"
         : Fresh is < 0 or > 10_000 || (Fresh > 0 && Entries == 0) ? "--fresh must be 0 to 10000, and needs --entries"

@@ -1,21 +1,21 @@
 namespace Egregore.Scenarios.Work;
 
-/// <summary>One frame of a cascade: waves of tasks, each of which needs the one before it whole.</summary>
+/// <summary>One frame of a cascade: waves of tasks, where each wave starts when the previous one is complete.</summary>
 public sealed record CascadeSettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Helpers, 1 to 1,024; each runs one task at a time.</summary>
     public int Helpers { get; init; } = 1;
 
-    /// <summary>For each wave the measured time of each of its tasks on one core, microseconds, at least 1.</summary>
+    /// <summary>For each wave, the measured duration of each task on one core, in microseconds (at least 1).</summary>
     public required IReadOnlyList<IReadOnlyList<double>> WavesUs { get; init; }
 
-    /// <summary>One-way delay to a helper, microseconds. Default 250: one machine room.</summary>
+    /// <summary>The one-way delay to a helper, in microseconds. Default 250, as within a data centre.</summary>
     public int DelayUs { get; init; } = 250;
 
-    /// <summary>Random part of it, microseconds. Default 50.</summary>
+    /// <summary>The random part of that delay, in microseconds. Default 50.</summary>
     public int JitterUs { get; init; } = 50;
 
     /// <summary>Frames that are run before any is measured, until helpers are trusted. Default 60.</summary>
@@ -24,10 +24,10 @@ public sealed record CascadeSettings
     /// <summary>Frames that are measured. Default 20.</summary>
     public int Frames { get; init; } = 20;
 
-    /// <summary>A frame's deadline, microseconds. Default 10 s, so that a single helper may finish it.</summary>
+    /// <summary>A frame's deadline, in microseconds. Default 10 s, so that a single helper may finish it.</summary>
     public long DeadlineUs { get; init; } = 10_000_000;
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check()
     {
         if (
@@ -47,11 +47,11 @@ public sealed record CascadeSettings
         foreach (var wave in WavesUs)
         {
             if (wave.Count is < 1 or > 10_000)
-                return "1 to 10000 tasks a wave";
+                return "a wave must have 1 to 10000 tasks";
             foreach (var us in wave)
             {
                 if (!(us is >= 1 and <= 10_000_000))
-                    return "a task takes 1 to 10000000 microseconds";
+                    return "a task must take 1 to 10000000 microseconds";
             }
         }
 
@@ -59,12 +59,12 @@ public sealed record CascadeSettings
     }
 }
 
-/// <summary>What a frame of a cascade took.</summary>
-/// <param name="Helpers">With so many helpers.</param>
-/// <param name="SerialMs">All tasks one after another on one core, milliseconds.</param>
-/// <param name="FrameMs">Median of the measured frames, milliseconds.</param>
-/// <param name="FrameMaxMs">The slowest of them.</param>
-/// <param name="Redundant">Extra runs by tasks in them.</param>
+/// <summary>The measured frame times of a cascade.</summary>
+/// <param name="Helpers">The number of helpers.</param>
+/// <param name="SerialMs">The time to run all tasks sequentially on one core, in milliseconds.</param>
+/// <param name="FrameMs">The median frame time, in milliseconds.</param>
+/// <param name="FrameMaxMs">The longest frame time.</param>
+/// <param name="Redundant">The extra runs per task in the measured frames.</param>
 public sealed record CascadeReport(int Helpers, double SerialMs, double FrameMs, double FrameMaxMs, double Redundant)
 {
     /// <summary>How many times faster than one core.</summary>

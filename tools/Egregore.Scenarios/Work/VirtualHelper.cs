@@ -8,10 +8,10 @@ internal enum HelperKind : byte
 {
     Honest,
 
-    /// <summary>Random bytes.</summary>
+    /// <summary>Returns random bytes.</summary>
     Garbage,
 
-    /// <summary>Wrong results that pass the invariant.</summary>
+    /// <summary>Returns wrong results that pass the invariant.</summary>
     Plausible,
 
     /// <summary>Answers with what it computed for an earlier task.</summary>
@@ -34,8 +34,8 @@ internal enum HelperKind : byte
 internal sealed class VirtualHelper
 {
     /// <summary>
-    /// High-end, mid-range, laptop, old: share of helpers, fuel a microsecond for a slot, slots, one-way delay and its
-    /// jitter in microseconds.
+    /// The device classes (high-end, mid-range, laptop, old). Each has its share of helpers, fuel per microsecond and
+    /// slot, slots, and one-way delay and jitter in microseconds.
     /// </summary>
     public static readonly (double Share, double FuelPerUs, int Slots, int DelayUs, int JitterUs)[] Classes =
     [
@@ -46,7 +46,7 @@ internal sealed class VirtualHelper
     ];
 
     /// <summary>
-    /// A cloud worker: fuel a microsecond for a slot, slots, one-way delay and its jitter in microseconds.
+    /// A cloud worker's fuel per microsecond and slot, slots, and one-way delay and jitter in microseconds.
     /// </summary>
     private static readonly (double FuelPerUs, int Slots, int DelayUs, int JitterUs) CloudClass = (
         300,
@@ -79,7 +79,7 @@ internal sealed class VirtualHelper
 
     public required HelperProfile Profile { get; init; }
 
-    /// <summary>Null while it is disconnected.</summary>
+    /// <summary>The coordinator's entry for this helper; null while it is disconnected.</summary>
     public HelperEntry? Entry { get; set; }
 
     /// <summary>Whether it is gone, and the server has not noticed yet.</summary>
@@ -105,7 +105,7 @@ internal sealed class VirtualHelper
         {
             HelperKind.Garbage or HelperKind.Plausible => random.Next() | 1,
             HelperKind.Sleeper when _answered > SleeperHonest && random.Chance(SleeperLies) => random.Next() | 1,
-            // The task decides, so that two colluders' copies match.
+            // The lie depends only on the task, so that two colluders' answers match.
             HelperKind.Colluder
                 when _answered > ColluderHonest && SimulationRandom.Of(number, 77, 77) % 1_000 < ColluderLies * 1_000 =>
                 0xC0111DEUL,

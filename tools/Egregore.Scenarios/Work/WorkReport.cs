@@ -5,60 +5,60 @@ using System.Text.Json.Serialization;
 
 namespace Egregore.Scenarios.Work;
 
-/// <summary>The figures of one run of <c>simulate work</c>.</summary>
+/// <summary>The metrics of one run of <c>simulate work</c>.</summary>
 public sealed record WorkReport
 {
-    /// <summary>Its seed.</summary>
+    /// <summary>The run's seed.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>Its helpers.</summary>
+    /// <summary>The number of helpers.</summary>
     public required int Helpers { get; init; }
 
-    /// <summary>Targets met and no invariant broken.</summary>
+    /// <summary>Whether all targets were met and no invariant was broken.</summary>
     public bool Passed => Failures.Count == 0;
 
     /// <summary>What failed, one line each.</summary>
     public IReadOnlyList<string> Failures { get; init; } = [];
 
-    /// <summary>Tasks of the whole run.</summary>
+    /// <summary>The number of tasks in the whole run.</summary>
     public long Tasks { get; init; }
 
     /// <summary>Critical results that were committed.</summary>
     public long CriticalCommitted { get; init; }
 
-    /// <summary>Wrong ones among them: must be none.</summary>
+    /// <summary>Wrong critical results that were committed. This must be 0.</summary>
     public long CriticalWrong { get; init; }
 
     /// <summary>Extra runs (audits, hedges and ringers) per task, in the steady phase.</summary>
     public double Redundant { get; init; }
 
-    /// <summary>Frames of the steady time that were complete by their deadline.</summary>
+    /// <summary>The share of frames in the steady phase that met their deadline.</summary>
     public double FramesInTime { get; init; }
 
-    /// <summary>99th percentile of a frame, from its submit, milliseconds.</summary>
+    /// <summary>The 99th percentile of the time from a frame's submission to its completion, in milliseconds.</summary>
     public double FrameP99Ms { get; init; }
 
     /// <summary>In the cascade: the most loaded helper's load divided by its fair share, by capacity.</summary>
     public double SpikeShare { get; init; }
 
-    /// <summary>
-    /// The same cascade on one physics host: its load by the fair share that it would have among the helpers.
-    /// </summary>
+    /// <summary>The load of a single physics host in the same cascade, divided by its fair share as a helper.</summary>
     public double HostShare { get; init; }
 
-    /// <summary>Frames of the cascade in time.</summary>
+    /// <summary>The share of the cascade's frames that met their deadline.</summary>
     public double SpikeFramesInTime { get; init; }
 
-    /// <summary>Seconds that one physics host (the fastest class) computes on the cascade's seconds.</summary>
+    /// <summary>
+    /// The seconds that a single physics host of the fastest class would need for the cascade's tasks.
+    /// </summary>
     public double HostBusyS { get; init; }
 
     /// <summary>Wrong simulated and cosmetic answers that were shown.</summary>
     public long WrongShown { get; init; }
 
-    /// <summary>Those that were rolled back.</summary>
+    /// <summary>Wrong answers that were shown and then rolled back.</summary>
     public long WrongRolledBack { get; init; }
 
-    /// <summary>Longest time until one was rolled back, milliseconds.</summary>
+    /// <summary>The longest time until a wrong answer was rolled back, in milliseconds.</summary>
     public double RollbackMaxMs { get; init; }
 
     /// <summary>Wrong results that were never detected, per task, in the steady phase.</summary>
@@ -67,7 +67,7 @@ public sealed record WorkReport
     /// <summary>Tasks answered by level: peer, another peer, cloud, server.</summary>
     public IReadOnlyList<long> LevelTasks { get; init; } = [];
 
-    /// <summary>Answers by level: peer, another peer, cloud, server.</summary>
+    /// <summary>The share of answers by level: peer, another peer, cloud, server.</summary>
     public IReadOnlyList<double> Levels { get; init; } = [];
 
     /// <summary>Bans of liars and colluders.</summary>
@@ -76,16 +76,16 @@ public sealed record WorkReport
     /// <summary>The number of liars and colluders.</summary>
     public int Liars { get; init; }
 
-    /// <summary>Bans of the honest: must be none.</summary>
+    /// <summary>Bans of honest helpers. This must be 0.</summary>
     public int HonestBanned { get; init; }
 
     /// <summary>The share of failed tasks in the steady phase.</summary>
     public double Failed { get; init; }
 
-    /// <summary>Hash over every settlement: the same settings give the same.</summary>
+    /// <summary>A hash of all settlements. The same settings give the same hash.</summary>
     public string Hash { get; init; } = "";
 
-    /// <summary>The command that runs it again.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     public string Command { get; init; } = "";
 
     /// <summary>One line of JSON.</summary>
@@ -104,7 +104,7 @@ public sealed record WorkReport
             CultureInfo.InvariantCulture,
             $"  critical          {CriticalCommitted} committed, {CriticalWrong} wrong"
         );
-        text.AppendLine(CultureInfo.InvariantCulture, $"  redundant         {Redundant:P1} of the tasks, steady");
+        text.AppendLine(CultureInfo.InvariantCulture, $"  redundant         {Redundant:P1} of tasks (steady phase)");
         text.AppendLine(
             CultureInfo.InvariantCulture,
             $"  frames in time    {FramesInTime:P2} steady, {SpikeFramesInTime:P2} in the cascade; p99 "
@@ -118,7 +118,7 @@ public sealed record WorkReport
         text.AppendLine(
             CultureInfo.InvariantCulture,
             $"  wrong answers     {WrongShown} shown, {WrongRolledBack} rolled back within {RollbackMaxMs:F0} ms; "
-                + $"{WrongStayed:P3} of the tasks stayed, steady"
+                + $"{WrongStayed:P3} of the tasks stayed wrong (steady phase)"
         );
         text.AppendLine(
             CultureInfo.InvariantCulture,

@@ -291,21 +291,21 @@ internal sealed class WorkRun
         if (report.Redundant > WorkSimulation.RedundantMax)
             _failures.Add($"redundant work {report.Redundant:P1}, at most {WorkSimulation.RedundantMax:P0}");
         if (report.FramesInTime < WorkSimulation.FramesInTimeMin)
-            _failures.Add($"frames in time {report.FramesInTime:P2}, at least {WorkSimulation.FramesInTimeMin:P0}");
+            _failures.Add($"frames in time {report.FramesInTime:P2}, minimum {WorkSimulation.FramesInTimeMin:P0}");
         if (report.SpikeShare > WorkSimulation.SpikeShareMax)
         {
             _failures.Add(
-                $"a helper had {report.SpikeShare:F2} of its fair share, at most {WorkSimulation.SpikeShareMax}"
+                $"a helper had {report.SpikeShare:F2} of its fair share, maximum {WorkSimulation.SpikeShareMax}"
             );
         }
         if (report.RollbackMaxMs > WorkSimulation.RollbackMaxMs)
-            _failures.Add($"a rollback took {report.RollbackMaxMs:F0} ms, at most {WorkSimulation.RollbackMaxMs:F0}");
+            _failures.Add($"a rollback took {report.RollbackMaxMs:F0} ms (limit {WorkSimulation.RollbackMaxMs:F0})");
         if (report.HonestBanned > 0)
             _failures.Add($"{report.HonestBanned} honest helpers were banned");
         if (_finals != report.Tasks || Coordinator.TaskCount != 0)
             _failures.Add($"{report.Tasks} tasks, {_finals} settled, {Coordinator.TaskCount} left");
         if (_host.Credits.Balances.Values.Sum() != Coordinator.Counters.Paid)
-            _failures.Add("the balances do not add up to the pay");
+            _failures.Add("the balances do not add up to the total paid");
     }
 
     private sealed record Frame(long BeganUs, Phase Phase)

@@ -1,48 +1,50 @@
 namespace Egregore.Scenarios.Work;
 
 /// <summary>
-/// Everything that a run of <c>simulate work</c> depends on: the same settings give the same report, bit for bit.
-/// Printed whole when a run fails.
+/// The settings of <c>simulate work</c>. The same settings give the same report, bit for bit. They are printed in full
+/// when a run fails.
 /// </summary>
 public sealed record WorkSettings
 {
-    /// <summary>Seeds every choice.</summary>
+    /// <summary>The seed for all random choices.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Virtual helpers, of four classes. Default 1,000.</summary>
     public int Helpers { get; init; } = 1_000;
 
-    /// <summary>Share that answers wrong, in five ways. Default 0.2.</summary>
+    /// <summary>The share of helpers that give wrong answers, in five different ways. Default 0.2.</summary>
     public double Liars { get; init; } = 0.2;
 
-    /// <summary>Share that takes tasks and does not answer. Default 0.1.</summary>
+    /// <summary>The share of helpers that accept tasks and never answer. Default 0.1.</summary>
     public double Stallers { get; init; } = 0.1;
 
-    /// <summary>Share that agrees on the same wrong answers, beside the liars. Default 0.05.</summary>
+    /// <summary>
+    /// The share of helpers that agree on the same wrong answers, in addition to the liars. Default 0.05.
+    /// </summary>
     public double Colluders { get; init; } = 0.05;
 
     /// <summary>
-    /// Cloud workers beside the helpers: the operator's own, fast, near, honest and always there; asked at the third
-    /// level of failover. Default 6.
+    /// The number of the operator's cloud workers. They are fast, nearby, honest and always available, and serve as the
+    /// third level of failover. Default 6.
     /// </summary>
     public int Cloud { get; init; } = 6;
 
-    /// <summary>Tasks a second over all worlds. Default 4,000.</summary>
+    /// <summary>Tasks per second, over all worlds. Default 4,000.</summary>
     public int Rate { get; init; } = 4_000;
 
     /// <summary>Worlds, each with its own stream of frames. Default 8.</summary>
     public int Worlds { get; init; } = 8;
 
-    /// <summary>Time for trust to grow before anything is measured, seconds. Default 25.</summary>
+    /// <summary>Time for trust to grow before anything is measured, in seconds. Default 25.</summary>
     public int WarmupS { get; init; } = 25;
 
-    /// <summary>Steady time that is measured, seconds. Default 12.</summary>
+    /// <summary>The duration of the measured steady phase, in seconds. Default 12.</summary>
     public int SteadyS { get; init; } = 12;
 
-    /// <summary>The duration of the cascade after it, seconds. Default 4.</summary>
+    /// <summary>The duration of the cascade that follows, in seconds. Default 4.</summary>
     public int SpikeS { get; init; } = 4;
 
-    /// <summary>Rate during the cascade, as a multiple. Default 2.5.</summary>
+    /// <summary>The task rate during the cascade, as a multiple of the steady rate. Default 2.5.</summary>
     public double Spike { get; init; } = 2.5;
 
     /// <summary>
@@ -70,8 +72,8 @@ public sealed record WorkSettings
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
     /// <summary>
-    /// Reads what <see cref="ToCommandLine"/> writes behind the command's name; what is unknown or out of range is
-    /// refused with a text for the person.
+    /// Parses the options that <see cref="ToCommandLine"/> writes. Returns false with an error message if one is
+    /// unknown or out of range.
     /// </summary>
     public static bool TryParse(IReadOnlyList<string> arguments, out WorkSettings settings, out string error)
     {
@@ -82,7 +84,7 @@ public sealed record WorkSettings
         return error.Length == 0;
     }
 
-    /// <summary>Empty, or what is out of range.</summary>
+    /// <summary>Returns an error message if a setting is out of range, or else an empty string.</summary>
     public string Check()
     {
         if (Helpers is < 1 or > 16_000)
@@ -94,7 +96,7 @@ public sealed record WorkSettings
         }
 
         if (Liars + Stallers + Colluders > 1 || Critical + Cosmetic > 1)
-            return "shares together must not be above 1";
+            return "the shares must not add up to more than 1";
         return
             Cloud is < 0 or > 64
             || Rate is < 10 or > 100_000

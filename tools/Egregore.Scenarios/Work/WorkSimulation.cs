@@ -1,10 +1,10 @@
 namespace Egregore.Scenarios.Work;
 
 /// <summary>
-/// The production coordinator of work with virtual helpers that are slow, far away, gone, or lie; everything follows
-/// from the settings.
+/// Runs the production work coordinator with virtual helpers that are slow, distant, offline or dishonest. The settings
+/// fully determine the run.
 /// </summary>
-/// <remarks>Single-threaded and deterministic. Several runs may go on side by side, each in its own thread.</remarks>
+/// <remarks>Single-threaded and deterministic. Several runs may execute in parallel, each on its own thread.</remarks>
 public static class WorkSimulation
 {
     /// <summary>The limit of extra runs per task in the steady phase.</summary>
@@ -19,8 +19,8 @@ public static class WorkSimulation
     /// <summary>The longest time from a wrong provisional result to its rollback.</summary>
     public const double RollbackMaxMs = 1_000;
 
-    /// <summary>Runs it.</summary>
-    /// <param name="settings">All that the run depends on.</param>
+    /// <summary>Runs the simulation.</summary>
+    /// <param name="settings">The settings of the run.</param>
     /// <param name="cancel">Checked each simulated second.</param>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static WorkReport Run(WorkSettings settings, CancellationToken cancel = default)
@@ -32,8 +32,7 @@ public static class WorkSimulation
     }
 
     /// <summary>
-    /// Computes one cascade's frame with a given number of helpers, again and again, from measured times of its
-    /// kernels.
+    /// Repeatedly simulates one frame of a cascade with a given number of helpers, using measured kernel times.
     /// </summary>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public static CascadeReport Cascade(CascadeSettings settings)

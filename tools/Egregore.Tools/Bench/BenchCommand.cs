@@ -4,19 +4,21 @@ using Egregore.Bench.Play;
 
 namespace Egregore.Tools;
 
-/// <summary><c>egregore bench AREA</c>: measures beside peers in the same run.</summary>
+/// <summary>
+/// <c>egregore bench AREA</c>: runs benchmarks, and compares them with other libraries in the same run.
+/// </summary>
 internal sealed class BenchCommand : Command
 {
     private readonly Argument<string?> _area = new("area")
     {
         Description =
-            $"Area to measure; all of them when left out\n{string.Join('\n', BenchRunner.All.Areas.Select(Line))}",
+            $"Area to measure; all areas if omitted\n{string.Join('\n', BenchRunner.All.Areas.Select(Line))}",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each measure" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print one JSON line per measure" };
     private readonly Option<int> _repeats = new("--repeats")
     {
-        Description = "Repetitions of each measure; the median counts",
+        Description = "Repetitions of each measure; the median is reported",
         DefaultValueFactory = _ => 3,
     };
 
@@ -26,11 +28,11 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<PlayPart?> _part = new("--part")
     {
-        Description = "play: only one game, or only the latency",
+        Description = "play: measure only one game, or only the latency",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {
-        Description = "preferences: a file of ratings, as MovieLens 100k has in u.data",
+        Description = "preferences: a ratings file in the format of MovieLens 100k's u.data",
     };
     private readonly Option<string?> _folds = new("--folds")
     {
@@ -38,7 +40,7 @@ internal sealed class BenchCommand : Command
     };
 
     public BenchCommand()
-        : base("bench", "Measure beside other libraries in the same run (docs/internals/bench.md)")
+        : base("bench", "Run benchmarks against other libraries (docs/internals/bench.md)")
     {
         Add(_area);
         Add(_json);

@@ -4,7 +4,7 @@ using Egregore.Bench.Work;
 namespace Egregore.Tools;
 
 /// <summary>
-/// <c>egregore bench-helpers</c>: the helpers of <c>egregore bench work</c>, a process that it starts. Not for people.
+/// <c>egregore bench-helpers</c>: an internal command that runs the helpers for <c>egregore bench work</c>.
 /// </summary>
 internal sealed class BenchHelpersCommand : Command
 {
@@ -14,7 +14,7 @@ internal sealed class BenchHelpersCommand : Command
     private readonly Argument<ulong> _fuel = new("fuel");
 
     public BenchHelpersCommand()
-        : base("bench-helpers", "The helpers of 'egregore bench work', started by it")
+        : base("bench-helpers", "Internal: run the helpers for 'egregore bench work'")
     {
         Hidden = true;
         Add(_url);

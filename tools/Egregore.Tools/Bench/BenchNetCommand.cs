@@ -9,7 +9,7 @@ internal sealed class BenchNetCommand : Command
     private readonly Argument<string[]> _arguments = new("arguments");
 
     public BenchNetCommand()
-        : base("bench-net", "A server or the players that 'egregore bench' starts")
+        : base("bench-net", "Internal: run a server or players for 'egregore bench'")
     {
         Hidden = true;
         Add(_arguments);

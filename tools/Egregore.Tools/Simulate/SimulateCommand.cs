@@ -18,7 +18,7 @@ internal sealed class SimulateCommand : Command
     };
     private readonly Option<int> _seeds = new("--seeds")
     {
-        Description = "Runs, with seeds counting up from --seed",
+        Description = "Number of runs, with seeds counting up from --seed",
         DefaultValueFactory = _ => 1,
     };
     private readonly Option<string> _scenario = new("--scenario")
@@ -43,10 +43,10 @@ internal sealed class SimulateCommand : Command
     };
     private readonly Option<int> _tickRate = new("--tick-rate")
     {
-        Description = "Ticks a second of the players' motion, 10 to 60",
+        Description = "Tick rate of the players' motion, 10 to 60 Hz",
         DefaultValueFactory = _ => 20,
     };
-    private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each run, its figures" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print each run's metrics as one JSON line" };
 
     public SimulateCommand()
         : base(
@@ -64,7 +64,8 @@ internal sealed class SimulateCommand : Command
         Add(new SimulateClusterCommand());
         Add(new SimulateMoneyCommand());
         Add(new SimulateNpcsCommand());
-        // The rarer knobs (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator itself.
+        // The less common options (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator
+        // itself.
         TreatUnmatchedTokensAsErrors = false;
         SetAction(RunAsync);
     }

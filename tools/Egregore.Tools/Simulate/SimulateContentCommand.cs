@@ -2,11 +2,13 @@ using Egregore.Scenarios.Sharing;
 
 namespace Egregore.Tools;
 
-/// <summary><c>egregore simulate content</c>: players who share things, and others who work against them.</summary>
+/// <summary>
+/// <c>egregore simulate content</c>: players who share assets, and malicious players who attack them.
+/// </summary>
 internal sealed class SimulateContentCommand()
     : SummedSimulation<SharingSettings, SharingResult>(
         "content",
-        "Players share things and vote on them: how soon everybody has them, and what a third of liars can do; "
+        "Players share and vote on assets: how fast they spread, and what a malicious third can do; "
             + "knobs: --peers, --malicious, --loss, --latency-min, --latency-max, --things, --interval, --warmup, "
             + "--old, --room, --seeks, --churn, --super-peers, --specialists, --entries, --fresh"
     )

@@ -8,7 +8,7 @@ namespace Egregore.Tools;
 internal sealed class SimulateImmunityCommand()
     : SummedSimulation<ImmunitySettings, ImmunityResult>(
         "immunity",
-        "Every kind of cheat, on bad links and with friends: who is caught, how soon, and how the honest fare; "
+        "Every kind of cheat, with bad links and colluders: detection rate, detection time and false positives; "
             + "knobs: --peers, --seconds, --cheats, --colluders, --sybils, --loss, --jitter, --tick-rate, --server, ..."
     )
 {

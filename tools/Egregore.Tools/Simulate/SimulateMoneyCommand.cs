@@ -10,18 +10,18 @@ internal sealed class SimulateMoneyCommand : Command
     public SimulateMoneyCommand()
         : base("money", "Payments under kills, provider faults and collusion: whether money is lost, doubled or minted")
     {
-        var seed = new Option<ulong>("--seed") { Description = "Of the first scenario", DefaultValueFactory = _ => 1 };
-        var runs = new Option<int>("--runs") { Description = "Runs in all", DefaultValueFactory = _ => 10_000 };
+        var seed = new Option<ulong>("--seed") { Description = "The first seed", DefaultValueFactory = _ => 1 };
+        var runs = new Option<int>("--runs") { Description = "Total runs", DefaultValueFactory = _ => 10_000 };
         var kills = new Option<ushort?>("--kills")
         {
             Description = "Runs with a kill for each scenario [default: one for each step]",
         };
         var months = new Option<byte>("--months")
         {
-            Description = "The length of each scenario",
+            Description = "The length of each scenario, in months",
             DefaultValueFactory = _ => MoneyReport.MonthsByDefault,
         };
-        var json = new Option<bool>("--json") { Description = "One JSON line with the figures of all runs" };
+        var json = new Option<bool>("--json") { Description = "Print the totals of all runs as one JSON line" };
         foreach (var option in (Option[])[seed, runs, kills, months, json])
             Add(option);
         SetAction(

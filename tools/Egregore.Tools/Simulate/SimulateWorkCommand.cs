@@ -20,7 +20,7 @@ internal sealed class SimulateWorkCommand : Command
     };
     private readonly Option<int> _seeds = new("--seeds")
     {
-        Description = "Runs, with seeds counting up from --seed",
+        Description = "Number of runs, with seeds counting up from --seed",
         DefaultValueFactory = _ => 1,
     };
     private readonly Option<int> _helpers = new("--helpers")
@@ -28,18 +28,18 @@ internal sealed class SimulateWorkCommand : Command
         Description = "Helpers, 1 to 16000",
         DefaultValueFactory = _ => 1_000,
     };
-    private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each run, its figures" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print each run's metrics as one JSON line" };
 
     public SimulateWorkCommand()
         : base(
             "work",
-            "Helpers that are slow, far, leave, stall and lie: what is verified, what is late, what is wrong; "
+            "Helpers that lag, leave, stall and lie: verification cost, late frames and wrong results; "
                 + "rarer knobs: --liars, --stallers, --colluders, --rate, --spike, --churn, --loss, --quorum, ..."
         )
     {
         foreach (var option in (Option[])[_seed, _seeds, _helpers, _json])
             Add(option);
-        // The rarer knobs are read by the simulator itself.
+        // The less common options are read by the simulator itself.
         TreatUnmatchedTokensAsErrors = false;
         SetAction(RunAsync);
     }

@@ -3,9 +3,9 @@ using Egregore.Server;
 
 namespace Egregore.Tools;
 
-/// <summary>A simulation of many seeds with one report of all of them.</summary>
-/// <typeparam name="TSettings">What a run depends on.</typeparam>
-/// <typeparam name="TResult">What it gives.</typeparam>
+/// <summary>A command that simulates many seeds, and prints one combined report.</summary>
+/// <typeparam name="TSettings">The settings of a run.</typeparam>
+/// <typeparam name="TResult">The result of a run.</typeparam>
 internal abstract class SummedSimulation<TSettings, TResult> : Command
 {
     private const int SeedsMax = 100_000;
@@ -17,27 +17,27 @@ internal abstract class SummedSimulation<TSettings, TResult> : Command
     };
     private readonly Option<int> _seeds = new("--seeds")
     {
-        Description = "Runs, with seeds counting up from --seed",
+        Description = "Number of runs, with seeds counting up from --seed",
         DefaultValueFactory = _ => 10,
     };
-    private readonly Option<bool> _json = new("--json") { Description = "One JSON line with the figures of all runs" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print the totals of all runs as JSON" };
 
     protected SummedSimulation(string name, string description)
         : base(name, description)
     {
         foreach (var option in (Option[])[_seed, _seeds, _json])
             Add(option);
-        // The other knobs are read by the simulator itself.
+        // The other options are read by the simulator itself.
         TreatUnmatchedTokensAsErrors = false;
         SetAction(RunAsync);
     }
 
-    /// <summary>Reads the other knobs; false with an error for the person.</summary>
+    /// <summary>Parses the other options. Returns false with an error message if one is invalid.</summary>
     protected abstract bool TryParse(IReadOnlyList<string> knobs, out TSettings settings, out string error);
 
     protected abstract TResult Run(TSettings settings, ulong seed, CancellationToken cancel);
 
-    /// <summary>What all runs say together, for people or as a line of JSON, and whether that is well.</summary>
+    /// <summary>Combines all results into readable text or a line of JSON, and reports whether they pass.</summary>
     protected abstract (string Text, bool Passed) Sum(TResult[] results, TSettings settings, ulong first, bool json);
 
     private Task<int> RunAsync(ParseResult result, CancellationToken cancel)

@@ -134,7 +134,7 @@ internal abstract class WasmFileCommand : Command
 
     protected static Option<int?> DepthOption()
     {
-        var option = new Option<int?>("--depth") { Description = "The limit of nested calls; none by default" };
+        var option = new Option<int?>("--depth") { Description = "The maximum call depth; unlimited by default" };
         option.Validators.Add(result =>
         {
             if (result.GetValue(option) < 1)

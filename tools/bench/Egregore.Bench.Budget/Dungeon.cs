@@ -8,7 +8,7 @@ namespace Egregore.Bench.Games;
 
 #endif
 
-/// <summary>Reducers of the kinds that games have, and two that do nothing but what the budget counts.</summary>
+/// <summary>Typical game reducers, and two that do only what the step budget counts.</summary>
 internal sealed partial class Dungeon : Game
 {
     private const int Side = 32;
@@ -30,7 +30,7 @@ internal sealed partial class Dungeon : Game
             Knights.Put(new(id, id * 4, id * 3, 0, []));
     }
 
-    /// <summary>One row.</summary>
+    /// <summary>Updates one row.</summary>
     [Reducer]
     private void Score(ReducerContext ctx) => Knights.Put(Knights.Find(0)! with { Score = (int)ctx.Transaction });
 

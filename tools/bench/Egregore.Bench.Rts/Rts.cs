@@ -56,7 +56,7 @@ public sealed partial class Rts : Game
 
     protected override void OnLeave(ReducerContext ctx) => Seats.Delete(ctx.Sender);
 
-    /// <summary>Sends units to a place, where they form ranks of 32.</summary>
+    /// <summary>Sends units to a position, where they form ranks of 32.</summary>
     [Reducer(Predicted = true)]
     private void Command(ReducerContext ctx, ImmutableArray<ushort> ids, ushort x, ushort y)
     {

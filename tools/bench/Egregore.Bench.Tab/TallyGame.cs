@@ -3,7 +3,7 @@ namespace Egregore.Bench.Tab;
 /// <summary>A game that only counts what players do.</summary>
 public sealed partial class TallyGame : Game
 {
-    /// <summary>How often a player has acted.</summary>
+    /// <summary>The number of calls that a player has made.</summary>
     [Table]
     public partial record Tally([Key] PeerId Player, int Count);
 

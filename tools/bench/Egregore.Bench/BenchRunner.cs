@@ -10,31 +10,31 @@ using Egregore.Bench.Work;
 
 namespace Egregore.Bench;
 
-/// <summary>Runs areas and writes their measures: what <c>egregore bench</c> does.</summary>
+/// <summary>Implements <c>egregore bench</c>: runs benchmark areas and writes their measures.</summary>
 public sealed class BenchRunner
 {
-    /// <summary>All went well.</summary>
+    /// <summary>The exit code for success.</summary>
     public const int ExitOk = 0;
 
-    /// <summary>No area of that name.</summary>
+    /// <summary>The exit code for an unknown area name.</summary>
     public const int ExitUnknownArea = 2;
 
-    /// <summary>Something that an area or its peer needs is not there; the other lines are good.</summary>
+    /// <summary>The exit code for a missing dependency of an area or its peer. The other results are valid.</summary>
     public const int ExitMissing = 69;
 
-    /// <summary>Load for each core above which a figure says more about the other programs.</summary>
+    /// <summary>The load per core above which other programs distort the results.</summary>
     private const double BusyShare = 0.25;
 
     private readonly SortedDictionary<string, IBenchArea> _areas = new(StringComparer.Ordinal);
 
-    /// <summary>Makes a runner of some areas.</summary>
+    /// <summary>Creates a runner for the given areas.</summary>
     public BenchRunner(IEnumerable<IBenchArea> areas)
     {
         foreach (var area in areas)
             _areas.Add(area.Name, area);
     }
 
-    /// <summary>A runner of all areas of this project.</summary>
+    /// <summary>A runner for all areas in this project.</summary>
     public static BenchRunner All =>
         new([
             new ClusterArea(),
@@ -60,12 +60,12 @@ public sealed class BenchRunner
     /// <summary>The areas, by name.</summary>
     public IReadOnlyCollection<IBenchArea> Areas => _areas.Values;
 
-    /// <summary>Runs an area, or all of them, and writes a line for each measure as it comes.</summary>
+    /// <summary>Runs an area, or all of them, and writes a line for each measure as soon as it is ready.</summary>
     /// <param name="area">A name, or null for all.</param>
-    /// <param name="json">Lines for machines.</param>
-    /// <param name="output">Takes the measures.</param>
-    /// <param name="errors">Takes what went wrong.</param>
-    /// <param name="context">Where peers are, and how often to repeat.</param>
+    /// <param name="json">Whether to write JSON lines.</param>
+    /// <param name="output">Receives the measures.</param>
+    /// <param name="errors">Receives error messages.</param>
+    /// <param name="context">The location of the peer libraries, and the number of repetitions.</param>
     /// <param name="cancellation">Stops the run.</param>
     /// <returns>An exit code.</returns>
     public async Task<int> RunAsync(
@@ -80,7 +80,7 @@ public sealed class BenchRunner
         if (area is not null && !_areas.ContainsKey(area))
         {
             await errors
-                .WriteLineAsync($"There is no area '{area}'. There are: {string.Join(", ", _areas.Keys)}.")
+                .WriteLineAsync($"There is no area '{area}'. Available: {string.Join(", ", _areas.Keys)}.")
                 .ConfigureAwait(false);
             return ExitUnknownArea;
         }
@@ -113,7 +113,7 @@ public sealed class BenchRunner
         }
     }
 
-    /// <summary>Says what the figures were measured on, and what makes them worse than they are.</summary>
+    /// <summary>Logs the machine's specification, and warns of conditions that distort the results.</summary>
     private static void Describe(BenchContext context)
     {
         context.Log(
@@ -125,7 +125,7 @@ public sealed class BenchRunner
             is [DebuggableAttribute { IsJITOptimizerDisabled: true }]
         )
         {
-            context.Log("WARNING: this is a Debug build; figures of a Release build are several times better.");
+            context.Log("WARNING: this is a Debug build; a Release build is several times faster.");
         }
         if (LoadOfLastMinute() is { } load && load > Environment.ProcessorCount * BusyShare)
         {

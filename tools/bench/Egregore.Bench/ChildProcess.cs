@@ -6,12 +6,12 @@ using System.Text;
 namespace Egregore.Bench;
 
 /// <summary>
-/// A program that an area runs beside itself: its lines as they come, its CPU time as the kernel counts it. Killed with
-/// its children when disposed.
+/// A child process of a benchmark, with its output lines and the CPU time that the kernel reports. Disposing it kills
+/// the process and its children.
 /// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
-    // USER_HZ, in which /proc counts, is 100 on every Linux that .NET runs on.
+    // USER_HZ, the time unit of /proc, is 100 on every Linux that .NET runs on.
     private const double ClockTicksPerSecond = 100;
     private const int ErrorCharactersMax = 4000;
 
@@ -34,7 +34,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>The command line of this program, the CLI: its host and its library.</summary>
+    /// <summary>The command line that starts this program (the CLI): the .NET host and the assembly.</summary>
     /// <exception cref="BenchException">The running program is not the CLI.</exception>
     public static string[] Cli
     {
@@ -44,7 +44,7 @@ internal sealed class ChildProcess : IAsyncDisposable
             if (!File.Exists(library))
             {
                 throw new BenchException(
-                    "this area starts servers and bots as processes of their own: run it as 'egregore bench'."
+                    "this area starts servers and bots as separate processes: run it as 'egregore bench'."
                 );
             }
 
@@ -56,7 +56,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     public int Id => _process.Id;
 
     /// <summary>Starts a program.</summary>
-    /// <exception cref="BenchException">It was not found.</exception>
+    /// <exception cref="BenchException">The program was not found.</exception>
     public static ChildProcess Start(
         string program,
         IEnumerable<string> arguments,
@@ -96,7 +96,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts this program, the CLI, once more.</summary>
+    /// <summary>Starts another instance of this program (the CLI).</summary>
     /// <exception cref="BenchException">The running program is not the CLI.</exception>
     public static ChildProcess StartCli(params string[] arguments) => Start(Cli[0], [Cli[1], .. arguments]);
 
@@ -104,11 +104,11 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// User and system time of the whole process so far, in seconds, from <c>/proc/PID/stat</c>, to a hundredth of a
     /// second.
     /// </summary>
-    /// <exception cref="BenchException">Not Linux, or the process has ended.</exception>
+    /// <exception cref="BenchException">The system is not Linux, or the process has exited.</exception>
     public double CpuSeconds() => CpuSecondsOf(_process.Id) ?? throw Ended();
 
-    /// <summary>The same of any process; null: it has ended.</summary>
-    /// <exception cref="BenchException">Not Linux.</exception>
+    /// <summary>The CPU time of any process; null if it has exited.</summary>
+    /// <exception cref="BenchException">The system is not Linux.</exception>
     public static double? CpuSecondsOf(int process)
     {
         if (!OperatingSystem.IsLinux())
@@ -129,10 +129,8 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Memory of the whole process that no other shares and no file backs, in bytes, from <c>/proc/PID/status</c>.
-    /// </summary>
-    /// <exception cref="BenchException">Not Linux, or the process has ended.</exception>
+    /// <summary>The private, anonymous memory of the process, in bytes, from <c>/proc/PID/status</c>.</summary>
+    /// <exception cref="BenchException">The system is not Linux, or the process has exited.</exception>
     public long PrivateBytes()
     {
         const string Field = "RssAnon:";
@@ -152,12 +150,12 @@ internal sealed class ChildProcess : IAsyncDisposable
     }
 
     /// <summary>The next line that begins with a prefix; others are skipped.</summary>
-    /// <exception cref="BenchException">It ended without one, or the time is over.</exception>
+    /// <exception cref="BenchException">The process exited first, or the wait timed out.</exception>
     public Task<string> ReadAsync(string prefix, TimeSpan within, CancellationToken cancellation) =>
         ReadAsync(line => line.StartsWith(prefix, StringComparison.Ordinal), within, cancellation);
 
-    /// <summary>The next line that holds a text; others are skipped.</summary>
-    /// <exception cref="BenchException">It ended without one, or the time is over.</exception>
+    /// <summary>The next line that contains the text; others are skipped.</summary>
+    /// <exception cref="BenchException">The process exited first, or the wait timed out.</exception>
     public Task<string> ReadLineWithAsync(string text, TimeSpan within, CancellationToken cancellation) =>
         ReadAsync(line => line.Contains(text, StringComparison.Ordinal), within, cancellation);
 
@@ -175,13 +173,13 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new BenchException($"{_name} said nothing for {within.TotalSeconds:0} s. {Errors()}");
+            throw new BenchException($"{_name} printed nothing for {within.TotalSeconds:0} s. {Errors()}");
         }
         throw Ended();
     }
 
-    /// <summary>Waits until it has ended well.</summary>
-    /// <exception cref="BenchException">It has failed.</exception>
+    /// <summary>Waits until the process exits successfully.</summary>
+    /// <exception cref="BenchException">The process failed.</exception>
     public async Task EndsAsync(CancellationToken cancellation)
     {
         await _process.WaitForExitAsync(cancellation).ConfigureAwait(false);
@@ -207,7 +205,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (InvalidOperationException)
         {
-            // It ended by itself meanwhile.
+            // The process has already exited.
         }
         _process.Dispose();
     }

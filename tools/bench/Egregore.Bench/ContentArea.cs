@@ -7,7 +7,7 @@ using Egregore.Wire;
 
 namespace Egregore.Bench;
 
-/// <summary>What it costs to make an asset, and how good and how different ten thousand of them are.</summary>
+/// <summary>Measures the time to generate an asset, and the validity and variety of ten thousand assets.</summary>
 public sealed class ContentArea : IBenchArea
 {
     private const int Assets = 10_000;
@@ -32,7 +32,7 @@ public sealed class ContentArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "making characters, items, quests, dialogs and maps, natively and in a tab",
+            "generating characters, items, quests, dialogs and maps, natively and in a tab",
             "Node, Chromium, built pages, wamerican-large",
             Seconds: 60
         );
@@ -58,14 +58,14 @@ public sealed class ContentArea : IBenchArea
             );
         }
 
-        yield return Measure.Alone("content.p50_ms", "ms", p50, "to make an asset of the slowest kind");
-        yield return Measure.Alone("content.p99_ms", "ms", p99, "to make an asset of the slowest kind");
-        yield return Measure.Alone("content.invalid", "assets", invalid, $"refused, of {Assets} of each kind");
+        yield return Measure.Alone("content.p50_ms", "ms", p50, "time to generate the slowest kind of asset");
+        yield return Measure.Alone("content.p99_ms", "ms", p99, "time to generate the slowest kind of asset");
+        yield return Measure.Alone("content.invalid", "assets", invalid, $"rejected, out of {Assets} per kind");
         yield return Measure.Alone(
             "content.distinct",
             "of 1",
             distinct,
-            $"by name and text, or by tiles, of {Assets} of the worst kind"
+            $"compared by name and text, or by tiles, among {Assets} assets of the worst kind"
         );
 
         foreach (var measure in ContentVariety.Run().Concat(ContentLearning.Run()))
@@ -127,7 +127,7 @@ public sealed class ContentArea : IBenchArea
             Level = 1 + (i % Recipe.LevelMax),
         };
 
-    /// <summary>All that a player reads or sees.</summary>
+    /// <summary>The content of an asset that a player reads or sees.</summary>
     private static string Read(Asset asset) =>
         asset.Data.Value is Map map
             ? Convert.ToHexString(map.Tiles.Span)

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Bench;
 
-/// <summary>The network that learns maps, beside a Markov model that may choose among the same inputs.</summary>
+/// <summary>Compares the neural network that learns maps with a Markov model that can use the same inputs.</summary>
 internal static class ContentLearning
 {
     private const int Maps = 60;
@@ -46,7 +46,7 @@ internal static class ContentLearning
             "content.learned_gain",
             "times",
             markov / network,
-            $"{markov:0.000} bits a tile for the best Markov model (order {inputs.Length}) over {network:0.000}; "
+            $"{markov:0.000} bits/tile for the best Markov model (order {inputs.Length}) against {network:0.000}; "
                 + $"trained on {Maps} generated maps, and tested on {Maps} others"
         );
     }

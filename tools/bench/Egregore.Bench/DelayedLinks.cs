@@ -6,9 +6,9 @@ using Egregore.Scenarios;
 namespace Egregore.Bench;
 
 /// <summary>
-/// Links of the virtual network in real time: a TCP proxy before the server and UDP proxies before peers, which hand on
-/// what comes after the time that a <see cref="VirtualLink"/> says. One thread of its own delivers, so that a delay is
-/// kept to about a millisecond on a machine that has one to spare.
+/// Applies the virtual network's delays in real time. A TCP proxy in front of the server and UDP proxies in front of
+/// peers forward data after the delay that a <see cref="VirtualLink"/> gives. A dedicated thread delivers the data, so
+/// delays are accurate to about a millisecond if a core is free.
 /// </summary>
 internal sealed class DelayedLinks : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class DelayedLinks : IDisposable
     private const int ReadBytes = 16 * 1024;
     private const int SocketsMax = 256;
 
-    /// <summary>Above it datagrams are dropped.</summary>
+    /// <summary>Datagrams are dropped while the queue is longer than this.</summary>
     private const int WaitingMax = 100_000;
 
     private readonly PriorityQueue<Action, (long AtTicks, long Order)> _waiting = new();
@@ -36,9 +36,7 @@ internal sealed class DelayedLinks : IDisposable
         _thread.Start();
     }
 
-    /// <summary>
-    /// Listens on a loopback port and passes each connection on; each direction in order, nothing is lost.
-    /// </summary>
+    /// <summary>Listens on a loopback port and forwards each connection, in order and without loss.</summary>
     /// <returns>The port.</returns>
     public int ForwardTcp(IPEndPoint target, VirtualLink link)
     {
@@ -51,8 +49,8 @@ internal sealed class DelayedLinks : IDisposable
     }
 
     /// <summary>
-    /// Listens on a port of the target's own address: what comes from elsewhere goes to the target, what comes from the
-    /// target goes back to who sent last. Datagrams may be lost.
+    /// Listens on a port of the target's address. It forwards datagrams to the target, and the target's replies to the
+    /// most recent sender. Datagrams may be lost.
     /// </summary>
     /// <returns>The port.</returns>
     public int ForwardUdp(IPEndPoint target, VirtualLink link)
@@ -102,7 +100,7 @@ internal sealed class DelayedLinks : IDisposable
         }
         catch (Exception e) when (IsEnd(e))
         {
-            // The bench is over, or the server is.
+            // The benchmark or the server has stopped.
         }
     }
 
@@ -117,7 +115,7 @@ internal sealed class DelayedLinks : IDisposable
             {
                 count = await from.ReceiveAsync(buffer, _end.Token).ConfigureAwait(false);
                 var part = buffer.AsSpan(0, count).ToArray();
-                // A stream keeps its order: nothing overtakes.
+                // Data in a stream must stay in order.
                 latest = Math.Max(latest, Stopwatch.GetTimestamp() + Ticks(Delay(link)));
                 Add(latest, () => Send(to, part));
             } while (count > 0);
@@ -151,7 +149,7 @@ internal sealed class DelayedLinks : IDisposable
             }
             catch (SocketException)
             {
-                // A port unreachable that an earlier datagram met; the next may find somebody.
+                // An earlier datagram caused an ICMP "port unreachable". The next one may still get through.
             }
             catch (Exception e) when (IsEnd(e))
             {
@@ -160,7 +158,7 @@ internal sealed class DelayedLinks : IDisposable
         }
     }
 
-    /// <summary>One link serves both directions, whose reads end on threads of the pool.</summary>
+    /// <summary>Both directions share one link, and their reads complete on thread pool threads.</summary>
     private static long Delay(VirtualLink link)
     {
         lock (link)
@@ -204,7 +202,7 @@ internal sealed class DelayedLinks : IDisposable
         }
         catch (Exception e) when (IsEnd(e))
         {
-            // As on a real network: nobody is told.
+            // The datagram is dropped silently, as on a real network.
         }
     }
 

@@ -45,7 +45,7 @@ internal static partial class FilterAccuracy
             "content.filter_wrong",
             "of 1",
             wrong / (double)words.Length,
-            $"{wrong} of {words.Length} unlisted words of the dictionary that its innocent words come from"
+            $"{wrong} of {words.Length} unlisted words in the dictionary that supplied the filter's allowlist"
         );
 
         string Read(string file) => File.ReadAllText(Path.Combine(context.PeersDirectory, "node_modules", file));

@@ -5,40 +5,40 @@ namespace Egregore.Bench;
 /// <summary>One area of measures: <c>egregore bench NAME</c>.</summary>
 public interface IBenchArea
 {
-    /// <summary>The name, which is also what its measures' names begin with.</summary>
+    /// <summary>The area's name, which also prefixes the names of its measures.</summary>
     string Name { get; }
 
-    /// <summary>What <c>egregore bench --help</c> says of it.</summary>
+    /// <summary>The area's description in <c>egregore bench --help</c>.</summary>
     AreaHelp Help { get; }
 
     /// <summary>Runs the area's measures, each with its peer in the same run.</summary>
-    /// <exception cref="BenchException">Something that the area needs is not there.</exception>
+    /// <exception cref="BenchException">A dependency of the area is missing.</exception>
     IAsyncEnumerable<Measure> RunAsync(BenchContext context, CancellationToken cancellation);
 }
 
-/// <summary>What a person wants to know before running an area.</summary>
-/// <param name="About">What is measured beside what, in a few words.</param>
+/// <summary>The help text of an area.</summary>
+/// <param name="About">A short description of what is measured, and against what.</param>
 /// <param name="Needs">What it needs besides the .NET SDK.</param>
 /// <param name="Seconds">About how long it takes on two idle cores with the default repetitions.</param>
 public sealed record AreaHelp(string About, string Needs, int Seconds);
 
-/// <summary>What an area is run with.</summary>
+/// <summary>The settings with which an area runs.</summary>
 /// <param name="PeersDirectory">
 /// The folder tools/bench/peers, where the libraries to measure against are installed.
 /// </param>
-/// <param name="Log">Takes lines of progress; never the results.</param>
+/// <param name="Log">Receives progress messages, but no results.</param>
 public sealed record BenchContext(string PeersDirectory, Action<string> Log)
 {
-    /// <summary>How often a measure is repeated; the median counts.</summary>
+    /// <summary>The number of repetitions of each measure. The median is reported.</summary>
     public int Repeats { get; init; } = 3;
 
-    /// <summary>Whether <c>cluster</c>, <c>net</c> and <c>play</c> only show that they run.</summary>
+    /// <summary>Whether <c>cluster</c>, <c>net</c> and <c>play</c> only run a short smoke test.</summary>
     public bool IsQuick { get; init; }
 
     /// <summary>The one part of the area <c>play</c> to run; null: all.</summary>
     public PlayPart? PlayPart { get; init; }
 
-    /// <summary>A file of ratings, as MovieLens writes <c>u.data</c>; null: none.</summary>
+    /// <summary>A ratings file in the format of MovieLens' <c>u.data</c>, or null.</summary>
     public string? RatingsFile { get; init; }
 
     /// <summary>The folder with <c>u1.base</c>, <c>u1.test</c> and so on to <c>u5.test</c>; null: none.</summary>
@@ -48,7 +48,7 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     public int Scaled(int amount) => IsQuick ? (amount + 7) / 8 : amount;
 
     /// <summary>Finds tools/bench/peers from a folder inside the checkout.</summary>
-    /// <exception cref="BenchException">No folder above holds it.</exception>
+    /// <exception cref="BenchException">No parent folder contains it.</exception>
     public static string FindPeers(string startDirectory)
     {
         for (DirectoryInfo? at = new(startDirectory); at is not null; at = at.Parent)
@@ -64,19 +64,18 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
 }
 
 /// <summary>
-/// Something that a benchmark needs is not there; the message is one line for a person and says which command installs
-/// it.
+/// A dependency of a benchmark is missing. The message is one readable line with the command that installs it.
 /// </summary>
 public sealed class BenchException : Exception
 {
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates the exception.</summary>
     public BenchException() { }
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public BenchException(string message)
         : base(message) { }
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates the exception with a message and a cause.</summary>
     public BenchException(string message, Exception innerException)
         : base(message, innerException) { }
 }

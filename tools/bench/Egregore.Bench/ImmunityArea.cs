@@ -59,7 +59,7 @@ public sealed class ImmunityArea : IBenchArea
             "immunity.evidence_bytes",
             "bytes",
             (inputs with { Signature = signature }).ToArray().Length / (double)SignedTicks,
-            $"that signed inputs add to each of {SignedTicks} ticks, if an input of 4 bytes changes at every tick"
+            $"signing overhead per tick over {SignedTicks} ticks, with a 4-byte input that changes every tick"
         );
         yield return Measure.Alone("immunity.signed", "1/s", figures[0], "signatures made by one core");
         yield return Measure.Alone("immunity.verified", "1/s", figures[1], "signatures verified by one core");
@@ -71,13 +71,13 @@ public sealed class ImmunityArea : IBenchArea
             "immunity.tab_signed",
             "1/s",
             Figure.Of([.. runs.Select(run => run.Signed)]),
-            "signatures made by WebCrypto in a tab of Chromium, which may use other cores"
+            "signatures made by WebCrypto in a Chromium tab, which may use other cores"
         );
         yield return Measure.Alone(
             "immunity.tab_verified",
             "1/s",
             Figure.Of([.. runs.Select(run => run.Verified)]),
-            "signatures verified by it"
+            "signatures verified by WebCrypto"
         );
     }
 

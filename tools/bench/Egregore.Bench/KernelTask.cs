@@ -4,9 +4,9 @@ using Egregore.Kernels.Rays;
 
 namespace Egregore.Bench;
 
-/// <summary>A task of a standard kernel of the size that a game would send.</summary>
+/// <summary>A task for a standard kernel, of a size that is typical for a game.</summary>
 /// <param name="Name">The kernel.</param>
-/// <param name="Variant">What is appended to the measure's name where a kernel has several tasks; or empty.</param>
+/// <param name="Variant">A suffix for the measure's name if the kernel has several tasks; otherwise empty.</param>
 /// <param name="What">The task in a few words.</param>
 /// <param name="Shared">Its shared block.</param>
 /// <param name="Input">Its input.</param>
@@ -14,10 +14,10 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
 {
     private const int Seed = 11;
 
-    /// <summary>What the kernel sees.</summary>
+    /// <summary>The bytes that the kernel receives.</summary>
     public byte[] Bytes => [.. Shared, .. Input];
 
-    /// <summary>One or two for each kernel.</summary>
+    /// <summary>One or two tasks for each kernel.</summary>
     public static IReadOnlyList<KernelTask> All { get; } =
     [
         FlowField(),
@@ -136,7 +136,8 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
         return new KernelTask("ray-tile", "", "32 by 32 pixels, 4 samples, 2 bounces", scene, input);
     }
 
-    // As photo mode asks for it: the largest scene, with a lake, mirrors, grain and haze, and the most rays of a tile.
+    // A tile as photo mode requests it: the largest scene, with a lake, mirrors, grain and haze, and the maximum number
+    // of rays.
     private static KernelTask PhotoTile()
     {
         const int side = 125,

@@ -10,9 +10,9 @@ using Egregore.Work;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>kernels.*</c>: a task of each standard kernel in the sandbox beside Node's V8, metered, in a new instance each
-/// time as hosts run them; answers and fuel have to be equal. And what the check of an answer takes of the kernel's own
-/// time. The two take turns; the least time of each counts.
+/// <c>kernels.*</c>: runs a task for each standard kernel in the sandbox and in Node's V8, metered and in a new
+/// instance each time, as hosts do. Results and fuel must match. The two engines alternate, and the fastest run of each
+/// counts. It also measures the time to check a result, relative to the kernel's run time.
 /// </summary>
 public sealed class KernelsArea : IBenchArea
 {
@@ -28,7 +28,7 @@ public sealed class KernelsArea : IBenchArea
     public string Name => "kernels";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("the standard kernels, beside Node's V8", "Node", Seconds: 60);
+    public AreaHelp Help => new("the standard kernels, against Node's V8", "Node", Seconds: 60);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -63,7 +63,7 @@ public sealed class KernelsArea : IBenchArea
                         await node.ReadAsync("{", Within, cancellation).ConfigureAwait(false)
                     );
                     if (their.GetProperty("sha256").GetString() != Convert.ToHexStringLower(SHA256.HashData(output)))
-                        throw new BenchException($"{task.Name} answers otherwise in {V8}.");
+                        throw new BenchException($"{task.Name} gives a different result in {V8}.");
                     if (their.GetProperty("fuel").GetString() != fuel.ToString(CultureInfo.InvariantCulture))
                     {
                         throw new BenchException(
@@ -79,8 +79,8 @@ public sealed class KernelsArea : IBenchArea
                 product *= peerBest / best;
                 var note = string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{task.What}; {fuel / 1e6:0.00} million fuel; the least of {Rounds} rounds taken in turns, "
-                        + $"answers and fuel equal"
+                    $"{task.What}; {fuel / 1e6:0.00} million fuel; best of {Rounds} alternating rounds, "
+                        + $"results and fuel match"
                 );
                 yield return Measure.LessIsBetter($"kernels.{task.Name}{task.Variant}", "ms", best, V8, peerBest, note);
                 var check = Check(task, output);
@@ -90,7 +90,7 @@ public sealed class KernelsArea : IBenchArea
                     check,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"its answer's invariant: {100 * check / best:0.0} % of the run"
+                        $"checking the result's invariant: {100 * check / best:0.0} % of the run"
                     )
                 );
             }
@@ -123,7 +123,7 @@ public sealed class KernelsArea : IBenchArea
     {
         var invariant = StandardKernels.All.Single(manifest => manifest.Name == task.Name).Invariant!;
         var best = double.MaxValue;
-        // Long enough for .NET to compile the check once more with its optimiser.
+        // Long enough for .NET to recompile the check with optimizations.
         var begun = Stopwatch.GetTimestamp();
         while (Stopwatch.GetElapsedTime(begun) < CheckedFor)
         {

@@ -9,7 +9,9 @@ namespace Egregore.Bench;
 
 #pragma warning disable CA2007 // A command has no synchronization context.
 
-/// <summary>Durable transfers from one hot account, beside the same file settings without group commit.</summary>
+/// <summary>
+/// Durable transfers from one hot account, compared with the same SQLite settings without group commit.
+/// </summary>
 public sealed class LedgerArea : IBenchArea
 {
     private const int Callers = 2_000;
@@ -20,7 +22,7 @@ public sealed class LedgerArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("durable transfers, beside plain SQLite with one transaction each", "nothing", Seconds: 30);
+        new("durable transfers, against plain SQLite with one transaction each", "nothing", Seconds: 30);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -88,7 +90,7 @@ public sealed class LedgerArea : IBenchArea
         }
     }
 
-    /// <summary>The least that a ledger can do: prepared statements, no checks, and no index for the history.</summary>
+    /// <summary>A minimal ledger: prepared statements, no checks, and no index for the history.</summary>
     private static double MeasurePlain(string file)
     {
         using var connection = SqlDatabase.ConnectTo(file);

@@ -5,15 +5,15 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// One figure, and the peer's of the same run beside it: a line of <c>egregore bench</c>. Scripts read it, so fields
-/// are only added (docs/internals/bench.md).
+/// One output line of <c>egregore bench</c>: our result, and the peer's from the same run. Scripts parse it, so fields
+/// may only be added (docs/internals/bench.md).
 /// </summary>
-/// <param name="Name">Area, dot, what is measured: <c>net.late</c>.</param>
-/// <param name="Unit">Of all values: <c>ops/s</c>, <c>bytes</c>, <c>ms</c>.</param>
-/// <param name="Value">Ours; null where the whole area could not run.</param>
-/// <param name="Peer">What it is measured against; null: nothing.</param>
-/// <param name="PeerValue">The peer's; null without one.</param>
-/// <param name="Ratio">Ours against the peer's, above 1 where ours is better; null if there is no finite one.</param>
+/// <param name="Name">The area and the metric, such as <c>net.late</c>.</param>
+/// <param name="Unit">The unit of all values, such as <c>ops/s</c>, <c>bytes</c> or <c>ms</c>.</param>
+/// <param name="Value">Our result; null if the area could not run.</param>
+/// <param name="Peer">The baseline to compare with, or null.</param>
+/// <param name="PeerValue">The peer's result; null without a peer.</param>
+/// <param name="Ratio">The ratio of the two results, above 1 if ours is better; null if it is not finite.</param>
 /// <param name="Note">What was compared: versions, settings, load.</param>
 public sealed record Measure(
     string Name,
@@ -30,7 +30,7 @@ public sealed record Measure(
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The lowest of our runs; null where only one figure is known.</summary>
+    /// <summary>The lowest of our runs; null if there is only one value.</summary>
     public double? Low { get; init; }
 
     /// <summary>The highest of our runs.</summary>
@@ -42,14 +42,14 @@ public sealed record Measure(
     /// <summary>The highest of the peer's runs.</summary>
     public double? PeerHigh { get; init; }
 
-    /// <summary>What this machine lacks to measure it, and the command that installs it; null: nothing.</summary>
+    /// <summary>The missing dependency and the command that installs it; null if nothing is missing.</summary>
     public string? Missing { get; init; }
 
-    /// <summary>A figure without a peer.</summary>
+    /// <summary>Creates a measure without a peer.</summary>
     public static Measure Alone(string name, string unit, Figure value, string note) =>
         new Measure(name, unit, Round(value.Middle), null, null, null, note).WithSpread(value, null);
 
-    /// <summary>A figure of which more is better.</summary>
+    /// <summary>Creates a measure for which higher is better.</summary>
     public static Measure MoreIsBetter(
         string name,
         string unit,
@@ -59,7 +59,7 @@ public sealed record Measure(
         string note
     ) => Beside(name, unit, value, peer, peerValue, value.Middle / peerValue.Middle, note);
 
-    /// <summary>A figure of which less is better.</summary>
+    /// <summary>Creates a measure for which lower is better.</summary>
     public static Measure LessIsBetter(
         string name,
         string unit,
@@ -69,7 +69,7 @@ public sealed record Measure(
         string note
     ) => Beside(name, unit, value, peer, peerValue, peerValue.Middle / value.Middle, note);
 
-    /// <summary>Ours alone, because the peer is not on this machine.</summary>
+    /// <summary>Creates a measure with only our result, because the peer is not installed.</summary>
     public static Measure PeerMissing(
         string name,
         string unit,
@@ -79,14 +79,14 @@ public sealed record Measure(
         string note
     ) => Alone(name, unit, value, note) with { Peer = peer, Missing = missing };
 
-    /// <summary>An area that could not run, or not to its end.</summary>
+    /// <summary>Reports an area that could not start or finish.</summary>
     public static Measure AreaMissing(string area, string missing) =>
         new(area, "", null, null, null, null, "not measured") { Missing = missing };
 
     /// <summary>One line of JSON with the fields of this record, named as in docs/internals/bench.md.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
-    /// <summary>One line for a person.</summary>
+    /// <summary>Formats the measure as one readable line.</summary>
     public override string ToString()
     {
         var ours = Value is null ? $"{Name, -20}" : $"{Name, -20} {Value, 14:#,0.#####} {Unit}{Range(Low, High)}";

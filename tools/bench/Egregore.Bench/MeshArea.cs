@@ -7,11 +7,11 @@ using Egregore.Scenarios;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>mesh.latency</c>: how old a movement state is when the other player's page reads it, over their direct link,
-/// against the same state in the server's snapshots: two real pages in Chromium on a real server, all links
-/// delayed by the simulator's model (tools/bench/peers/mesh-latency.mjs, <see cref="DelayedLinks"/>).
-/// <c>mesh.gossip_p99_ms</c> and <c>mesh.copies</c>: the real server and clients in the simulator, 100 peers, 20 to 40
-/// ms between them, 2 % loss.
+/// <c>mesh.latency</c>: the age of a movement state when the other player's page reads it, over a direct link and from
+/// the server's snapshots. It uses two real Chromium pages and a real server, with all links delayed by the simulator's
+/// model (tools/bench/peers/mesh-latency.mjs, <see cref="DelayedLinks"/>). <c>mesh.gossip_p99_ms</c> and
+/// <c>mesh.copies</c> run the real server and clients in the simulator, with 100 peers, 20 to 40 ms between them, and 2
+/// % loss.
 /// </summary>
 public sealed class MeshArea : IBenchArea
 {
@@ -19,7 +19,7 @@ public sealed class MeshArea : IBenchArea
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(100);
 
-    /// <summary>Every link alike: 28 to 32 ms each way, so that neither way has a shorter one.</summary>
+    /// <summary>All links take 28 to 32 ms each way, so that neither route has an advantage.</summary>
     private static readonly SimulationSettings Links = new()
     {
         Peers = 2,
@@ -49,7 +49,7 @@ public sealed class MeshArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "age of a movement state over a direct link, beside the server's snapshots; gossip",
+            "age of a movement state over a direct link, against the server's snapshots; gossip",
             "Node, Chromium, built pages",
             Seconds: 60
         );
@@ -72,7 +72,7 @@ public sealed class MeshArea : IBenchArea
             "mesh.copies",
             "copies",
             gossip.CopiesMean!.Value,
-            $"of a message, received by a peer, mean; at most {gossip.CopiesMax}"
+            $"mean copies of a message per peer; maximum {gossip.CopiesMax}"
         );
     }
 
@@ -112,7 +112,7 @@ public sealed class MeshArea : IBenchArea
             direct.P50Ms,
             "through the server",
             snapshots.P50Ms,
-            $"from the step in which an input leaves one page to C# of the other having its state, median "
+            $"time from one page sending an input until the other page's C# has the state; median "
                 + $"of {direct.States} and {snapshots.States} states; 95th percentile {Number(direct.P95Ms)} and "
                 + $"{Number(snapshots.P95Ms)}; two pages of the game in Chromium, drawing off ({direct.Fps:0} "
                 + $"frames/s), every link (page to page, page to server) 28 to 32 ms each way and 2 % loss "
@@ -121,7 +121,7 @@ public sealed class MeshArea : IBenchArea
         );
     }
 
-    /// <summary>Makes the links that the pages ask for, until the part has its figures.</summary>
+    /// <summary>Creates the links that the pages request, until this part's results arrive.</summary>
     private static async Task<Line> ReadPartAsync(
         ChildProcess pages,
         DelayedLinks links,

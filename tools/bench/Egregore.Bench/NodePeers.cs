@@ -5,11 +5,11 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// The libraries of tools/bench/peers: installed (<c>npm ci</c>) when they are missing or not those of the lock.
+/// Installs the libraries in tools/bench/peers (<c>npm ci</c>) if they are missing or differ from the lock file.
 /// </summary>
 public static class NodePeers
 {
-    /// <summary>A library with its installed version, as notes name it: <c>bullmq 6.7.0</c>.</summary>
+    /// <summary>A library's name and installed version, for notes: <c>bullmq 6.7.0</c>.</summary>
     public static string Named(BenchContext context, string library)
     {
         var package = File.ReadAllText(Path.Combine(context.PeersDirectory, "node_modules", library, "package.json"));
@@ -17,7 +17,7 @@ public static class NodePeers
         return $"{library} {json.RootElement.GetProperty("version").GetString()}";
     }
 
-    /// <summary>Installs the libraries of tools/bench/peers where they are missing.</summary>
+    /// <summary>Installs the libraries of tools/bench/peers if they are missing.</summary>
     /// <exception cref="BenchException">They cannot be installed.</exception>
     internal static async Task InstallAsync(BenchContext context, CancellationToken cancellation)
     {
@@ -36,7 +36,7 @@ public static class NodePeers
             if (process.ExitCode == 0)
                 return;
             throw new BenchException(
-                $"npm ci in tools/bench/peers failed (is the network there?): "
+                $"npm ci in tools/bench/peers failed (is the network available?): "
                     + $"{LastLines(await errors.ConfigureAwait(false))}"
             );
         }

@@ -4,7 +4,7 @@ using Egregore.Scenarios.Npcs;
 namespace Egregore.Bench;
 
 /// <summary>
-/// What NPCs cost the server. The production core runs the arena's village with 111 times its inhabitants, on a virtual
+/// What NPCs cost the server. The production core runs the arena's village with 111 times its population, on a virtual
 /// clock, with its journal in memory and no player in sight. A run covers the last two hours of a night with a raid,
 /// the way to work, and nearly three hours of work.
 /// </summary>
@@ -57,13 +57,13 @@ public sealed class NpcsArea : IBenchArea
             "npcs.offloaded",
             "share",
             Of(helped, cost => cost.Offloaded),
-            $"of the thoughts, 1 to 4 a second as in the arena, that {Hosts} trusted hosts run"
+            $"of the thoughts, 1 to 4 per second as in the arena, that {Hosts} trusted hosts run"
         );
         yield return Measure.Alone(
             "npcs.server_saving",
             "x",
             Figure.Of(alone.Zip(helped, (without, with) => without.Cores / with.Cores).Skip(1)),
-            "the server's CPU without hosts over that with them, including steps, paths and calls, but not sockets"
+            "server CPU without hosts divided by that with hosts, including steps, paths and calls, but not sockets"
         );
 
         static Figure Of(List<Cost> rounds, Func<Cost, double> figure) => Figure.Of(rounds.Skip(1).Select(figure));
@@ -79,7 +79,7 @@ public sealed class NpcsArea : IBenchArea
         town.Advance(Seconds);
         var cores = (Environment.CpuUsage.TotalTime - town.HostTime - time).TotalSeconds / Seconds;
         if (town.Log.Count > 0)
-            throw new BenchException($"the village has failed: {town.Log.First()}");
+            throw new BenchException($"the village failed: {town.Log.First()}");
         var bytes = GC.GetTotalMemory(forceFullCollection: true);
         var (onServer, all) = (town.Thoughts.OnServer - thoughts.OnServer, town.Thoughts.All - thoughts.All);
         return new Cost(npcs, cores, bytes, 1 - (onServer / (double)all));

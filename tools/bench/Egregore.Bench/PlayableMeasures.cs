@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>tab.playable_*</c>: from navigation until CoinRush takes input and draws another player, beside a Colyseus page.
-/// tools/bench/peers/playable.mjs makes the visits.
+/// <c>tab.playable_*</c>: from navigation until CoinRush takes input and draws another player, compared with a Colyseus
+/// page. tools/bench/peers/playable.mjs makes the visits.
 /// </summary>
 internal static class PlayableMeasures
 {

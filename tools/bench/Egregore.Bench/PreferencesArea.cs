@@ -7,7 +7,7 @@ using Egregore.Wire;
 
 namespace Egregore.Bench;
 
-/// <summary>How well ratings are predicted: five folds of ratings, each learned from the other four.</summary>
+/// <summary>Measures the accuracy of rating predictions, with five-fold cross-validation.</summary>
 public sealed class PreferencesArea : IBenchArea
 {
     private const int Folds = 5;
@@ -69,8 +69,8 @@ public sealed class PreferencesArea : IBenchArea
         if (!File.Exists(path))
         {
             throw new BenchException(
-                $"{(path.Length > 0 ? path : "The data set")} is not there: get MovieLens 100k (ml-100k.zip) from "
-                    + "grouplens.org, and name its folder with --folds."
+                $"{(path.Length > 0 ? path : "The data set")} was not found: get MovieLens 100k (ml-100k.zip) from "
+                    + "grouplens.org, and specify its folder with --folds."
             );
         }
         try
@@ -85,7 +85,7 @@ public sealed class PreferencesArea : IBenchArea
         }
         catch (Exception e) when (e is FormatException or IndexOutOfRangeException or OverflowException)
         {
-            throw new BenchException($"{path} is not a file of ratings: a line has user, item, stars and time.", e);
+            throw new BenchException($"{path} is not a ratings file: each line needs user, item, stars and time.", e);
         }
     }
 

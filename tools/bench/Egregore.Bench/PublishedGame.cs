@@ -3,7 +3,7 @@ using System.IO.Compression;
 namespace Egregore.Bench;
 
 /// <summary>
-/// CoinRush as somebody has it who made it from the packages and published it: in a folder that runs by itself.
+/// CoinRush, built from the packages and published to a standalone folder, as a developer would do it.
 /// </summary>
 internal sealed class PublishedGame : IDisposable
 {
@@ -15,13 +15,13 @@ internal sealed class PublishedGame : IDisposable
 
     private string Published => Path.Combine(_folder.FullName, "published");
 
-    /// <summary>Publishes it.</summary>
+    /// <summary>Builds and publishes the game.</summary>
     /// <exception cref="BenchException">There are no packages, or it cannot be published.</exception>
     public static async Task<PublishedGame> MakeAsync(BenchContext context, CancellationToken cancellation)
     {
         var packages = Path.GetFullPath(Path.Combine(context.PeersDirectory, "../../../artifacts/packages"));
         if (!Directory.Exists(packages) || Directory.GetFiles(packages, "Egregore.Templates.*.nupkg") is not [var game])
-            throw new BenchException("there are no packages: ./pack makes them.");
+            throw new BenchException("there are no packages: run ./pack first.");
         context.Log("Publishing CoinRush ...");
         var made = new PublishedGame();
         try
@@ -33,7 +33,7 @@ internal sealed class PublishedGame : IDisposable
                 Path.Combine(made._folder.FullName, "content", "coinrush"),
                 // Another build of the packages may be in the common folder under the same version.
                 ("NUGET_PACKAGES", Path.Combine(made._folder.FullName, "packages")),
-                // No process stays behind that would keep the output open.
+                // Leave no build process running, since it would keep the output pipe open.
                 ("MSBUILDDISABLENODEREUSE", "1")
             );
             await publish.ReadLineWithAsync(made.Published, PublishTimeout, cancellation).ConfigureAwait(false);
@@ -51,7 +51,7 @@ internal sealed class PublishedGame : IDisposable
     public ChildProcess Serve() =>
         Start("serve", "CoinRush.dll", "--url", "http://127.0.0.1:0", "--data", "data", "--quiet");
 
-    /// <summary>Lets others play.</summary>
+    /// <summary>Starts bots as the other players.</summary>
     public ChildProcess StartBots(string url, int count) =>
         Start("bots", url, "--game", "CoinRush.dll", "--count", $"{count}", "--json");
 

@@ -6,12 +6,12 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>room.cpu</c> and <c>room.bytes</c>: what 200 clients that walk at 20 Hz in one world cost the server's process,
-/// against Colyseus with the same rows, walk, rate and view distance, in turns in the same run; clients are in a
-/// process of their own. Both send everybody in view at 20 Hz; <c>room.attention_*</c> is ours as it comes, with rates
-/// by attention. On a busy machine both sides fall behind their 20 Hz, colyseus by leaving patches out: cost is taken
-/// for each message that reached a client, and given for the full rate. Bytes are those of messages, without WebSocket
-/// and TCP framing, on both sides. Ours runs without direct links.
+/// <c>room.cpu</c> and <c>room.bytes</c>: the server's cost for 200 clients that walk at 20 Hz in one world, compared
+/// with Colyseus with the same rows, movement, rate and view distance. The two alternate in the same run, and the
+/// clients run in a separate process. Both send every player in view at 20 Hz; <c>room.attention_*</c> uses our
+/// default, priority-based rates instead. On a busy machine both fall below 20 Hz (Colyseus skips patches), so the cost
+/// is measured per delivered message and scaled to the full rate. Byte counts exclude WebSocket and TCP framing on both
+/// sides. Our server runs without direct links.
 /// </summary>
 public sealed class RoomArea : IBenchArea
 {
@@ -22,7 +22,7 @@ public sealed class RoomArea : IBenchArea
     private const int FewBodies = 21;
     private const int SmallSideBlocks = 40;
 
-    // From the spawn to the farthest home it is 180 blocks: half a minute's run, and trees and lakes on the way.
+    // The farthest home is 180 blocks from the spawn point: a 30-second run, with trees and lakes in the way.
     private const int SpreadSeconds = 60;
     private const int SmallSpreadSeconds = 10;
     private const int WindowSeconds = 10;
@@ -32,7 +32,7 @@ public sealed class RoomArea : IBenchArea
         "Colyseus on its ws transport without compression, a StateView for each client. Its uWebSockets "
         + "transport needs "
         + "a package that npm does not have: dev.to/sahaj-b/benchmarking-socketio-servers-4n9k finds that faster than "
-        + "ws throughout. A profile gave ws and Node's sockets about a third of Colyseus' CPU: more it cannot save";
+        + "ws throughout. A profile gave ws and Node's sockets about a third of Colyseus' CPU, so it cannot save more";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
@@ -44,7 +44,9 @@ public sealed class RoomArea : IBenchArea
         ["--walk-only", "--side", $"{SmallSideBlocks}"]
     );
 
-    /// <summary>Bots, their time before the first window, and arguments for <c>serve</c> and <c>bots</c>.</summary>
+    /// <summary>
+    /// The number of bots, their time to spread out, and the arguments for <c>serve</c> and <c>bots</c>.
+    /// </summary>
     private sealed record Load(int Count, int SpreadSeconds, string[] Serve, string[] Bots);
 
     private sealed record BotsLine(int Live, double Neighbours, double BytesInPerSecond, double MessagesInPerSecond);
@@ -52,8 +54,8 @@ public sealed class RoomArea : IBenchArea
     private sealed record PeerLine(double Seconds, long DownBytes, long DownMessages, double Others);
 
     /// <summary>
-    /// One window: CPU seconds a second of server and clients, bytes and messages down a second, others around a
-    /// client.
+    /// One measurement window: the CPU load of the server and the clients, the downstream bytes and messages per
+    /// second, and the number of players in a client's view.
     /// </summary>
     private sealed record Window(double Cpu, double ClientsCpu, double Bytes, double Messages, double Others);
 
@@ -62,7 +64,7 @@ public sealed class RoomArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 480);
+        new("CPU and bytes of a server with 200 players, against Colyseus", "Node, Linux", Seconds: 480);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -76,11 +78,11 @@ public sealed class RoomArea : IBenchArea
             "room.client_bytes",
             "bytes/s",
             Figure.Of(small.Select(window => window.Bytes / FewBodies)),
-            $"down to a client with {Others(small):0.0} others around, all of them walking, "
+            $"sent to a client with {Others(small):0.0} others around, all of them walking, "
                 + $"{Median(small).Messages / FewBodies:0} messages/s"
         );
         var ours = await OursAsync(context, Crowd with { Serve = ["--full-rate"] }, cancellation).ConfigureAwait(false);
-        // Colyseus before and after the next of ours, so that a machine that grows busier or slower shows.
+        // Run Colyseus before and after our next run, to reveal a machine that is getting busier or slower.
         var peer = await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false);
         var attention = await OursAsync(context, Crowd, cancellation).ConfigureAwait(false);
         peer.AddRange(await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false));
@@ -90,7 +92,7 @@ public sealed class RoomArea : IBenchArea
         yield return Cpu("room.cpu", ours, name, peer, Full);
         yield return Bytes("room.bytes", ours, name, peer, Full);
         const string Policy =
-            "ours as it comes: the 5 nearest at the full rate, others at 4 to 1 Hz within a budget; Colyseus all "
+            "our defaults: the 5 nearest at the full rate, others at 4 to 1 Hz within a budget; Colyseus all "
             + "at the full rate";
         yield return Cpu("room.attention_cpu", attention, name, peer, Policy);
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
@@ -103,7 +105,7 @@ public sealed class RoomArea : IBenchArea
             Figure.Of(ours.Select(window => AtFullRate(window).Cpu)),
             peer,
             Figure.Of(theirs.Select(window => AtFullRate(window).Cpu)),
-            $"of the server's process; {Said(ours, theirs, policy)}. {Transport}"
+            $"of the server's process; {Describe(ours, theirs, policy)}. {Transport}"
         );
 
     private static Measure Bytes(string name, List<Window> ours, string peer, List<Window> theirs, string policy) =>
@@ -113,10 +115,10 @@ public sealed class RoomArea : IBenchArea
             Figure.Of(ours.Select(window => AtFullRate(window).Bytes)),
             peer,
             Figure.Of(theirs.Select(window => AtFullRate(window).Bytes)),
-            $"messages down to all clients; {Said(ours, theirs, policy)}"
+            $"messages sent to all clients; {Describe(ours, theirs, policy)}"
         );
 
-    private static string Said(List<Window> all, List<Window> theirs, string policy)
+    private static string Describe(List<Window> all, List<Window> theirs, string policy)
     {
         (var ours, var peer) = (Median(all), Median(theirs));
         return $"{Clients} clients at {RateHz} Hz, sight {Radius} blocks, others in view {ours.Others:0.0} and "
@@ -136,7 +138,7 @@ public sealed class RoomArea : IBenchArea
         string[] arguments = ["bots", server.Url, "--count", $"{clients}", "--json", .. load.Bots];
         await using var bots = ChildProcess.StartCli(arguments);
         var line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
-        context.Log($"room: {line.Live} bots joined; they spread ...");
+        context.Log($"room: {line.Live} bots joined, and are spreading out ...");
         for (var second = 0; second < load.SpreadSeconds; second++)
             line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
         if (line.Live < clients)
@@ -249,9 +251,9 @@ public sealed class RoomArea : IBenchArea
         );
 
     /// <summary>
-    /// The side of a square over which clients spread evenly have this many others within sight: two random points of a
-    /// unit square are within q with pi q^2 - 8/3 q^3 + q^4 / 2. Ours meet obstacles on their way and end up a little
-    /// closer to each other than that, so the peer's square is made for as many in view.
+    /// The side of a square in which evenly spread clients each see this many others. Two random points in a unit
+    /// square are within q of each other with probability pi q^2 - 8/3 q^3 + q^4 / 2. Obstacles keep our bots slightly
+    /// closer together, so the peer's square is sized to match our number in view.
     /// </summary>
     private static double SideFor(double others)
     {

@@ -5,10 +5,10 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>rooms.cpu</c> and <c>rooms.memory</c>: what 100 rooms of 8 players, who walk at 20 Hz and see each other, cost
-/// one process, beside Colyseus with the same rows, in turns in the same run. Clients are in a process of their own.
-/// Both servers send every client 20 messages a second; a busy machine leaves some out, so CPU is given for the full
-/// rate.
+/// <c>rooms.cpu</c> and <c>rooms.memory</c>: one process's cost for 100 rooms of 8 players who walk at 20 Hz and see
+/// each other, compared with Colyseus with the same rows. The two alternate in the same run, and the clients run in a
+/// separate process. Both servers send each client 20 messages per second. A busy machine skips some, so CPU time is
+/// scaled to the full rate.
 /// </summary>
 public sealed class RoomsArea : IBenchArea
 {
@@ -30,7 +30,7 @@ public sealed class RoomsArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and memory of a server with 100 rooms of 8 players, beside Colyseus", "Node, Linux", Seconds: 200);
+        new("CPU and memory of a server with 100 rooms of 8 players, against Colyseus", "Node, Linux", Seconds: 200);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -43,8 +43,8 @@ public sealed class RoomsArea : IBenchArea
         var theirs = await ColyseusAsync(context, cancellation).ConfigureAwait(false);
         var peer = NodePeers.Named(context, "@colyseus/core");
         var note =
-            $"{Rooms} rooms of {RoomPlayers} players at {RateHz} Hz; {Said(ours)} and {Said(theirs)}; Colyseus on its "
-            + "ws transport without compression and without views";
+            $"{Rooms} rooms of {RoomPlayers} players at {RateHz} Hz; {Describe(ours)} and {Describe(theirs)}; "
+            + "Colyseus on its ws transport without compression and without views";
         yield return Measure.LessIsBetter(
             "rooms.cpu",
             "CPU s/s",
@@ -64,7 +64,7 @@ public sealed class RoomsArea : IBenchArea
         );
     }
 
-    private static string Said(List<Window> windows) =>
+    private static string Describe(List<Window> windows) =>
         $"{windows[^1].Messages:0} messages/s down with {windows[^1].Others:0.0} others around";
 
     private static async Task<List<Window>> OursAsync(BenchContext context, CancellationToken cancellation)
@@ -137,7 +137,7 @@ public sealed class RoomsArea : IBenchArea
             if (lines[^1].Live < Players)
             {
                 throw new BenchException(
-                    $"only {lines[^1].Live} of {Players} players are in: the machine is too busy to measure."
+                    $"only {lines[^1].Live} of {Players} players joined: the machine is too busy to measure."
                 );
             }
 
@@ -163,7 +163,7 @@ public sealed class RoomsArea : IBenchArea
             ?? throw new BenchException($"the clients wrote: {json}");
     }
 
-    /// <summary>The small game of this project, as it was built.</summary>
+    /// <summary>The path of the built CoinRush sample.</summary>
     private static string GameOf(BenchContext context)
     {
         var path = Path.GetFullPath(

@@ -3,12 +3,10 @@ namespace Egregore.Bench;
 /// <summary>Repeats a measurement.</summary>
 public static class Sampling
 {
-    /// <summary>
-    /// Runs once to warm up, then <paramref name="repeats"/> times, and gives the result in the middle.
-    /// </summary>
-    /// <param name="repeats">1 or more; odd numbers have a middle.</param>
-    /// <param name="measure">One run, and its figure.</param>
-    /// <param name="warmUps">Runs before the first that counts.</param>
+    /// <summary>Runs once to warm up, then <paramref name="repeats"/> times, and returns the median.</summary>
+    /// <param name="repeats">The number of runs, at least 1. An odd number gives a true median.</param>
+    /// <param name="measure">Does one run, and returns its result.</param>
+    /// <param name="warmUps">The number of warm-up runs.</param>
     public static double Median(int repeats, Func<double> measure, int warmUps = 1)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(repeats, 1);
@@ -20,13 +18,11 @@ public static class Sampling
         return Middle(values);
     }
 
-    /// <summary>
-    /// Runs several measurements in turns, so that what else the machine does meets all of them alike.
-    /// </summary>
-    /// <param name="repeats">Rounds that count, 1 or more.</param>
-    /// <param name="warmUps">Rounds before the first that counts.</param>
-    /// <param name="measures">One run of each, and its figure.</param>
-    /// <returns>A figure for each, in their order.</returns>
+    /// <summary>Interleaves several measurements, so that background load affects all of them equally.</summary>
+    /// <param name="repeats">The number of measured rounds, at least 1.</param>
+    /// <param name="warmUps">The number of warm-up rounds.</param>
+    /// <param name="measures">For each measurement, a function that does one run and returns its result.</param>
+    /// <returns>One result per measurement, in the same order.</returns>
     public static async Task<Figure[]> InTurnsAsync(int repeats, int warmUps, params Func<Task<double>>[] measures)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(repeats, 1);
@@ -45,6 +41,6 @@ public static class Sampling
         return [.. runs.Select(Figure.Of)];
     }
 
-    /// <summary>The value in the middle; of an even number, the lower of the two.</summary>
+    /// <summary>The median. For an even count, it is the lower of the two middle values.</summary>
     public static double Middle(IEnumerable<double> values) => Figure.Of(values).Middle;
 }

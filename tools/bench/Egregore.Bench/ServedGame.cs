@@ -1,6 +1,6 @@
 namespace Egregore.Bench;
 
-/// <summary><c>egregore serve</c> in a process of its own, with a new world that is gone afterwards.</summary>
+/// <summary><c>egregore serve</c> in a separate process, with a temporary world.</summary>
 internal sealed class ServedGame : IAsyncDisposable
 {
     /// <summary>The clients of a benchmark all have one address, and join at once.</summary>
@@ -14,15 +14,15 @@ internal sealed class ServedGame : IAsyncDisposable
 
     public ChildProcess Process { get; }
 
-    /// <summary>Its address.</summary>
+    /// <summary>The server's address.</summary>
     public string Url { get; private set; } = "";
 
     /// <summary>The operator's API key.</summary>
     public string Key => File.ReadAllText(Path.Combine(_data.FullName, "operator.key"));
 
-    /// <summary>Starts it, and waits until it can be played.</summary>
-    /// <param name="cancellation">Ends it.</param>
-    /// <param name="arguments">More for the command line.</param>
+    /// <summary>Starts the server, and waits until it accepts players.</summary>
+    /// <param name="cancellation">Cancels the start.</param>
+    /// <param name="arguments">Extra command-line arguments.</param>
     public static async Task<ServedGame> StartAsync(CancellationToken cancellation, params string[] arguments)
     {
         var data = Directory.CreateTempSubdirectory("egregore-bench-");

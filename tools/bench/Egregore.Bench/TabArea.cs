@@ -5,10 +5,11 @@ using System.Text.Json;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>tab.start_s</c>, <c>tab.mb</c> and <c>tab.frame_ms</c>: from navigation to walking in a fresh browser without a
-/// cache, what comes over the wire until then, and the C# of a frame with ten walkers around (median). In Debian's
-/// Chromium without a display, which draws on the processor; tools/bench/peers/tab.mjs drives it. <c>tab.small_*</c>:
-/// the same for CoinRush, published. The pages must be built (./run does), and the packages (./pack).
+/// <c>tab.start_s</c>, <c>tab.mb</c> and <c>tab.frame_ms</c>: the time from navigation until the player can walk in a
+/// browser with an empty cache, the bytes downloaded until then, and the C# time per frame with ten other players
+/// nearby (median). tools/bench/peers/tab.mjs drives Debian's headless Chromium, which renders in software.
+/// <c>tab.small_*</c> measures the same for the published CoinRush. The pages (./run) and the packages (./pack) must be
+/// built first.
 /// </summary>
 public sealed class TabArea : IBenchArea
 {
@@ -76,11 +77,11 @@ public sealed class TabArea : IBenchArea
             "tab.frame_ms",
             "ms",
             drawn.MeanMs,
-            $"time in C# of a frame (what came is read and judged, a movement tick where one is due, what "
-                + $"goes out, the frame for the picture), mean of {FrameSeconds} s while the processor draws 960 x "
-                + $"540 beside it; median {Number(drawn.MedianMs)}, {Text(drawn)}; the same page with drawing off: "
+            $"C# time per frame (reading and validating messages, any movement tick that is due, sending, "
+                + $"preparing the frame), mean over {FrameSeconds} s with software rendering at 960 x "
+                + $"540; median {Number(drawn.MedianMs)}, {Text(drawn)}; the same page with drawing off: "
                 + $"median {Number(undrawn.MedianMs)}, {Text(undrawn)}; {drawn.Others:0.0} others who walk and "
-                + $"build near by, linked directly as far as they got"
+                + $"build nearby, with direct links where these opened"
         );
     }
 
@@ -108,7 +109,7 @@ public sealed class TabArea : IBenchArea
             "tab.small_frame_ms",
             "ms",
             frames.MeanMs,
-            $"all that the page of CoinRush does in a frame, C#, JavaScript and drawing, mean of {FrameSeconds} s; "
+            $"total frame time of CoinRush's page (C#, JavaScript and drawing), mean over {FrameSeconds} s; "
                 + $"{Text(frames)}; {frames.Others:0.0} others"
         );
     }
@@ -143,15 +144,15 @@ public sealed class TabArea : IBenchArea
                 $"{prefix}start_s",
                 "s",
                 Sampling.Middle(starts.Select(s => s.StartS)),
-                $"navigation to walking, cold cache, Chromium drawing on the processor of the machine that "
+                $"navigation to walking, cold cache, Chromium rendering in software on the machine that "
                     + $"serves; all: {Text(starts.Select(s => s.StartS))}"
             ),
             Measure.Alone(
                 $"{prefix}mb",
                 "MB",
                 Sampling.Middle(starts.Select(s => (double)s.Bytes)) / BytesPerMegabyte,
-                $"over the wire until walking, as Chromium asks for it ({Text(starts[^1].Encodings)}), headers "
-                    + $"included, workers' scripts of 3 kB not"
+                $"downloaded until walking, in Chromium's encodings ({Text(starts[^1].Encodings)}), headers "
+                    + $"included, 3 kB of worker scripts excluded"
             ),
         ];
     }

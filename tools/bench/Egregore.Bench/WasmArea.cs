@@ -9,10 +9,10 @@ using Wasmtime;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>wasm.*</c>: the kernels of tools/bench/kernels in Wasmtime as the sandbox runs them (metered, with canonical NaNs
-/// and bounded memory, and to be ended from outside) beside Node's V8 on the same metered bytes. The two take turns,
-/// each in a process of its own, so that what else the machine does meets both; the least time of each counts, and
-/// results have to be equal. And what the sandbox itself takes: to load a kernel, and for a run of next to nothing.
+/// <c>wasm.*</c>: runs the kernels in tools/bench/kernels in Wasmtime with the sandbox's settings (metered,
+/// interruptible, with canonical NaNs and bounded memory), and the same metered modules in Node's V8. The two alternate
+/// in separate processes, so that background load affects both. The fastest run of each counts, and the results must
+/// match. It also measures the sandbox's overhead: loading a kernel, and an almost empty run.
 /// </summary>
 public sealed class WasmArea : IBenchArea
 {
@@ -25,7 +25,7 @@ public sealed class WasmArea : IBenchArea
     public string Name => "wasm";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("WebAssembly in the sandbox, beside Node's V8", "Node", Seconds: 90);
+    public AreaHelp Help => new("WebAssembly in the sandbox, against Node's V8", "Node", Seconds: 90);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -57,7 +57,7 @@ public sealed class WasmArea : IBenchArea
                 V8,
                 1,
                 mean,
-                $"geometric mean of {WasmKernel.All.Count} kernels, metered in both; the least is {least:0.00}"
+                $"geometric mean of {WasmKernel.All.Count} kernels, metered in both; the lowest is {least:0.00}"
             );
             yield return MeterCost(engine, context, cancellation);
             foreach (var measure in Load(folder))
@@ -103,8 +103,8 @@ public sealed class WasmArea : IBenchArea
             best,
             V8,
             peerBest,
-            $"{kernel.What}; the same metered module in both, here with the sandbox's settings; the least of {Rounds} "
-                + "rounds taken in turns, checksums equal"
+            $"{kernel.What}; the same metered module in both, here with the sandbox's settings; best of {Rounds} "
+                + "alternating rounds, checksums match"
         );
     }
 
@@ -180,12 +180,12 @@ public sealed class WasmArea : IBenchArea
         for (var round = 0; round < Rounds; round++)
         {
             var started = Stopwatch.GetTimestamp();
-            // An input that the kernel refuses at once.
+            // An input that the kernel rejects immediately.
             for (var i = 0; i < RunBatch; i++)
                 sandbox.Run(kernel, [], [], 1_000, 0);
             best = Math.Min(best, Stopwatch.GetElapsedTime(started).TotalMicroseconds / RunBatch);
         }
 
-        return Measure.Alone("wasm.run_us", "us", best, "a run that ends at once, in an instance of its own");
+        return Measure.Alone("wasm.run_us", "us", best, "a run that returns immediately, in a new instance");
     }
 }

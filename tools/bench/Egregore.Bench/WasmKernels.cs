@@ -6,13 +6,13 @@ using Wasmtime;
 
 namespace Egregore.Bench;
 
-/// <summary>One of tools/bench/kernels with its work.</summary>
-/// <param name="Name">Folder and file.</param>
-/// <param name="N">What <c>run</c> is given: some 20 ms of work.</param>
+/// <summary>A kernel in tools/bench/kernels, with its workload.</summary>
+/// <param name="Name">The name of its folder and file.</param>
+/// <param name="N">The argument of <c>run</c>, chosen for about 20 ms of work.</param>
 /// <param name="What">What it exercises, in a few words.</param>
 internal sealed record WasmKernel(string Name, int N, string What)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All kernels.</summary>
     public static IReadOnlyList<WasmKernel> All { get; } =
     [
         new("nbody", 400_000, "f64 arithmetic"),
@@ -28,12 +28,12 @@ internal sealed record WasmKernel(string Name, int N, string What)
         new("sort", 9, "call_indirect in the innermost loop"),
     ];
 
-    /// <summary>Its module as compiled.</summary>
-    /// <param name="peersDirectory">tools/bench/peers.</param>
+    /// <summary>Reads the compiled module.</summary>
+    /// <param name="peersDirectory">The path of tools/bench/peers.</param>
     public byte[] Read(string peersDirectory) =>
         File.ReadAllBytes(Path.Combine(peersDirectory, "..", "kernels", Name, $"{Name}.wasm"));
 
-    /// <summary>Its module as helpers run one: with fuel, call depth and canonical NaNs.</summary>
+    /// <summary>The module as helpers run it: with fuel metering, a call depth limit and canonical NaNs.</summary>
     public byte[] Metered(string peersDirectory) =>
         Meter.Instrument(
             Read(peersDirectory),
@@ -68,7 +68,7 @@ internal sealed class WasmKernelRun : IDisposable
         _run = new Instance(_store, module).GetFunction<int, long>("run")!;
     }
 
-    /// <summary>Runs once: the time, and the checksum as text.</summary>
+    /// <summary>Runs once, and returns the time and the checksum as text.</summary>
     public WasmPeerRun Run(int n)
     {
         var started = Stopwatch.GetTimestamp();

@@ -3,12 +3,12 @@ using System.Text.Json;
 
 namespace Egregore.Bench;
 
-/// <summary>One run of the peer's.</summary>
-/// <param name="Ms">Its time.</param>
+/// <summary>The result of one run.</summary>
+/// <param name="Ms">The duration, in milliseconds.</param>
 /// <param name="Result">A checksum as text.</param>
 internal sealed record WasmPeerRun(double Ms, string Result);
 
-/// <summary>Node's V8 on the same modules: tools/bench/peers/wasm.mjs, asked for one run at a time.</summary>
+/// <summary>Runs the same modules in Node's V8, one run per request, through tools/bench/peers/wasm.mjs.</summary>
 internal sealed class WasmPeer : IAsyncDisposable
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(120);
@@ -17,8 +17,8 @@ internal sealed class WasmPeer : IAsyncDisposable
 
     private WasmPeer(ChildProcess node) => _node = node;
 
-    /// <summary>Starts Node; installs the packages of tools/bench/peers where they are missing.</summary>
-    /// <exception cref="BenchException">Node or the packages are not there.</exception>
+    /// <summary>Starts Node; installs the packages of tools/bench/peers if they are missing.</summary>
+    /// <exception cref="BenchException">Node or the packages are missing.</exception>
     public static async Task<WasmPeer> StartAsync(BenchContext context, CancellationToken cancellation)
     {
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
@@ -26,7 +26,7 @@ internal sealed class WasmPeer : IAsyncDisposable
     }
 
     /// <summary>Calls <c>run</c> of the module in a file once.</summary>
-    /// <exception cref="BenchException">It ended, or said nothing.</exception>
+    /// <exception cref="BenchException">Node exited, or did not respond.</exception>
     public async Task<WasmPeerRun> RunAsync(string file, int n, CancellationToken cancellation)
     {
         await _node.WriteAsync(string.Create(CultureInfo.InvariantCulture, $"{file} {n}")).ConfigureAwait(false);

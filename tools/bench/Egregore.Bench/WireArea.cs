@@ -5,8 +5,8 @@ using Egregore.Bench.Wire;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>wire.*</c>: a message with one motion state: its bytes, what decoding allocates, and encoding and decoding
-/// against Google.FlatBuffers and MemoryPack, each with the layout and the calls that suit it best.
+/// <c>wire.*</c>: the size of a message with one motion state, the allocations of decoding it, and the speed of
+/// encoding and decoding. It compares with Google.FlatBuffers and MemoryPack, each with its best layout and API.
 /// </summary>
 public sealed class WireArea : IBenchArea
 {
@@ -20,7 +20,7 @@ public sealed class WireArea : IBenchArea
     public string Name => "wire";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("encoding and decoding a movement state, beside other formats", "nothing", Seconds: 20);
+    public AreaHelp Help => new("encoding and decoding a movement state, against other codecs", "nothing", Seconds: 20);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -45,10 +45,10 @@ public sealed class WireArea : IBenchArea
             "wire.alloc",
             "bytes",
             Allocated(ours),
-            $"allocated a decode; Google.FlatBuffers allocates {Allocated(google):0}, MemoryPack {Allocated(packed):0}"
+            $"per decode; Google.FlatBuffers allocates {Allocated(google):0}, MemoryPack {Allocated(packed):0}"
         );
         cancellation.ThrowIfCancellationRequested();
-        // In turns, so that what else the machine does meets all alike.
+        // Alternate, so that background load affects all codecs equally.
         var rates = new List<double>[] { [], [], [] };
         for (var round = -WarmUps; round < context.Repeats * Batches; round++)
         {
@@ -58,7 +58,7 @@ public sealed class WireArea : IBenchArea
         }
 
         const string Ours =
-            "encode, then verify and decode, one state on one core, in turns; ours: an envelope, all offsets and "
+            "encode, then verify and decode, one state on one core, alternating; ours: an envelope, all offsets and "
             + "lengths checked, 0 bytes allocated";
         yield return Measure.MoreIsBetter(
             "wire.codec",
@@ -92,8 +92,8 @@ public sealed class WireArea : IBenchArea
         return (GC.GetAllocatedBytesForCurrentThread() - before) / (double)Batch;
     }
 
-    // Many short batches: another process that takes the core for a while spoils some of them and not the figure. A
-    // struct as T has the codec's calls compiled in.
+    // Runs many short batches, so that another process on the core spoils only a few, and not the result. Because T is
+    // a struct, the JIT can inline the codec's calls.
     private static double Rate<T>(T codec)
         where T : struct, IWireCodec
     {
@@ -106,10 +106,10 @@ public sealed class WireArea : IBenchArea
         }
 
         var rate = Batch * (double)Stopwatch.Frequency / (Stopwatch.GetTimestamp() - started);
-        return sum == BatchSum ? rate : throw new BenchException("A codec read other values than were written.");
+        return sum == BatchSum ? rate : throw new BenchException("A codec did not read back the values that it wrote.");
     }
 
-    /// <summary>What a batch reads in all.</summary>
+    /// <summary>The sum of all values in a batch.</summary>
     private static readonly long BatchSum = Enumerable.Range(0, Batch).Sum(i => Sum((uint)i, StateAt((uint)i)));
 
     internal static long Sum(uint sequence, in PlayerState at) =>

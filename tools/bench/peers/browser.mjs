@@ -1,6 +1,6 @@
 import { chromium } from 'playwright-core';
 
-/** Debian's Chromium without a display, which draws on the processor; with more flags of its command line. */
+/** Launches Debian's headless Chromium, which renders in software, with extra command-line flags. */
 export const launch = (...flags) =>
   chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',

@@ -1,5 +1,5 @@
-// What signatures cost a tab. Each line on standard input is a run, answered with one JSON line:
-// {"signed": a second, "verified": a second}. WebCrypto gets 64 signatures at a time, as a client gives it.
+// Measures the cost of signatures in a tab. Each line on standard input starts a run, which prints one JSON line with
+// the rates per second: {"signed", "verified"}. WebCrypto gets 64 signatures at a time, as it does in a client.
 //
 //   node immunity.mjs URL SIGNATURES
 import { createInterface } from 'node:readline';

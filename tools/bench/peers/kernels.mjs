@@ -1,8 +1,8 @@
-// Compiles tools/bench/kernels/NAME/NAME.ts (AssemblyScript) and NAME.wat (Binaryen's text reader) to NAME.wasm beside
-// them.
+// Compiles tools/bench/kernels/NAME/NAME.ts (AssemblyScript) and NAME.wat (Binaryen's text reader) to NAME.wasm in the
+// same folder.
 //
-//   node kernels.mjs            writes them
-//   node kernels.mjs --check    compares them with the files that are there; a line for each that differs, exit code 1
+//   node kernels.mjs            writes the files
+//   node kernels.mjs --check    lists the existing files that differ, and exits with code 1 if there are any
 import { readdirSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Two pages of Football in Chromium, as Play/Kicks.cs has two native clients. For each line of its input, one presses
-// the space bar, and this prints when each page has drawn the ball in another place:
+// The browser version of Play/Kicks.cs: two Football pages in Chromium. For each line of input, one page presses the
+// space bar, and the script prints how long each page took to draw the ball moving:
 //   {"KickerMs", "KickerFrames", "RivalMs", "IsLinked"}
 //
 //   node kicks.mjs URL SETUP_AS_JSON
@@ -29,7 +29,7 @@ function watchBall() {
 }
 
 async function open(name) {
-  // The processor draws, and a larger window would cost frames.
+  // Rendering is in software, so a larger window would lower the frame rate.
   const page = await browser.newPage({ viewport: { width: 320, height: 200 } });
   page.on('pageerror', (error) => console.error(error.message));
   await page.addInitScript(watchBall);
@@ -53,7 +53,7 @@ const pages = [await open('Kicker'), await open('Rival')];
 const [kicker, rival] = pages;
 const isLinked = () => world.players[1]?.way === 'direct';
 if (SnapshotHz === null) await rival.waitForFunction(isLinked);
-// The rival runs to and fro, so that there are rollbacks as in a match.
+// The rival runs back and forth, so that there are rollbacks as in a match.
 await rival.evaluate(() => world.move(() => ({ x: 0, y: performance.now() % 500 < 250 ? 1 : -1, kick: 0 })));
 console.log('playing');
 
@@ -70,7 +70,7 @@ while (!(await lines.next()).done) {
   const pressedMs = await kicker.evaluate(() => pressedMs);
   const [KickerMs, RivalMs] = [own.atMs - pressedMs, other.atMs - pressedMs];
   if (Math.min(KickerMs, RivalMs) < 0)
-    throw new Error('The ball does not rest before the kick: the machine is too busy.');
+    throw new Error('The ball is not at rest before the kick: the machine is too busy.');
   console.log(
     JSON.stringify({ KickerMs, KickerFrames: own.frames, RivalMs, IsLinked: await rival.evaluate(isLinked) }),
   );

@@ -1,8 +1,8 @@
-// Two pages of the real game on one server, in Debian's Chromium, over links that the bench delays: how old a movement
-// state is when the other page reads it. First over the direct link, then between the same two pages without WebRTC, in
-// the server's snapshots. Drawing is off: where the processor draws, frames would be slower than links. A JSON line for
-// each:
-//   {"link": n, "ip", "port"} asks for a delayed link to a peer's address; the answer on standard input is
+// Measures how old a movement state is when another page reads it. Two pages of the real game run in Debian's Chromium,
+// over links that the benchmark delays. The first part uses the direct link, and the second disables WebRTC and uses
+// the server's snapshots. Drawing is off, because software rendering would add more delay than the links. It prints
+// these JSON lines:
+//   {"link": n, "ip", "port"} requests a delayed link to a peer's address; the response on standard input is
 //   {"link": n, "port"};
 //   {"way": "direct" or "server", "p50Ms", "p95Ms", "states", "sent", "fps", "hudDirectMs", "hudServerMs"} at the
 //   end of each part.
@@ -80,7 +80,7 @@ async function open(url, name, direct) {
   return page;
 }
 
-// How far a page's clock is ahead of the system's: both pages are on one machine, but each has an origin of its own.
+// How far a page's clock is ahead of the system's: both pages are on one machine, but each has its own time origin.
 const clockAhead = (page) =>
   page.evaluate(async () => {
     const differences = [];
@@ -88,7 +88,7 @@ const clockAhead = (page) =>
       differences.push(performance.timeOrigin + performance.now() - Date.now());
       await new Promise((resolve) => setTimeout(resolve, 3));
     }
-    // Date.now() is cut to whole milliseconds: the least difference is the nearest.
+    // Date.now() is truncated to whole milliseconds, so the smallest difference is the most accurate.
     return Math.min(...differences);
   });
 

@@ -1,11 +1,11 @@
-// Islands in the official Rapier package, from tasks of the physics kernel (layout in kernels/physics/README.md): the
-// same bodies and blocks in the same order, so that a new world answers to the bit what the kernel does. Reads JSON
-// lines, writes {"ms", "state"} for each; the state is position and rotation of each body, seven floats little-endian,
-// in base64.
+// Runs tasks of the physics kernel (layout in kernels/physics/README.md) in the official Rapier package. It adds the
+// same bodies and blocks in the same order, so a new world matches the kernel's result bit for bit. It reads JSON
+// lines, and writes {"ms", "state"} for each. The state is each body's position and rotation, as seven little-endian
+// floats in base64.
 //
-//   {"new": TASK}    makes a world of the task and takes its steps
-//   {"keep": TASK}   makes a world that stays, in which nothing falls asleep, and takes the task's steps
-//   {"step": N}      takes N steps in it
+//   {"new": TASK}    creates a world from the task, and runs its steps
+//   {"keep": TASK}   creates a persistent world in which no body sleeps, and runs the task's steps
+//   {"step": N}      runs N steps in the persistent world
 import { createInterface } from 'node:readline';
 import { RAPIER, stateOf, stepOnly } from './rapier.mjs';
 

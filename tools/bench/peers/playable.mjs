@@ -1,5 +1,5 @@
-// First visits to CoinRush and to a Colyseus page, by turns, over a slow line. One other player waits in each game. A
-// page is playable when it draws that player; both pages listen to the keys by then. Prints one JSON line:
+// Alternates first visits to CoinRush and to a Colyseus page, over a slow connection. Another player waits in each
+// game. A page is playable when it draws that player; both pages accept key input by then. Prints one JSON line:
 //   {"ours": [{"seconds", "bytes", "socketBytes"}], "peer": [...]}
 //
 //   node --experimental-websocket playable.mjs URL RUNS MBIT_PER_SECOND RTT_MS

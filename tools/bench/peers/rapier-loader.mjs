@@ -1,5 +1,5 @@
-// The Rapier package is made for bundlers (imports without endings, a .wasm file as a module): these hooks let Node
-// load its own files as they are.
+// The Rapier package is made for bundlers (imports without file extensions, a .wasm file as a module): these hooks let
+// Node load its own files as they are.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

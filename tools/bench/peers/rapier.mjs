@@ -4,10 +4,7 @@ import { register } from 'node:module';
 register('./rapier-loader.mjs', import.meta.url);
 export const { default: RAPIER } = await import('@dimforge/rapier3d-deterministic/rapier.js');
 
-/**
- * The engine's part of a world's step alone: `world.step()` asks the engine afterwards for bodies that it does not
- * know.
- */
+/** Runs only the physics engine's part of a step. `world.step()` would also query the engine for unknown bodies. */
 export function stepOnly(w) {
   w.physicsPipeline.step(
     w.gravity,

@@ -1,4 +1,4 @@
-// A page joins a rollback game, and repeats its newest ticks again and again. After a warm-up of the same length as the
+// A page joins a rollback game, and repeatedly resimulates its newest ticks. After a warm-up of the same length as the
 // measurement, this prints a JSON array of how long each rollback took, in milliseconds.
 //
 //   node resimulate.mjs URL TICKS DURATION_MS

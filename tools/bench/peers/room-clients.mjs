@@ -1,6 +1,6 @@
-// CLIENTS clients that walk at RATE_HZ in a square of SIDE_BLOCKS. After WARM_SECONDS prints "start", then a line of
-// JSON for each of WINDOWS windows of SECONDS: the bytes of messages that came down (without WebSocket framing),
-// messages up and down, and the mean number of others that a client has.
+// Runs CLIENTS clients that walk at RATE_HZ in a square of SIDE_BLOCKS. After WARM_SECONDS it prints "start", and then
+// one JSON line for each of WINDOWS windows of SECONDS. A line has the bytes received (without WebSocket framing), the
+// messages sent and received, and the mean number of other players that a client sees.
 import { Client } from '@colyseus/sdk';
 import WebSocket from 'ws';
 const port = Number(process.argv[2]);
@@ -83,4 +83,4 @@ for (let i = 0; i < windows; i++) {
   );
   [start, down, messages, up] = [now, 0, 0, 0];
 }
-setTimeout(() => process.exit(0), 1000); // walking on, while the last window's CPU time is read
+setTimeout(() => process.exit(0), 1000); // keep walking while the last window's CPU time is read

@@ -1,5 +1,5 @@
-// The peer of room.cpu and room.bytes: Colyseus, one room, the same rows (position, velocity, heading), the same rate
-// and the same view distance, by a StateView for each client as its documentation says. Prints "ready PORT".
+// The baseline for room.cpu and room.bytes: one Colyseus room with the same rows (position, velocity, heading), rate
+// and view distance. Each client has a StateView, as the Colyseus documentation recommends. Prints "ready PORT".
 import { createServer } from 'node:http';
 import { Server, Room } from '@colyseus/core';
 import { WebSocketTransport } from '@colyseus/ws-transport';

@@ -1,5 +1,5 @@
-// CLIENTS clients that walk at RATE_HZ in rooms that fill one after the other. Prints "joined", then a line of JSON
-// every second: how many are in, others around each, and messages down a second.
+// Runs CLIENTS clients that walk at RATE_HZ, in rooms that fill one after the other. Prints "joined", and then a JSON
+// line every second: the connected clients, the other players that each sees, and the messages received per second.
 import { Client } from '@colyseus/sdk';
 import WebSocket from 'ws';
 
@@ -19,7 +19,7 @@ console.log('joined');
 let tick = 0;
 setInterval(() => {
   tick++;
-  // As ours: a new direction every second, and each its own.
+  // Like our bots, each client picks its own new direction every second.
   rooms.forEach((room, i) => {
     const angle = Math.floor(tick / rateHz) + i;
     const [dx, dy] = [Math.round(127 * Math.cos(angle)), Math.round(127 * Math.sin(angle))];

@@ -1,5 +1,5 @@
-// Asks the studio's part, in a tab, what is on a line on standard input: a JSON array of arrays of questions, each in
-// base64. Answers with one JSON line: the median time of each array's questions, {"medianMs": [...]}.
+// Times requests to the studio's module in a tab. Each line on standard input is a JSON array of arrays of base64
+// requests. It responds with one JSON line that has the median time for each array: {"medianMs": [...]}.
 //
 //   node studio.mjs URL
 import { createInterface } from 'node:readline';

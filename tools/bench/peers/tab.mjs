@@ -1,11 +1,11 @@
-// One tab that walks in, in Debian's Chromium with an empty cache, RUNS times; then one more that stays and, on a line
-// on standard input, measures the C# of each frame for SECONDS; then the same in a tab that does everything but draw. A
-// JSON line for each:
-//   {"startS", "bytes", "encodings"} for each of RUNS; {"others"} while others come;
-//   {"drawn", "meanMs", "medianMs", "p95Ms", "fps", "others", "frames"} for the frames, drawn and not.
+// Joins the game RUNS times, in Debian's Chromium with an empty cache. Then another tab joins and, after a line on
+// standard input, measures the C# time of each frame for SECONDS. Finally, it repeats that in a tab with drawing off.
+// It prints these JSON lines:
+//   {"startS", "bytes", "encodings"} for each of RUNS; {"others"} while other players join;
+//   {"drawn", "meanMs", "medianMs", "p95Ms", "fps", "others", "frames"} for the frames, with and without drawing.
 //
-// With `game`, the page is that of a game that uses /egregore.js: it has walked in when .NET runs, a frame is all
-// that the page does in it, and the last line is left out.
+// With `game`, the page belongs to a game that uses /egregore.js. It counts as joined once .NET runs, the frame time
+// covers all of the page's work, and the last line is omitted.
 //
 //   node tab.mjs URL RUNS OTHERS SECONDS [game]
 import { createInterface } from 'node:readline';
@@ -16,7 +16,7 @@ const isGame = process.argv[6] === 'game';
 const browser = await launch();
 process.on('exit', () => browser.close());
 
-/** Gives the page of any game what the arena's page has to be measured by. */
+/** Adds the arena page's measurement hooks to any game's page. */
 function watchGame() {
   const times = [];
   const request = window.requestAnimationFrame.bind(window);
@@ -61,7 +61,7 @@ async function walkIn(query = '') {
   await page
     .waitForFunction(() => window.egregore?.walking() === true, undefined, { timeout: 120_000, polling: 100 })
     .catch((error) => {
-      throw new Error(`the tab did not walk in: ${problems.join(' | ') || error.message}`);
+      throw new Error(`the tab did not join the game: ${problems.join(' | ') || error.message}`);
     });
   const startS = await page.evaluate(() => window.egregore.stats().walkingAfterMs / 1000);
   return { context, page, start: { startS, bytes, encodings } };
@@ -74,7 +74,7 @@ async function measure(page, drawn) {
     if (others >= wanted || tries === 60) break;
     await page.waitForTimeout(1000);
   }
-  await page.waitForTimeout(3000); // the first frames with others are compiled
+  await page.waitForTimeout(3000); // warm up the code that handles other players
   await page.evaluate(() => window.egregore.stepTimes());
   const times = [];
   const others = [];

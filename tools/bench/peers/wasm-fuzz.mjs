@@ -1,10 +1,9 @@
-// V8 as the other opinion on generated modules. A line in, a line out:
-//   "v BASE64"  "1", or "! REASON": is this a valid module?
-//   "m BASE64"  instantiates it and makes the calls that its last custom section "calls" lists,
-//               NAME:PARAMETERS:RESULTS:ARGUMENTS;...; writes what came of
-//               each, a hash of the memory and the exported numbers. A metered module's fuel is FUEL for each call, and
-//               written after it
-//   "r BASE64"  the same, with a call of the export "refuel" before each
+// Runs generated modules in V8, for differential testing. Each line of input gets one line of output:
+//   "v BASE64"  validates the module, and writes "1" or "! REASON"
+//   "m BASE64"  instantiates it and makes the calls listed in its last custom section named "calls", in the form
+//               NAME:PARAMETERS:RESULTS:ARGUMENTS;... It writes the outcome of each call, a hash of the memory, and
+//               the exported numbers. A metered module gets FUEL for each call, and its fuel is written afterwards
+//   "r BASE64"  the same, but calls the export "refuel" before each call
 //
 //   node wasm-fuzz.mjs [FUEL]
 import { createHash } from 'node:crypto';
@@ -105,7 +104,7 @@ function run(bytes, refuels) {
   return lines.join(';');
 }
 
-// The interface does not tell i32 from f32 and f64: as a double, all three compare.
+// The JavaScript API does not distinguish i32, f32 and f64, so compare all three as doubles.
 function globalText(global) {
   let value;
   try {
@@ -116,7 +115,7 @@ function globalText(global) {
   return typeof value === 'bigint' ? String(value) : typeof value === 'number' ? toText('F', value) : undefined;
 }
 
-// An error quotes names of the module, which may hold anything; the answer is one line.
+// Errors quote the module's names, which may contain any character, but the response must be one line.
 function say(text) {
   console.log(text.replaceAll(/[\r\n]/g, ' '));
 }

@@ -1,5 +1,5 @@
-// V8 beside the sandbox: modules run on request, so that the two take turns on a machine that others use too. Reads
-// lines "FILE N", calls that module's `run` with N and writes {"ms", "result"}; the result is the i64 as decimal text.
+// Runs modules in V8 on request, so that V8 and the sandbox can alternate on a shared machine. For each input line
+// "FILE N", it calls that module's `run` with N and writes {"ms", "result"}. The result is the i64 as decimal text.
 //
 //   node wasm.mjs
 import { readFileSync } from 'node:fs';

@@ -1,12 +1,12 @@
-// Tasks a second through one bullmq queue: jobs without content, a window of them outstanding, a worker in a process of
-// its own. For each line of its standard input it runs JOBS jobs and prints {"perSecond"}. REDIS_PORT, JOBS,
-// OUTSTANDING, CONCURRENCY.
+// Measures the throughput of one bullmq queue, with empty jobs, a fixed number outstanding, and a worker in a separate
+// process. For each line on standard input, it runs JOBS jobs and prints {"perSecond"}. Its environment variables are
+// REDIS_PORT, JOBS, OUTSTANDING and CONCURRENCY.
 import { fork } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { Queue, QueueEvents, Worker } from 'bullmq';
 
 const connection = { host: '127.0.0.1', port: Number(process.env.REDIS_PORT), maxRetriesPerRequest: null };
-/** Jobs are added in bulk, so many at once: a command for each would be slower. */
+/** Jobs are added in batches of this size, because one command per job would be slower. */
 const BATCH = 100;
 
 async function work() {
@@ -51,8 +51,8 @@ async function produce() {
   const child = fork(process.argv[1], ['worker']);
   await new Promise((resolve) => child.once('message', resolve));
   const queue = new Queue('bench', { connection });
-  // From the beginning of the stream: what completes before the first read would be missed otherwise, and waited for
-  // without end.
+  // Read from the start of the stream. Otherwise, a job that completes before the first read would be missed, and the
+  // wait would never end.
   const events = new QueueEvents('bench', { connection, lastEventId: '0-0' });
   await events.waitUntilReady();
   for await (const _ of createInterface({ input: process.stdin })) {

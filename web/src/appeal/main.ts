@@ -12,7 +12,7 @@ interface PenaltyInfo {
 
 const LOOK_MS = 3000;
 const APPEAL_TEXTS = {
-  Open: 'Your appeal waits for the operator.',
+  Open: 'The operator has not reviewed your appeal yet.',
   Refused: 'Your appeal was not granted.',
   Granted: 'The operator has lifted your penalty. You can play again.',
 };
@@ -47,5 +47,5 @@ async function ask(appeal?: string): Promise<void> {
 function textOf({ penalty, minutes, appeal }: PenaltyInfo): string {
   const said = appeal ? APPEAL_TEXTS[appeal] : '';
   if (penalty) return `Your penalty (${penalty}) ends in ${minutes} ${minutes === 1 ? 'minute' : 'minutes'}. ${said}`;
-  return said || 'You have no penalty. Each tab is a player of its own: open this page in the tab in which you played.';
+  return said || 'You have no penalty. Each tab is a separate player: open this page in the tab in which you played.';
 }

@@ -6,7 +6,7 @@ import { connectScript } from './scripts';
 
 let session: Promise<AccountSession> | null = null;
 
-/** The accounts module's script, loaded once. `onPlayer` hears the player's id after each change of the account. */
+/** The accounts module's script, loaded once. `onPlayer` receives the player's id after each change of the account. */
 export function accountSession(game: GameDescription, onPlayer: (id: string) => void): Promise<AccountSession> {
   if (!game.modules.includes('accounts'))
     throw new EgregoreError(
@@ -32,8 +32,8 @@ export function checkAccount(onRevoked: () => void): void {
 }
 
 /**
- * Resolves to the id of this device's player. While the server is away, a page that may begin `early` keeps its last
- * player, and gets null.
+ * Resolves to the id of this device's player. If the server is unreachable and the page may start `early`, it resolves
+ * to null, and the last player is reused.
  */
 export async function logIn(
   session: Promise<AccountSession>,

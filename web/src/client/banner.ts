@@ -9,7 +9,7 @@ export function showBanner(text: string): void {
   }
   banner ??= document.body.appendChild(document.createElement('p'));
   banner.role = 'status';
-  // Through the object model, which the content security policy allows.
+  // Set the style through the CSS object model, which the content security policy allows.
   Object.assign(banner.style, {
     position: 'fixed',
     inset: 'auto 1rem 1rem',

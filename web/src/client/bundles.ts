@@ -4,7 +4,7 @@ interface Bundles {
   distance: typeof import('../edge/distance');
 }
 
-/** Their addresses, relative to /egregore.js. vite.config.ts defines it. */
+/** The bundles' URLs, relative to /egregore.js. vite.config.ts defines this constant. */
 declare const BUNDLES: Record<keyof Bundles, string>;
 
 /** Loads a part of the client that not every page needs. */

@@ -111,7 +111,7 @@ export class Connection {
     this.drop();
   }
 
-  /** Closes the socket for good. The first reason is kept. */
+  /** Closes the socket permanently. The first reason is kept. */
   stop(refusal = this.refusal): void {
     if (this.state === 'refused') return;
     this.#attempt++;

@@ -28,7 +28,7 @@ export class Cores {
     return this.runtime ?? this.#thin!;
   }
 
-  /** Resolves when .NET runs the session. If it rejects, the thin core goes on. */
+  /** Resolves when .NET runs the session. If it rejects, the thin core continues. */
   upgrade(load: () => Promise<Runtime>): Promise<RuntimeCore> {
     return (this.#switched ??= new Promise<RuntimeCore>((resolve, reject) => {
       this.#thin!.forMesh = [];
@@ -57,7 +57,7 @@ export class Cores {
     return this.runtime.step(nowMs, input);
   }
 
-  /** The page draws the last step. */
+  /** Call it when the page draws the latest step. */
   onDraw(): void {
     this.#drawnFrame = this.#lastFrame;
     this.runtime?.onDraw();

@@ -54,7 +54,7 @@ function checkCount(name: string, value: number, max: number): void {
     throw new RangeError(`A leaderboard's ${name} is ${value}; it must be a whole number from 0 to ${max}.`);
 }
 
-/** A live part of a leaderboard. It keeps its last entries while the page is disconnected. */
+/** A live view of a leaderboard. It keeps its last entries while the page is disconnected. */
 export class Leaderboard {
   top: readonly LeaderboardEntry[] = [];
   around: readonly LeaderboardEntry[] = [];

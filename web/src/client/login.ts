@@ -10,7 +10,7 @@ const FRESH_MS = 2_000;
 /** If the page still runs this long after it asked for a reload, the reload was cancelled. */
 const RELOAD_MS_MAX = 30_000;
 
-const UPGRADING = 'the server is being upgraded, and this world still runs another version than this page';
+const UPGRADING = 'the server is being upgraded, and this world still runs a different version from this page';
 
 let early: { isAlone: Promise<boolean>; ticket: Promise<string>; atMs: number } | null = null;
 

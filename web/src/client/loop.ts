@@ -1,6 +1,6 @@
 import { clockNow, clockTicker, TICK_MS } from '../edge/clock';
 
-/** When frames stall this long (hidden tab, covered window) the worker's ticks step instead. */
+/** If frames stall for this long, as in a hidden tab or a covered window, a worker's timer drives the steps instead. */
 const STALLED_MS = 120;
 
 export interface Program {
@@ -15,7 +15,7 @@ export interface Program {
   wake(): void;
 }
 
-/** Runs a step for each frame, or every 50 ms while the tab is hidden. Returns a function that stops it for good. */
+/** Runs a step for each frame, or every 50 ms while the tab is hidden. Returns a function that stops it permanently. */
 export function runInPage(program: Program): () => void {
   let [steppedAtMs, isStopped, hasLeft] = [0, false, false];
   const runs = () => !isStopped && !hasLeft;

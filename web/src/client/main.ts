@@ -69,7 +69,7 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   early?: boolean;
   /** Like `world.onStatus`, but also during the join. If it is set, `join` waits for a slot on a full server. */
   onStatus?: EnterOptions['onStatus'];
-  /** How long `join` waits in all, in milliseconds; ten minutes by default. */
+  /** How long `join` waits in total, in milliseconds; ten minutes by default. */
   timeoutMs?: number;
 }
 
@@ -106,7 +106,7 @@ const CREATED = 'created';
 const LOADED = 'loaded';
 const LOADED_FROM = 'loaded-from';
 
-/** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
+/** A constant, because the bundler would treat `new URL(…, import.meta.url)` as a file to bundle. */
 const SCRIPT = import.meta.url;
 
 restoreQuery();
@@ -214,7 +214,7 @@ export function find(player: string): ReturnType<typeof sessionFindPlayer> {
   return sessionFindPlayer(player).catch((error: unknown) => Promise.reject(startError(error)));
 }
 
-/** The public rooms in which somebody plays. It does not load the game. */
+/** The public rooms that have players. It does not load the game. */
 export async function listRooms(options: LoadOptions = {}): Promise<ListedRoom[]> {
   useServer(options);
   return roomSource(describe)();
@@ -323,7 +323,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   if (options.token !== undefined || game.modules.includes('accounts'))
     player = await retry(progress, () => logIn(accountSession(game, followPlayer), options.token, early));
   progress.signal.throwIfAborted();
-  // Last, because a seat in a match is reserved for only a few seconds.
+  // Find the room last, because a seat in a match is reserved for only a few seconds.
   const asked = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
@@ -418,7 +418,7 @@ async function startWhenBack(options: JoinOptions, progress: Progress): Promise<
       }
       if (!isOutage(error) && !(dotnet.loading && (await isAway()))) throw error;
     }
-    progress.tell('Server unreachable. The game begins when it is back.');
+    progress.tell('Server unreachable. The game will start when it is back.');
     do await pause(progress);
     while (await isAway());
     if (!dotnet.loading) continue;

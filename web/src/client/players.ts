@@ -94,7 +94,7 @@ export function inputWriter(motion: MotionDescription): (input: Record<string, u
         throw new TypeError(
           fields.size === 0
             ? 'Players of this game do not move.'
-            : `Players of this game move by ${[...fields.keys()].join(', ')}, not ${name}.`,
+            : `This game's input fields are ${[...fields.keys()].join(', ')}, not ${name}.`,
         );
       field.value.write(view, field.offset, clamped(field.type, given), name);
     }

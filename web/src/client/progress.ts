@@ -40,7 +40,7 @@ export class Progress {
     });
   }
 
-  /** Aborted at the same moment. */
+  /** A signal that aborts when {@link timeout} rejects. */
   get signal(): AbortSignal {
     return this.#abort.signal;
   }
@@ -56,7 +56,7 @@ export class Progress {
     this.tell(leader.#text);
   }
 
-  /** A step begins; the player reads `text` if it is slow. */
+  /** Starts a step of the join. The player sees `text` if the step is slow. */
   begin(text: string): void {
     clearTimeout(this.#slow);
     this.#slow = setTimeout(() => this.tell(text), SLOW_MS);
@@ -86,7 +86,7 @@ export class Progress {
     this.finish();
     globalThis.addEventListener?.('error', (event) => event.error === error && showBanner(error.message));
     globalThis.addEventListener?.('unhandledrejection', (event) => event.reason === error && showBanner(error.message));
-    end ??= { title: 'The game cannot begin', text: error.message, button: 'Try again' };
+    end ??= { title: 'The game cannot start', text: error.message, button: 'Try again' };
     this.#onStatus?.({ status: 'refused', text: error.message, code: error.code, end });
   }
 }

@@ -159,7 +159,7 @@ function listOf({ size, align, read, write }: Codec): Codec {
     [],
     (view, at) => Array.from({ length: lengthAt(view, at) }, (_, i) => read(view, at + 4 + i * size)),
     (out, given, what) => {
-      if (!Array.isArray(given)) throw new TypeError(`${what} is a list, not ${shown(given)}.`);
+      if (!Array.isArray(given)) throw new TypeError(`${what} must be an array, not ${shown(given)}.`);
       const at = out.addVector(given.length, size, align);
       for (let i = 0; i < given.length; i++) write(out, at + 4 + i * size, given[i], `${what}[${i}]`);
       return at;
@@ -186,7 +186,7 @@ function appendBytes(out: Output, given: unknown, what: string): number {
 }
 
 function appendText(out: Output, given: unknown, what: string): number {
-  if (typeof given !== 'string') throw new TypeError(`${what} is a text, not ${shown(given)}.`);
+  if (typeof given !== 'string') throw new TypeError(`${what} must be a string, not ${shown(given)}.`);
   if (/\p{Cs}/u.test(given)) throw new TypeError(`${what} contains half of a surrogate pair, which UTF-8 cannot hold.`);
   const at = appendBytes(out, toUtf8(given), what);
   // The terminating zero.

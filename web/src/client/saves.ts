@@ -1,7 +1,7 @@
 import { startError } from '../edge/away';
 import { request, sessionTicket } from '../edge/session';
 
-/** A file may take long to move. */
+/** Transferring a save file can take a long time. */
 const FILE_MS_MAX = 120_000;
 
 export interface SavedRoom {

@@ -2,7 +2,7 @@ import type { Row } from './rows';
 
 /** How much longer than the delay a row's versions are kept, in case the clock lags. */
 const SLACK_MS = 1000;
-/** A row glides over a rollback's correction for this long. */
+/** The time over which a rollback's correction is smoothed. */
 const GLIDE_MS = 100;
 
 interface Track {
@@ -16,7 +16,7 @@ interface Track {
 
 /** Interpolates the `[Smooth]` fields of one table, as SmoothRows.cs does for native clients. */
 export class Smoother {
-  /** Each is a field's name, or a struct's and one of its parts'. */
+  /** Each entry is a field's name, optionally followed by the name of a member of that struct. */
   readonly #fields: readonly (readonly [string, string?])[];
   readonly #tracks = new Map<unknown, Track>();
 

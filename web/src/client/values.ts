@@ -54,10 +54,10 @@ function scalar(type: Scalar): FixedValue {
   const written = (value: unknown, what: string): number | bigint => {
     if (type === 'bool') {
       if (typeof value === 'boolean') return value ? 1 : 0;
-      throw new TypeError(`${what} is true or false, not ${shown(value)}.`);
+      throw new TypeError(`${what} must be true or false, not ${shown(value)}.`);
     }
     if (min === undefined || max === undefined) {
-      if (typeof value !== 'number') throw new TypeError(`${what} is a number, not ${shown(value)}.`);
+      if (typeof value !== 'number') throw new TypeError(`${what} must be a number, not ${shown(value)}.`);
       if (type === 'float' && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
         throw new TypeError(`${what} is a 32-bit float, which cannot hold ${value}.`);
       return value;
@@ -67,7 +67,7 @@ function scalar(type: Scalar): FixedValue {
     const isWhole = typeof value === 'bigint' || Number.isInteger(value);
     if (isWhole && (value as number) >= min && (value as number) <= max)
       return isLong ? BigInt(value as number) : Number(value);
-    throw new TypeError(`${what} is a whole number from ${min} to ${max}, not ${shown(value)}.`);
+    throw new TypeError(`${what} must be a whole number from ${min} to ${max}, not ${shown(value)}.`);
   };
 
   return {
@@ -95,7 +95,7 @@ function enumeration(values: Record<string, number | string>, base: Scalar): Fix
     read: (view, at) => named(number.read(view, at)),
     write(view, at, value, what) {
       if (typeof value === 'string' && !Object.hasOwn(values, value))
-        throw new TypeError(`${what} is one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
+        throw new TypeError(`${what} must be one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
       number.write(view, at, typeof value === 'string' ? BigInt(values[value]!) : value, what);
     },
   };
@@ -111,7 +111,7 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
       Object.fromEntries(parts.map(({ name, offset, value }) => [name, value.read(view, at + offset)])),
     write(view, at, value, what) {
       if (typeof value !== 'object' || value === null)
-        throw new TypeError(`${what} has ${parts.map(({ name }) => name).join(', ')}, and is not ${shown(value)}.`);
+        throw new TypeError(`${what} must be { ${parts.map(({ name }) => name).join(', ')} }, not ${shown(value)}.`);
       for (const part of parts)
         part.value.write(view, at + part.offset, (value as Record<string, unknown>)[part.name], `${what}.${part.name}`);
     },
@@ -126,7 +126,7 @@ const length: FixedValue = {
   read: (view, at) => view.getInt32(at, true) / 256,
   write(view, at, value, what) {
     const raw = typeof value === 'number' ? Math.round(value * 256) : NaN;
-    if (raw !== (raw | 0)) throw new TypeError(`${what} is a number within 8,388,608 of 0, not ${shown(value)}.`);
+    if (raw !== (raw | 0)) throw new TypeError(`${what} must be a number within 8,388,608 of 0, not ${shown(value)}.`);
     view.setInt32(at, raw, true);
   },
 };
@@ -143,7 +143,7 @@ const peer: FixedValue = {
   write(view, at, value, what) {
     if (value === null) return;
     if (typeof value !== 'string' || !PEER.test(value))
-      throw new TypeError(`${what} is a player's id, not ${shown(value)}.`);
+      throw new TypeError(`${what} must be a player's id, not ${shown(value)}.`);
     view.setBigUint64(at, BigInt(`0x${value.slice(0, 16)}`), true);
     view.setBigUint64(at + 8, BigInt(`0x${value.slice(16)}`), true);
   },

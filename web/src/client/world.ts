@@ -203,7 +203,7 @@ export class World {
     this.queries = Object.fromEntries(game.queries.map((query) => [camelCase(query.name), this.#query(query)]));
     for (const members of [this.tables, this.reducers, this.queries, this.events])
       for (const [member, value] of Object.entries(members))
-        // A promise would take a world with `then` for another promise, and never resolve with it.
+        // A promise would mistake a world with `then` for a promise, and never resolve with it.
         if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
@@ -255,13 +255,13 @@ export class World {
     return this.#cores.runtime !== null;
   }
 
-  /** Resolves when {@link hasRuntime} is true. If it rejects, the game goes on without .NET. */
+  /** Resolves when {@link hasRuntime} is true. If it rejects, the game continues without .NET. */
   async loadRuntime(): Promise<void> {
     this.#throwIfEnded();
     await this.#cores.upgrade(this.#options.loadRuntime);
   }
 
-  /** Watches the room's match again, or its last seconds, or a file. The live game goes on meanwhile. */
+  /** Watches the room's match again, or its last seconds, or a file. The live game continues meanwhile. */
   async replay(options: ReplayOptions = {}): Promise<Replay> {
     await this.loadRuntime();
     const { Replay } = await importBundle('replay');
@@ -483,7 +483,7 @@ export class World {
           throw new TypeError(`${camelCase(name)} takes ${format.names.join(', ') || 'nothing'}.`);
         this.#throwIfEnded();
         const request = this.#core.call(name, format.write(args));
-        if (request === 0) throw new EgregoreError('too-many-calls', 'Too much waits for the server already.');
+        if (request === 0) throw new EgregoreError('too-many-calls', 'Too many calls are already pending.');
         this.#calls.set(request, { resolve: (value) => resolve(answer?.read(value)[answer.names[0]!]), reject });
       }).catch((error: Error) => {
         // The other errors come from writing the arguments, and keep their type.
@@ -620,7 +620,7 @@ export class World {
     this.#cores.stop(error);
     const end = { title, text: explained, button };
     const change = { status: 'refused', text: error.message, code, end } as const;
-    // In this order: a listener may join again at once.
+    // The order matters, because a listener may join again immediately.
     this.#change = change;
     this.#options.onEnd?.(code);
     // These calls may have run, whatever ended the world.

@@ -8,7 +8,10 @@ interface AppealInfo {
   penalty: string;
 }
 
-/** The dashboard's part on appeals. It asks only when the operator does, since each look goes into the audit log. */
+/**
+ * The dashboard's appeals section. It loads only at the operator's request, because each read is recorded in the audit
+ * log.
+ */
 export function offerAppeals(): void {
   const key = document.querySelector<HTMLInputElement>('#appeals-key')!;
   const note = document.getElementById('appeals-note')!;
@@ -30,7 +33,7 @@ export function offerAppeals(): void {
   async function look(): Promise<void> {
     const appeals = (await (await ask('/api/appeals'))?.json()) as AppealInfo[] | undefined;
     if (!appeals) return;
-    note.textContent = appeals.length === 0 ? 'No appeal waits.' : '';
+    note.textContent = appeals.length === 0 ? 'No appeals are pending.' : '';
     document.getElementById('appeals')!.replaceChildren(...appeals.map(entryOf));
   }
 

@@ -6,7 +6,7 @@ interface Line {
   series: Series;
   label: string;
   colour: string;
-  /** Drawn as points, for values that stand alone. */
+  /** Whether to draw points, so that isolated values are visible. */
   points?: boolean;
 }
 
@@ -59,8 +59,8 @@ const BINARY_STEPS = Array.from({ length: 40 }, (_, i) => 2 ** i);
 const clock = (seconds: number) => new Date(seconds * 1000).toLocaleTimeString('en-GB');
 
 /**
- * The time charts. uPlot draws on canvas, so colours are read from the page's theme and the charts are made anew when
- * it changes.
+ * The time charts. uPlot draws on canvas, so colours are read from the page's theme and the charts are rebuilt when it
+ * changes.
  */
 export class Charts {
   private plots: { plot: uPlot; lines: readonly Line[] }[] = [];
@@ -76,7 +76,7 @@ export class Charts {
   draw(): void {
     for (const { plot, lines } of this.plots) {
       plot.setData([this.history.times, ...lines.map((l) => this.history.values[l.series])] as uPlot.AlignedData);
-      // Where nobody points, the legend has the last values.
+      // Without a cursor, the legend shows the latest values.
       if (plot.cursor.idx == null && this.history.times.length > 0)
         plot.setLegend({ idx: this.history.times.length - 1 });
     }

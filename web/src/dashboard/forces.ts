@@ -8,7 +8,7 @@ export interface Body {
   y: number;
   vx: number;
   vy: number;
-  /** Held where the pointer has it. */
+  /** Whether the pointer is holding the node in place. */
   fixed: boolean;
 }
 
@@ -19,7 +19,10 @@ export interface Spring {
 }
 
 const REPULSION = 9000;
-/** Shared among the links of the end that has fewer, so that a mesh of all with all does not shrink to a knot. */
+/**
+ * The strength of a link. It is divided by the lower link count of its two nodes, so that a full mesh does not
+ * collapse.
+ */
 const PULL = 0.1;
 const GRAVITY = 0.01;
 const DAMPING = 0.82;
@@ -30,10 +33,10 @@ export class Layout {
   private springs: Spring[] = [];
   private readonly degrees = new Map<string, number>();
   private made = 0;
-  /** Mean speed in the last step; below 0.05 there is nothing to see moving. */
+  /** The mean speed in the last step. Below 0.05, the movement is not visible. */
   energy = Infinity;
 
-  /** Keeps the bodies that remain where they are. */
+  /** Replaces the nodes and links. Existing nodes keep their positions. */
   set(ids: readonly string[], springs: readonly Spring[]): void {
     const wanted = new Set(ids);
     for (const id of this.bodies.keys()) if (!wanted.has(id)) this.remove(id);

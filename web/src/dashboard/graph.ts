@@ -3,7 +3,7 @@ import { formatBytes, formatMs, formatPeer, roundTrip } from './model';
 import type { WorldReport } from './types';
 
 const SVG = 'http://www.w3.org/2000/svg';
-/** More nodes than this are drawn without names, more links than that without latencies. */
+/** Above these counts, nodes are drawn without names, and links without latencies. */
 const LABELLED_MAX = 60;
 const LATENCIES_MAX = 250;
 const NODES_MAX = 400;
@@ -18,13 +18,13 @@ interface Link {
   bytesPerSecond: number;
 }
 
-/** Free to the sides of the outermost nodes, for their names. */
+/** The margins around the outermost nodes, which leave room for their names. */
 const MARGIN_PX = { side: 46, top: 22, bottom: 40 };
 const SCALE_MAX = 3.2;
 const LABEL_HEIGHT_PX = 12;
 const LABEL_CHARACTER_PX = 5.6;
 const NAME_CHARACTER_PX = 6.8;
-/** Where along its link a latency may stand, the best first. */
+/** The candidate positions for a latency label along its link, best first. */
 const LABEL_PLACES = [0.5, 0.42, 0.58, 0.34, 0.66, 0.27, 0.73];
 
 const SIDES = ['left', 'top', 'right', 'bottom'] as const;
@@ -37,8 +37,8 @@ interface Box {
 }
 
 /**
- * The mesh, live, as SVG in pixels: links coloured by kind and labelled with their latency where there is room; nodes
- * can be dragged, and the one pointed at shows its links alone.
+ * Draws the live mesh as SVG, in pixels. Links are coloured by kind, and labelled with their latency where there is
+ * room. Nodes can be dragged, and hovering over one shows only its links.
  */
 export class MeshGraph {
   private readonly svg: SVGSVGElement;
@@ -48,7 +48,7 @@ export class MeshGraph {
   private readonly layout = new Layout();
   private readonly drawn = new Map<string, { group: SVGGElement; name: SVGTextElement; title: SVGTitleElement }>();
   private lines: { a: string; b: string; line: SVGLineElement; label: SVGTextElement | null }[] = [];
-  /** Where labels stand, so that they stay there while there is room. */
+  /** Each label's current position, which it keeps while there is room. */
   private readonly labelPlaces = new Map<string, number>();
   private running = false;
   private moving = false;
@@ -77,7 +77,7 @@ export class MeshGraph {
     const links: Link[] = [
       ...[...connected].map((peer) => ({ a: SERVER, b: peer, kind: 'session', rttMs: null, bytesPerSecond: 0 })),
       ...measured.filter((l) => l.kind !== 'direct'),
-      // Last: drawn over the others, and the first to get a place for the label.
+      // Direct links come last, so they are drawn on top and their labels are placed first.
       ...measured.filter((l) => l.kind === 'direct'),
     ].filter((l) => known.has(l.a) && known.has(l.b));
     this.layout.set(
@@ -176,8 +176,7 @@ export class MeshGraph {
       wanted.top = Math.min(wanted.top, y);
       wanted.bottom = Math.max(wanted.bottom, y);
     }
-    // The view follows gently, so that a new node does not make the picture jump, and not at all while a node is
-    // dragged.
+    // The viewport adjusts gradually, so that a new node does not make it jump. It is fixed while a node is dragged.
     this.moving = !atOnce && SIDES.some((side) => Math.abs(wanted[side] - this.bounds[side]) > 0.5);
     const ease = this.dragged !== null ? 0 : atOnce ? 1 : 0.15;
     for (const side of SIDES) this.bounds[side] += (wanted[side] - this.bounds[side]) * ease;
@@ -215,7 +214,7 @@ export class MeshGraph {
     for (let i = this.lines.length - 1; i >= 0; i--) this.placeLabel(this.lines[i]!, at, taken);
   }
 
-  /** A latency stands where it covers no name and no other latency, or not at all. */
+  /** Places a latency label where it covers no other label, or hides it. */
   private placeLabel(
     { a, b, label }: (typeof this.lines)[number],
     at: Map<string, { x: number; y: number }>,

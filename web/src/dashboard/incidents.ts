@@ -1,7 +1,7 @@
 import { askAsOperator } from './key';
 import type { IncidentInfo } from './types';
 
-/** The dashboard's part on players who broke the rules: what happened, step by step, and the proof of it. */
+/** The dashboard's section on players who broke the rules: each incident's timeline and evidence. */
 export function showIncidents(incidents: readonly IncidentInfo[]): void {
   const list = document.getElementById('incidents')!;
   while (list.children.length > incidents.length) list.lastElementChild!.remove();

@@ -16,19 +16,19 @@ export function takeKeyFromLink(): boolean {
 
 export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
 
-/** Whether the server wants a key, or another one. */
+/** Whether the request failed because the API key is missing or was not accepted. */
 export function needsKey(answer: Response | null): boolean {
   return answer?.status === 401 || answer?.status === 403;
 }
 
-/** Lets a link lead to a page that cannot send the key itself: a session cookie carries it, to that path only. */
+/** Authenticates a link to a page that cannot send the key itself, with a session cookie limited to that path. */
 export function sendKeyWith(link: HTMLAnchorElement): void {
   const key = encodeURIComponent(sessionStorage.getItem(KEY) ?? '');
   const secure = location.protocol === 'https:' ? '; secure' : '';
   document.cookie = `egregore-key=${key}; path=${link.pathname}; samesite=strict${secure}`;
 }
 
-/** Asks for what only operators may see. */
+/** Sends a request with the operator's API key. */
 export async function askAsOperator(path: string, posted?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
   const request: SendOptions = {
@@ -38,7 +38,7 @@ export async function askAsOperator(path: string, posted?: object): Promise<Resp
     timeoutMs: TIMEOUT_MS,
   };
   const answer = await send(`.${path}`, request);
-  // A node redirects to the main world's node, and browsers drop the key on the way.
+  // A node redirects to the main world's node, and browsers drop the key on a redirect.
   return answer.redirected && answer.status === 401 ? send(answer.url, request) : answer;
 }
 

@@ -24,7 +24,7 @@ import { text } from './table';
 import type { WorldReport } from './types';
 import { showZones } from './zones';
 
-/** Without an event for this long the numbers are old, and the page says so. */
+/** After this long without an event, the page marks its numbers as stale. */
 const STALE_MS = 3500;
 const ROWS_MAX = 500;
 

@@ -1,6 +1,6 @@
 import type { MeshLinkInfo, WorldReport } from './types';
 
-/** Seconds that the charts show. */
+/** The time span of the charts, in seconds. */
 export const HISTORY_S = 300;
 
 export const SERIES = [
@@ -18,7 +18,7 @@ export type Series = (typeof SERIES)[number];
 
 /**
  * The last {@link HISTORY_S} reports as columns, oldest first; a gap in time is a row of nulls, so that a lost stream
- * shows as a hole.
+ * shows as a gap.
  */
 export class History {
   /** Seconds since the Unix epoch. */
@@ -27,12 +27,12 @@ export class History {
     SERIES.map((s) => [s, []]),
   ) as unknown as Record<Series, (number | null)[]>;
 
-  /** @param before The report before this one, for what is the difference of two. */
+  /** @param before The previous report, for computing rates. */
   add(report: WorldReport, before: WorldReport | null): void {
     const { stats } = report;
     const time = stats.timeMs / 1000;
     const last = this.times.at(-1);
-    // The stream of a server that started anew may repeat a moment; time only moves on.
+    // A restarted server may repeat a timestamp. Ignore reports that are not newer.
     if (last !== undefined && time <= last) return;
     if (last !== undefined && time - last > 4) this.push(last + 1, null);
     const groups = rate(report, before, (r) => r.stats.journalGroups);
@@ -43,7 +43,7 @@ export class History {
       bytesOut: stats.bytesOutPerSecond,
       tickMean: stats.tickMsMean,
       tickMax: stats.tickMsMax,
-      // Where nothing was written there is no time to show.
+      // There is no commit time if nothing was written.
       commit: groups === null || groups > 0 ? stats.journalCommitMs : null,
       groups,
       transactions: rate(report, before, (r) => r.stats.journalTransactions),
@@ -60,8 +60,7 @@ export class History {
 }
 
 /**
- * How much a counter grew a second between two reports; null when that cannot be told: no report before, or the server
- * started anew.
+ * A counter's growth per second between two reports. Null if there is no previous report, or the server has restarted.
  */
 export function rate(
   report: WorldReport,
@@ -75,8 +74,8 @@ export function rate(
 }
 
 /**
- * The shape of a report, with what stands for a field that is missing or of another kind; a list has one entry, the
- * shape of its entries. An empty object stands for any object.
+ * A template of a report, with the default for each field that is missing or has the wrong type. A list has one entry,
+ * which is the template for its items. An empty object matches any object.
  */
 const SHAPE: WorldReport = {
   world: { name: '', game: '', directLinks: false, seed: '', tickRateHz: 0, tables: [''], reducers: [''] },
@@ -138,8 +137,8 @@ const SHAPE: WorldReport = {
 };
 
 /**
- * Reads one event: what is missing or of another kind is empty, unknown fields are left out. Returns null when it is no
- * report.
+ * Parses one event. Missing or mistyped fields get their defaults, and unknown fields are dropped. Returns null if the
+ * event is not a report.
  */
 export function parseReport(text: string): WorldReport | null {
   let raw: unknown;
@@ -162,8 +161,8 @@ function fill<T>(shape: T, value: unknown): T {
 }
 
 /**
- * What is known of a link's round trip: a direct link can take less than a millisecond, a relay through the server
- * cannot, so there 0 is "not measured".
+ * A link's round-trip time, or null if unknown. A direct link can take less than a millisecond, but a relayed one
+ * cannot, so for it 0 means "not measured".
  */
 export function roundTrip({ kind, rttMs }: MeshLinkInfo): number | null {
   return rttMs === 0 && kind !== 'direct' ? null : rttMs;
@@ -179,9 +178,9 @@ export interface SessionRow {
   hereS: number;
   direct: number;
   relay: number;
-  /** Median of its links with other peers. */
+  /** The median round-trip time of its links to other peers. */
   rttMs: number | null;
-  /** From the client, bytes a second. */
+  /** Bytes per second received from the client. */
   inPerS: number | null;
   outPerS: number | null;
   corrections: number;
@@ -220,7 +219,10 @@ export function sessionRows(report: WorldReport, before: WorldReport | null): Se
 
 export type SortKey = keyof SessionRow;
 
-/** Sorted copy; nulls and nameless last in both directions, ties by peer so that rows do not jump. */
+/**
+ * Returns a sorted copy. Nulls and unnamed rows come last in both directions, and ties are ordered by peer, so that
+ * rows do not jump.
+ */
 export function sortRows(rows: readonly SessionRow[], key: SortKey, descending: boolean): SessionRow[] {
   const sign = descending ? -1 : 1;
   const known = (value: SessionRow[SortKey]) => value !== null && value !== '';
@@ -239,13 +241,13 @@ export function sortRows(rows: readonly SessionRow[], key: SortKey, descending: 
   });
 }
 
-/** Of the values that are known. */
+/** The median of the values that are not null. */
 export function median(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return known.sort((a, b) => a - b)[known.length >> 1] ?? null;
 }
 
-/** Values shown of one report. */
+/** The maximum number of values shown for one report. */
 export const VALUES_MAX = 200;
 
 /** Flattens any JSON into labelled values: `{ shop: { itemsSold: 3 } }` gives `['Shop › items sold', '3']`. */
@@ -307,13 +309,13 @@ export function formatShare(share: number): string {
   return `${percent === 0 || percent >= 99.95 ? Math.round(percent) : percent.toFixed(1)} %`;
 }
 
-/** Millionths matter for a task, whole credits for an hour. */
+/** Formats credits with a precision that suits their size: millionths for a task, whole credits for an hour. */
 export function formatCredits(credits: number): string {
   const size = Math.abs(credits);
   return size === 0 ? '0' : size >= 100 ? formatCount(credits) : credits.toPrecision(3).replace(/\.?0+$/, '');
 }
 
-/** A peer as people read it: its name, or the beginning of its id. */
+/** A peer's display name, or else the start of its id. */
 export function formatPeer(peer: string, name: string): string {
   return name || peer.slice(0, 8);
 }

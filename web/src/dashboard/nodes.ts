@@ -12,7 +12,7 @@ interface NodesReport {
 
 const LOOK_MS = 2000;
 
-/** The dashboard's part on a cluster. A server that is alone has none. */
+/** The dashboard's cluster section. It is hidden for a single server. */
 export async function showNodes(): Promise<void> {
   const card = document.getElementById('nodes-card')!;
   if (!(await hasNodes())) return;

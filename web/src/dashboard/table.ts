@@ -1,4 +1,4 @@
-/** Fills a table's body: changed cells only, so that a selection and the focus stay. */
+/** Fills a table's body. It updates only changed cells, which preserves the selection and the focus. */
 export function table<T>(
   id: string,
   rows: readonly T[],

@@ -1,7 +1,7 @@
 /**
  * What `/api/stream` sends once a second as a server-sent event named `report`: the JSON of `WorldReport`
  * (src/Server/Egregore.Authority/Telemetry/WorldReport.cs explains every field). The server leaves a field out
- * that is null. A test holds the names here against the server's.
+ * that is null. A test compares these names with the server's.
  */
 export interface WorldReport {
   world: WorldInfo;
@@ -12,7 +12,7 @@ export interface WorldReport {
   modules: Record<string, unknown>;
   /** The newest first. */
   incidents: IncidentInfo[];
-  /** None where the world is whole. */
+  /** Empty if the world is not divided into zones. */
   zones: ZoneInfo[];
 }
 
@@ -53,7 +53,7 @@ export interface WorldInfo {
   reducers: string[];
 }
 
-/** Rates are over the last second, counts since start, times milliseconds. */
+/** Rates cover the last second, counts are totals since the start, and times are in milliseconds. */
 export interface WorldStats {
   /** Milliseconds since the Unix epoch. */
   timeMs: number;
@@ -81,11 +81,11 @@ export interface WorldStats {
   journalTransactions: number;
   journalBytes: number;
   journalFailures: number;
-  /** Of the last group, however long ago that was written. */
+  /** The commit time of the last group, however long ago it was written. */
   journalCommitMs: number;
   memoryMb: number;
   refusals: RefusalCount[];
-  /** Of the traffic between players, in the last full minute, over all worlds of the server. */
+  /** The relayed percentage of the traffic between players, in the last full minute, over all worlds of the server. */
   relayedPercent: number;
 }
 
@@ -127,7 +127,7 @@ export interface MeshLinkInfo {
   a: string;
   b: string;
   kind: 'direct' | 'relay' | (string & {});
-  /** 0: below one, or not measured yet. */
+  /** 0 if it is below one millisecond, or not measured yet. */
   rttMs: number;
   bytesPerSecond: number;
 }

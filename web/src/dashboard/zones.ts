@@ -4,7 +4,7 @@ import type { ZoneInfo } from './types';
 
 const UNITS_PER_CELL = 16;
 
-/** By `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
+/** The label for each `LoadStep` in src/Server/Egregore.Authority/Zones/LoadShedder.cs. */
 const STEPS: Record<string, string> = {
   Normal: 'no',
   NoExtras: '1 of 4: no pictures',
@@ -13,7 +13,7 @@ const STEPS: Record<string, string> = {
   TimeDilation: '4 of 4: slower time',
 };
 
-/** The dashboard's part on zones. A world that is whole has none. */
+/** The dashboard's zones section. It is hidden for a world without zones. */
 export function showZones(zones: readonly ZoneInfo[]): void {
   document.getElementById('zones-card')!.hidden = zones.length === 0;
   table(

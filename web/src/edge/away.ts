@@ -41,12 +41,12 @@ export function endText(
   switch (code) {
     case RefusalCode.Replaced:
       return [
-        'The game goes on in another tab',
-        `You are in the world from there, so this tab has stopped.${lost}`,
+        'The game is open in another tab',
+        `You have joined from that tab, so this one has stopped.${lost}`,
         'Play here',
       ];
     case RefusalCode.VersionMismatch:
-      return ['There is a new version of the game', `Reload the page to play on.${lost}`, 'Reload'];
+      return ['There is a new version of the game', `Reload the page to continue.${lost}`, 'Reload'];
     case RefusalCode.RoomClosed:
       return ['The room is closed', `${text}${lost}`, 'Reload'];
     case RefusalCode.SignedOut:
@@ -56,11 +56,11 @@ export function endText(
     case RefusalCode.Internal:
       return ['The game could not let you in', `Its code failed; the server's log has the error.${lost}`, 'Try again'];
     default:
-      return ['The server does not let you in', `${text}${lost}`, 'Try again'];
+      return ['The server refused to let you in', `${text}${lost}`, 'Try again'];
   }
 }
 
-/** The message of the error that ends a world. A reason that the game has given stands alone. */
+/** The message of the error that ends a world. A reason from the game is shown without a prefix. */
 export function endMessage(code: ErrorCode, title: string, text: string): string {
   const isReason = ['rejected', 'removed', 'room-closed', 'room-locked', 'room-not-found'].includes(code);
   return (isReason && text.trim()) || `${title}. ${text}`.trim();

@@ -7,7 +7,7 @@ import { readValue, storeOpen, tabValue, writeValue } from './store';
  * key object.
  *
  * Which identity: `?identity=NAME` names one that every tab with that name shares. Otherwise a browser has numbered
- * players, and a new tab is the first one that no open tab plays. Two windows are two players, and a visitor who comes
+ * players, and a new tab is the first one that no open tab uses. Two windows are two players, and a visitor who comes
  * back tomorrow is the same one. A reload finds its number in `sessionStorage`. A duplicated tab copies that; the first
  * tab then tells it that the identity is taken.
  */
@@ -52,7 +52,7 @@ export async function cryptoStart(query: string, shares = false): Promise<string
   return name;
 }
 
-/** Replaces a key that the server refuses for good, unless another tab has done so already. */
+/** Replaces a key that the server has permanently refused, unless another tab has done so already. */
 export async function cryptoReplaceKey(): Promise<void> {
   const refused = toBase64(rawPublicKey);
   await useKeys(((await readValue(PREFIX + name)) as Identity | undefined)?.keys);
@@ -62,8 +62,8 @@ export async function cryptoReplaceKey(): Promise<void> {
 }
 
 /**
- * Sets the key that goes with the player's signatures, as a login has returned it. Null: the login has failed, and the
- * last one counts.
+ * Sets the key that goes with the player's signatures, as a login has returned it. If it is null, the login has failed,
+ * and the previous key is used.
  */
 export async function cryptoUsePlayerKey(key: Uint8Array | null): Promise<void> {
   const stored = ownKey('player-key');
@@ -104,7 +104,7 @@ export async function cryptoSign(bytes: ByteView): Promise<string> {
 
 /** For TypeScript callers: the same, as bytes. */
 export async function sign(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
-  if (!keys) throw new Error('cryptoStart comes first');
+  if (!keys) throw new Error('cryptoStart must be called first');
   return signWith(keys, bytes);
 }
 

@@ -7,7 +7,7 @@ import { post, sessionAddress, sessionTicket } from './session';
 
 /** The page's key and server, for a module's script, which is a separate bundle. */
 export const device = {
-  /** Sends a request below `/api/account` in this device's name. Rejects with an {@link EgregoreError}. */
+  /** Sends a request below `/api/account` on behalf of this device. Rejects with an {@link EgregoreError}. */
   async ask<T>(path: string, body: object = {}): Promise<T> {
     try {
       const publicKey = toBase64Url(cryptoPublicKey());
@@ -16,7 +16,7 @@ export const device = {
       throw startError(error);
     }
   },
-  /** A ticket in this device's name, and the node that issued it. Rejects as `sessionTicket` does. */
+  /** A ticket on behalf of this device, and the node that issued it. Rejects as `sessionTicket` does. */
   async logIn(): Promise<{ ticket: string; server: string }> {
     const server = sessionAddress('');
     return { ticket: await sessionTicket(), server };
@@ -32,7 +32,7 @@ export type Device = typeof device;
 /** What `/modules/accounts.js` creates from a {@link Device}. */
 export interface AccountSession {
   readonly account: Account;
-  /** Fills {@link account} unless that has happened. A device that was signed out goes on as a guest. */
+  /** Fills {@link account} unless that has happened. A device that was signed out continues as a guest. */
   load(): Promise<void>;
   /** Reads the account again after the server has ended a session. `onRevoked` runs before the listeners. */
   check(onRevoked: () => void): Promise<void>;

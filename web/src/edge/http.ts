@@ -4,7 +4,7 @@ import { EgregoreError } from './errors';
 
 const TIMEOUT_MS = 10_000;
 const SCRIPT_MS_MAX = 30_000;
-/** How long a request waits in all for a rate limit. After that, its caller gets the 429, and tells the player. */
+/** How long a request waits in total for a rate limit. After that, its caller gets the 429, and tells the player. */
 const RATE_LIMIT_MS_MAX = 3_000;
 /** The connections that a browser keeps to one origin over HTTP/1.1. */
 const POOL_SIZE = 6;
@@ -51,7 +51,7 @@ export function closeDeadConnections(address: string): void {
   probes.set(origin, Promise.allSettled(Array.from({ length: POOL_SIZE }, () => fetch(origin, init))));
 }
 
-/** `import` with a deadline, for a whole address without a query. Rejects with the code `unreachable`. */
+/** `import` with a deadline, for an absolute URL without a query. Rejects with the code `unreachable`. */
 export async function importScript<Script>(address: string): Promise<Script> {
   // A browser remembers a failed import by its address.
   const failed = failures.get(address) ?? 0;

@@ -3,7 +3,7 @@ import type { ByteView } from './bytes';
 /** The size of a record's header: `[u16 source][u8 type][u8 0][u32 length]`, little-endian. The body follows. */
 export const RECORD_HEAD_BYTES = 8;
 
-/** Called after a record came into an empty queue; the page sets it. */
+/** Called after a record is added to an empty queue. The page sets it. */
 let arrived: () => void = () => {};
 
 /** Sets the listener that is called, in the same task, when a record enters an empty queue. */

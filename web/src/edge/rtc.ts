@@ -5,8 +5,8 @@ import { nextTask } from './task';
 
 /**
  * Direct links: one RTCPeerConnection for each neighbour, with two negotiated data channels: id 0 `reliable` (ordered)
- * and id 1 `motion` (unordered, maxRetransmits 0). C# decides who dials (the lower peer id, so that two offers never
- * meet), carries the signals, and closes a link that does not open in time.
+ * and id 1 `motion` (unordered, maxRetransmits 0). C# decides who offers (the lower peer id, so that two offers never
+ * collide), carries the signals, and closes a link that does not open in time.
  *
  * A link has an index, returned by `rtcOffer` and `rtcSignal`, unique while it lives. Drained records (queue.ts;
  * `source` is the index):
@@ -180,7 +180,7 @@ export class RtcLinks {
     for (const index of [...this.byIndex.keys()]) this.close(index);
   }
 
-  /** Whether something waits to be drained. */
+  /** Whether there are records to drain. */
   get waiting(): boolean {
     return this.queue.count > 0;
   }
@@ -223,7 +223,7 @@ export class RtcLinks {
   }
 
   private connect(link: Link): RTCPeerConnection {
-    // The server has a public address, and knows this machine's already.
+    // The server has a public address, and already knows this machine's address.
     const pc = (link.pc = link.peer === SERVER ? new RTCPeerConnection() : this.makeConnection());
     const reliable = (link.reliable = pc.createDataChannel('reliable', { negotiated: true, id: 0, ordered: true }));
     const motion = (link.motion = pc.createDataChannel('motion', {
@@ -271,7 +271,7 @@ export class RtcLinks {
           new RTCPeerConnection({ iceServers: [server] }).close();
           return true;
         } catch (error) {
-          console.warn(`direct links do without ${String(server.urls)}:`, error);
+          console.warn(`direct links ignore the ICE server ${String(server.urls)}:`, error);
           return false;
         }
       });
@@ -421,7 +421,7 @@ export function rtcDrain(destination: ByteView): number {
   return links.drain(destination);
 }
 
-/** For TypeScript callers: whether something waits to be drained. */
+/** For TypeScript callers: whether there are records to drain. */
 export function rtcWaiting(): boolean {
   return links.waiting;
 }

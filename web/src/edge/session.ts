@@ -46,8 +46,8 @@ export function sessionUse(server: string): void {
 }
 
 /**
- * The whole address of a path such as `/ws`, at the node that {@link sessionFind} has found, or at another one (empty:
- * the server that the page began with). A whole address stays as it is.
+ * The absolute URL of a path such as `/ws`, at the node that {@link sessionFind} has found, or at another one (empty:
+ * the server that the page began with). An absolute URL is returned unchanged.
  */
 export function sessionAddress(path: string, at = node): string {
   return /^https?:/.test(path) ? path : (at || homeAddress()).replace(/\/$/, '') + path;
@@ -81,7 +81,7 @@ export function sessionTicket(): Promise<string> {
   return sessionTicketFor(cryptoPublicKey(), sign);
 }
 
-/** As {@link sessionTicket}, for another key than this page's. */
+/** As {@link sessionTicket}, for a key other than this page's. */
 export async function sessionTicketFor(key: Uint8Array, signWithKey: typeof sign, at = node): Promise<string> {
   const publicKey = toBase64Url(key);
   const { challenge } = await post<{ challenge: string }>('/api/session/challenge', { publicKey }, at);
@@ -191,7 +191,7 @@ export async function request<T>(path: string, init: SendOptions & { isFile?: bo
   const { ok, status } = response;
   const body = parsed(text);
   if (ok && body) return body as T;
-  // RFC 9457 problem details. An error without them is a proxy's, or of a route that the server does not have.
+  // RFC 9457 problem details. An error without them comes from a proxy, or from a route that the server does not have.
   const { detail, code } = (body ?? {}) as { detail?: unknown; code?: ErrorCode };
   const refusal = CODE_OF_STATUS[status] ?? RefusalCode.Malformed;
   if (code === 'unreachable' || (status >= 500 && typeof detail !== 'string')) throw unreachable();

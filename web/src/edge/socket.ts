@@ -61,7 +61,7 @@ export class Socket {
     else socket.onopen = begin;
   }
 
-  /** Drops the message, and counts it, if the socket is not open or too much waits. */
+  /** Drops the message, and counts it, if the socket is not open or its send buffer is full. */
   send(message: Uint8Array): void {
     const socket = this.#socket;
     if (socket?.readyState !== WebSocket.OPEN || socket.bufferedAmount > SEND_BUFFER_BYTES_MAX) {
@@ -73,7 +73,7 @@ export class Socket {
     this.counters.bytesOut += message.length;
   }
 
-  /** Closes after what was sent. The listener is not called again. */
+  /** Closes the socket after the buffered messages are sent. The listener is not called again. */
   close(): void {
     const socket = this.#socket;
     this.#socket = null;

@@ -9,7 +9,7 @@ import type { ByteView } from './bytes';
  */
 const DATABASE = 'egregore';
 const TABLE = 'values';
-/** Bytes of one value. */
+/** The maximum size of one value, in bytes. */
 const VALUE_BYTES_MAX = 32 * 1024 * 1024;
 /** If the browser has not opened the database by then, it counts as unavailable. */
 const SILENT_MS = 10_000;
@@ -102,8 +102,8 @@ async function run<T>(
     const isFull = (error as Error).name === 'QuotaExceededError';
     warn(
       isFull
-        ? 'This device has no room left. What is new here is lost when you close the page; what was kept before stays.'
-        : `Something that this browser keeps for the page cannot be read or changed (${text(error)}). You can go on.`,
+        ? 'This device has no room left. New data will be lost when you close the page; existing data is safe.'
+        : `Some of this page's stored data cannot be read or written (${text(error)}). You can keep playing.`,
     );
     return null;
   }
@@ -118,7 +118,7 @@ function open(): Promise<IDBDatabase | null> {
   return new Promise((resolve) => {
     const refuse = (error: unknown) => {
       clearTimeout(timer);
-      warn(`This browser keeps nothing for this page (${text(error)}). You can play; a reload makes you a new player.`);
+      warn(`Browser storage is unavailable (${text(error)}). You can play, but a reload makes you a new player.`);
       resolve(null);
     };
     const timer = setTimeout(refuse, SILENT_MS, 'it does not answer');

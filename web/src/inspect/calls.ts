@@ -2,16 +2,16 @@ import { camelCase, type Field, type FieldType } from '../client/description';
 
 const FLOATS = ['float', 'double'];
 
-/** A player who can be an argument. */
+/** A player who can be chosen as an argument. */
 export interface Someone {
   peer: string;
   name: string;
 }
 
-/** What a form asks for a field. */
+/** The form control for a field. */
 export type Asked =
   | { kind: 'check' | 'text' | 'number' | 'json' }
-  /** The text that is shown, by the value that is sent. */
+  /** The label for each value. */
   | { kind: 'choice'; choices: [value: string, text: string][] };
 
 export function askFor({ type, default: given }: Field, players: readonly Someone[]): Asked {
@@ -24,7 +24,7 @@ export function askFor({ type, default: given }: Field, players: readonly Someon
   return { kind: 'json' };
 }
 
-/** The argument that a reducer takes, from what stands in the form. Throws a sentence where it is none. */
+/** Parses a form's text into a reducer argument. Throws an error with a message for the user if it is invalid. */
 export function argumentOf({ name, type, default: given }: Field, text: string): unknown {
   if (type === 'string') return text;
   if (type === 'peer') return text || null;
@@ -36,11 +36,11 @@ export function argumentOf({ name, type, default: given }: Field, text: string):
     const value: unknown = JSON.parse(text);
     return isBytes(type) && Array.isArray(value) ? Uint8Array.from(value as number[]) : value;
   } catch {
-    throw new TypeError(`${name} is written as JSON, such as ${exampleOf(type)}.`);
+    throw new TypeError(`${name} must be JSON, such as ${exampleOf(type)}.`);
   }
 }
 
-/** As JSON, for a field that needs it. */
+/** An example value, for a field that is entered as JSON. */
 export function exampleOf(type: FieldType): string {
   if (type === 'peer') return 'null';
   if (typeof type === 'string') return type === 'string' ? '"…"' : type === 'bool' ? 'true' : '0';
@@ -50,8 +50,8 @@ export function exampleOf(type: FieldType): string {
 }
 
 function numberOf(type: string, name: string, text: string): number | bigint {
-  if (text.trim() === '' || Number.isNaN(Number(text))) throw new TypeError(`${name} is a number.`);
-  // Also those of 64 bits, which a number of JavaScript would round.
+  if (text.trim() === '' || Number.isNaN(Number(text))) throw new TypeError(`${name} must be a number.`);
+  // Integers are parsed as bigints, because a JavaScript number would round 64-bit values.
   return FLOATS.includes(type) || !/^-?\d+$/.test(text.trim()) ? Number(text) : BigInt(text.trim());
 }
 

@@ -22,14 +22,14 @@ interface InspectedTable {
   isPrivate: boolean;
   hasHiddenRows: boolean;
   rows: number;
-  /** How many of them the chosen player sees. */
+  /** The number of rows that the chosen player can see. */
   visible?: number;
 }
 
 const LOOK_MS = 500;
-/** The server sends no more of a table. */
+/** The maximum number of rows that the server sends per table. */
 const ROWS_MAX = 10_000;
-/** Large tables are looked at less often: a look is followed by so many times its length, up to the maximum. */
+/** Large tables are polled less often: the pause after a poll is this multiple of its duration, up to a maximum. */
 const REST = 4;
 const REST_MS_MAX = 2000;
 const ROW_PX = 32;
@@ -51,7 +51,7 @@ let game: GameDescription;
 let world: InspectedWorld = { transaction: 0, tables: [], players: [] };
 let table = '';
 let rows = new Rows('');
-/** The transaction after which the rows were read; -1: they were not yet. */
+/** The transaction at which the rows were read; -1 before the first read. */
 let readAt = -1;
 
 takeKeyFromLink();
@@ -60,14 +60,14 @@ begin().catch((error: Error) => close(error.message));
 async function begin(): Promise<void> {
   const answer = await send('_egregore/game.json', { cache: 'no-cache' });
   if (!answer.ok) {
-    close('This page looks into games whose class derives from Egregore.Game. For this one, there is the ');
+    close('This page inspects only games that derive from Egregore.Game. For this game, use the ');
     const link = document.createElement('a');
     [link.href, link.textContent] = ['dashboard', 'dashboard'];
     element('why').append(link, '.');
     return;
   }
   game = (await answer.json()) as GameDescription;
-  text('place', `${game.name} · ${room ? `room ${room}` : 'the server’s own world'}`);
+  text('place', `${game.name} · ${room ? `room ${room}` : 'the main world'}`);
   element<HTMLAnchorElement>('play').href = playFrom({});
   const reducers = game.reducers.filter(({ name }) => !BUILT_IN.test(name));
   reducer.append(...reducers.map(({ name }) => new Option(camelCase(name), name)));
@@ -102,11 +102,11 @@ async function begin(): Promise<void> {
   });
   showArguments();
   while (await look()) {
-    // Until this page may not look any more.
+    // Poll until access is denied.
   }
 }
 
-/** One look at everything that the page shows; false: it may not. */
+/** Refreshes everything that the page shows. Returns false if access is denied. */
 async function look(): Promise<boolean> {
   const began = performance.now();
   try {
@@ -152,7 +152,7 @@ async function problemOf(answer: Response): Promise<string> {
   return problem?.detail ?? `The server answers ${answer.status}.`;
 }
 
-/** The table that the address names, or the first one. */
+/** Selects the table named in the URL, or else the first one. */
 function choose(): void {
   const wanted = decodeURIComponent(location.hash.slice(1));
   const { name, key } = world.tables.find((one) => one.name === wanted) ?? world.tables[0]!;
@@ -175,7 +175,7 @@ function showTables(): void {
   });
 }
 
-/** Only rows in sight are in the document; two empty ones stand for those above and below. */
+/** Renders only the visible rows. Two spacer rows replace those above and below. */
 function showRows(): void {
   const about = world.tables.find(({ name }) => name === table);
   if (!about) return;
@@ -212,7 +212,7 @@ function showPlayers(): void {
     document.querySelector<HTMLTableSectionElement>('#players tbody')!,
     world.players.map(({ name, connected, x, y, z, rttMs }) => [
       connected ? name : `${name} (away)`,
-      // A player who is away has no place, and the server leaves out what there is not.
+      // A disconnected player has no position, and the server omits null fields.
       x == null ? '–' : (game.flat ? [x, y!] : [x, y!, z!]).map(number).join(', '),
       formatMs(rttMs),
     ]),
@@ -240,7 +240,7 @@ function showViewers(): void {
 function showRooms(rooms: readonly { room: string; players: number; playersMax: number }[]): void {
   const all = room ? [null, ...rooms] : rooms;
   list('rooms', all, (item, one) => {
-    linkIn(item, one ? `inspect?room=${one.room}` : 'inspect', one?.room ?? 'The server’s own world');
+    linkIn(item, one ? `inspect?room=${one.room}` : 'inspect', one?.room ?? 'The main world');
     if (one) item.append(` ${one.players} of ${one.playersMax} `);
   });
   element('rooms-empty').hidden = all.length > 0;
@@ -302,7 +302,9 @@ async function callReducer(): Promise<void> {
   }
 }
 
-/** Reducers have a sender, so the first call makes this page a player; until then nobody notices it. */
+/**
+ * A reducer call needs a sender, so the first call joins as a player. Until then, other players do not see this page.
+ */
 async function joined(): Promise<World> {
   const client = new URL('egregore.js', location.href).href;
   const { join } = await importScript<typeof import('../client/main')>(client);
@@ -317,13 +319,13 @@ function playFrom(distance: Record<string, number>): string {
   return query.size > 0 ? `./?${query}` : './';
 }
 
-/** Players' ids as names. */
+/** Formats a value, replacing player ids with names. */
 function shown(value: unknown): string {
   if (typeof value !== 'string' || !/^[0-9a-f]{32}$/.test(value)) return textOf(value);
   return world.players.find(({ peer }) => peer === value)?.name || `${value.slice(0, 6)}…`;
 }
 
-/** A player by name, and any other text in quotes. */
+/** Formats a player id as its name, and any other string in quotes. */
 const quoted = (value: string) => (shown(value) === value ? JSON.stringify(value) : shown(value));
 
 function close(why: string): void {
@@ -338,7 +340,7 @@ function show(state: string, words: string): void {
   text('status', words);
 }
 
-/** Makes the section's cells as many as the values, and leaves alone what is right already. */
+/** Gives the section one cell per value, and leaves unchanged cells alone. */
 function fill<Value>(
   section: HTMLTableSectionElement,
   values: readonly (readonly Value[])[],
@@ -353,7 +355,7 @@ function fill<Value>(
   });
 }
 
-/** Makes a list anew where it says something else than before, so that the focus stays where it is. */
+/** Rebuilds a list only if its content has changed, which preserves the focus. */
 function list<Value>(id: string, values: readonly Value[], each: (item: HTMLLIElement, value: Value) => void): void {
   const target = element(id).closest('ul') ?? element(id).querySelector('ul')!;
   const items = values.map((value) => {

@@ -1,10 +1,10 @@
-/** A row as `/api/inspect/TABLE` has it: values by column. */
+/** A row as `/api/inspect/TABLE` returns it: values by column. */
 export type Row = Readonly<Record<string, unknown>>;
 
-/** For how long a change is shown, in milliseconds. */
+/** How long a change is highlighted, in milliseconds. */
 export const SHOWN_MS = 2000;
 
-/** The rows of a table as they were last, and what has changed in them a moment ago. */
+/** A table's latest rows, and their recent changes. */
 export class Rows {
   all: readonly Row[] = [];
   private readonly key: string;
@@ -38,17 +38,17 @@ export class Rows {
 
 const isSame = (a: unknown, b: unknown) => a === b || (typeof a === 'object' && textOf(a) === textOf(b));
 
-/** A value as a cell shows it. */
+/** Formats a value for a table cell. */
 export function textOf(value: unknown): string {
   if (value === null || value === undefined) return '–';
   return typeof value === 'object' ? JSON.stringify(value, plain) : String(value);
 }
 
-/** Return values can hold what JSON has no form for. */
+/** Return values can contain types that JSON cannot represent. */
 const plain = (_: string, value: unknown) =>
   typeof value === 'bigint' ? String(value) : value instanceof Uint8Array ? [...value] : value;
 
-/** Rows that have each word of the text somewhere. `shown` gives a value as the person sees it. */
+/** Returns the rows that contain every word of the text. `shown` formats a value as it is displayed. */
 export function matching(rows: readonly Row[], text: string, shown: (value: unknown) => string): readonly Row[] {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return rows;
@@ -58,7 +58,7 @@ export function matching(rows: readonly Row[], text: string, shown: (value: unkn
   });
 }
 
-/** Which of `count` rows are in sight, and some around them: the others are not in the document. */
+/** The range of rows to render: the visible ones of `count`, plus a margin. */
 export function inSight(count: number, scrollTop: number, height: number, rowHeight: number): [number, number] {
   const first = Math.max(0, Math.min(Math.floor(scrollTop / rowHeight), count) - 10);
   return [first, Math.min(count, first + Math.ceil(height / rowHeight) + 20)];

@@ -64,7 +64,7 @@ export async function bootTab({ game, folder, loader, onProgress }: Page, import
     (inside, name) => (inside as Record<string, unknown> | undefined)?.[name],
     exported,
   );
-  if (!frame) throw new Error("The game's .NET part has no Frame: it is of another version than this page.");
+  if (!frame) throw new Error("The game's .NET part has no Frame: its version differs from this page's.");
   return {
     tab: lowerInitials(frame as Record<string, unknown>) as unknown as TabExports,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),

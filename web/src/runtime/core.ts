@@ -76,7 +76,7 @@ export class RuntimeCore implements Core {
 
   /**
    * Continues the thin client's session, right after its step, from the last frame shown. Returns false if that has to
-   * wait. If it throws, nothing was sent to the server, and the thin client can go on.
+   * wait. If it throws, nothing was sent to the server, and the thin client can continue.
    */
   takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
     if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;
@@ -95,12 +95,12 @@ export class RuntimeCore implements Core {
     if (!this.#isStopped) this.#startModules();
   }
 
-  /** Opens the last seconds of a file or of the match, and closes the replay before. `Viewer` is loaded on demand. */
+  /** Opens the last seconds of a file or of the match, and closes the previous replay. `Viewer` is loaded on demand. */
   async replay(Viewer: typeof Replay, options: ReplayOptions): Promise<Replay> {
     const { live, file, seconds = live ? LIVE_SECONDS : REPLAY_SECONDS_MAX } = options;
     if (live && file) throw new EgregoreError('bad-arguments', 'A live replay cannot come from a file.');
     if (!(seconds > 0 && seconds <= REPLAY_SECONDS_MAX))
-      throw new EgregoreError('bad-arguments', `A replay has more than 0 and at most ${REPLAY_SECONDS_MAX} seconds.`);
+      throw new EgregoreError('bad-arguments', `seconds must be above 0 and at most ${REPLAY_SECONDS_MAX}.`);
     let bytes = file && new Uint8Array(await file.arrayBuffer());
     // A spectator's delay can be longer than the timeout, and the server answers only when the match is that old.
     while (!bytes)
@@ -115,7 +115,7 @@ export class RuntimeCore implements Core {
     return this.#replay;
   }
 
-  /** Answers do not name their request, so one waits at a time. */
+  /** Responses carry no request id, so only one request is pending at a time. */
   #fetchReplay(seconds: number): Promise<Uint8Array<ArrayBuffer>> {
     const request = () => this.#requestReplay(seconds);
     return (this.#fetching = this.#fetching.then(request, request));
@@ -195,7 +195,7 @@ export class RuntimeCore implements Core {
     while (this.queue.count > 0) this.#receiveNow();
   }
 
-  /** In a task of its own, so that what arrives together is read together. */
+  /** Reads in a separate task, so that messages that arrive together are read together. */
   #receiveSoon(): void {
     if (this.#isReceiving) return;
     this.#isReceiving = true;

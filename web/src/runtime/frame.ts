@@ -37,7 +37,7 @@ export interface TabExports {
   view(cells: number): void;
   /** Moves a spectator's camera, in units. */
   lookAt(x: number, y: number, z: number): void;
-  /** An upper bound of the local player's speed, in units a second. */
+  /** An upper bound on the local player's speed, in units per second. */
   topSpeed(): number;
   /** JSON of `LinkMetrics`. */
   figures(): string;

@@ -1,6 +1,6 @@
 import { distance, type Sighting } from '../client/players';
 
-/** A player catches up by this many units a second, and by no more than the second value in one frame. */
+/** A player catches up by this many units per second, and by no more than the second value in one frame. */
 const CATCH_UP_SPEED = 6;
 const CATCH_UP_MAX = 0.2;
 /** A longer gap is a teleport, in units. */
@@ -20,7 +20,7 @@ export class Glide {
   /** A stalled page runs several steps between two drawn frames, and they share this. */
   #catchUpLeft = CATCH_UP_MAX;
 
-  /** `topSpeed` is in units a second. */
+  /** `topSpeed` is in units per second. */
   constructor(topSpeed: () => number) {
     this.#topSpeed = topSpeed;
   }

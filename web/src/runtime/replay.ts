@@ -9,7 +9,7 @@ import type { TabExports } from './frame';
 import { FrameReader } from './records';
 
 const SPEED_MAX = 16;
-/** A page that was hidden goes on where it was. */
+/** Limits a frame's duration, so that a replay resumes where it was when the page was hidden. */
 const FRAME_MS_MAX = 250;
 /** A live replay starts this far before its end, and fetches more when only the shorter time is left. */
 export const LIVE_SECONDS = 5;
@@ -78,7 +78,7 @@ export class Replay {
 
   set speed(speed: number) {
     if (!(speed > 0 && speed <= SPEED_MAX))
-      throw new RangeError(`A replay's speed is above 0, and at most ${SPEED_MAX}.`);
+      throw new RangeError(`A replay's speed must be above 0 and at most ${SPEED_MAX}.`);
     this.#speed = speed;
   }
 
@@ -120,7 +120,7 @@ export class Replay {
       if (this.#fetchNewest) void this.#extend(this.#fetchNewest, nowMs);
       else if (this.#timeMs >= this.endMs) this.pause();
     } catch (error) {
-      // The live game goes on.
+      // Only the replay is closed; the live game continues.
       this.close();
       logError(error);
     }

@@ -6,7 +6,7 @@ import { fromUtf8, toHex, viewOf } from '../edge/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
 import { Delta, type Read } from '../wire/messages';
 
-/** As `ClientCacheOptions` in C#. */
+/** Matches `ClientCacheOptions` in C#. */
 const ROWS_MAX = 1_100_000;
 const BATCH_MIB_MAX = 512;
 

@@ -46,7 +46,7 @@ export class Calls {
     this.#rate = new Bucket(welcome.callsPerSecond, welcome.callsPerSecond);
     this.#bytes = new Bucket(welcome.bytesPerSecond / 4, welcome.bytesPerSecond);
     for (const call of this.pending.values()) {
-      // Another world counts its transactions differently. What was confirmed comes with its first rows.
+      // A different world numbers its transactions differently. Confirmed changes arrive with its first rows.
       if (call.result && !welcome.resumed) call.result.transaction = 1n;
       if (!call.result && call.wasSent && !isSameSession)
         this.#settle(call, RefusalCode.Unauthenticated, 'the session ended; the outcome is not known');
@@ -54,7 +54,7 @@ export class Calls {
     this.sendAgain();
   }
 
-  /** Queues the unanswered calls once more. The server runs none twice. */
+  /** Queues the unanswered calls once more. The server never runs a call twice. */
   sendAgain(): void {
     for (const call of this.pending.values()) call.isInFlight = false;
   }
@@ -72,7 +72,7 @@ export class Calls {
     }
   }
 
-  /** Settles the calls that the server would not take, also during an outage. */
+  /** Settles the calls that the server would reject as too large, also during an outage. */
   rejectTooLarge(): void {
     const limit = this.#limits?.argumentBytesMax ?? Infinity;
     for (const call of this.pending.values()) {

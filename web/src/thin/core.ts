@@ -10,14 +10,14 @@ import { ServerClock } from './clock';
 import { VisiblePlayers, pointOf } from './visible';
 import { Inputs } from './inputs';
 
-// As `ProtocolLimits` in C#.
+// Matches `ProtocolLimits` in C#.
 const PROTOCOL = 5;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;
 /** `Offence.Reported`. */
 const REPORTED = 8;
-// As `SharedMap`.
+// Matches `SharedMap`.
 const KEY_BYTES_MAX = 256;
 const VALUE_BYTES_MAX = 4_096;
 

@@ -21,7 +21,7 @@ export interface Body extends Point {
   tick: number;
   /** Missing until the first snapshot. It ends with its `AvatarMarks`. */
   state?: Uint8Array;
-  /** What snapshots change: the position, and then the state. */
+  /** The bytes to which snapshot deltas apply: the position, and then the state. */
   bytes?: Uint8Array;
   teleports?: number;
   shown?: Point;

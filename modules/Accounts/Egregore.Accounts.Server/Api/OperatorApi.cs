@@ -2,12 +2,12 @@ using Egregore.Server.Access;
 
 namespace Egregore.Accounts.Server.Api;
 
-/// <summary>A ban.</summary>
+/// <summary>The request body for a ban.</summary>
 /// <param name="Days">How long it lasts; fractions are allowed.</param>
-/// <param name="Reason">What the player reads.</param>
+/// <param name="Reason">The reason shown to the player.</param>
 internal sealed record BanRequest(double Days, string? Reason);
 
-/// <summary>The routes below <c>/api/accounts</c>, for holders of an API key. Each answers with the account.</summary>
+/// <summary>The routes below <c>/api/accounts</c>, for holders of an API key. Each returns the account.</summary>
 internal static class OperatorApi
 {
     public static void Map(RouteGroupBuilder api, EgregoreAccounts accounts)

@@ -27,11 +27,11 @@ internal sealed record DeviceRequest(
     JsonElement? Credential = null
 );
 
-/// <summary>Who plays on a device.</summary>
-/// <param name="Account">Its account or its guest.</param>
-/// <param name="Device">Its own id.</param>
+/// <summary>The identity of the player on a device.</summary>
+/// <param name="Account">The device's account, or its guest account.</param>
+/// <param name="Device">The device's id.</param>
 /// <param name="Key">The key for its signatures on the mesh, base64url.</param>
-/// <param name="Providers">Those that the server offers.</param>
+/// <param name="Providers">The providers that the server offers.</param>
 internal sealed record LoginResponse(
     AccountInfo Account,
     string Device,
@@ -52,7 +52,7 @@ internal sealed class PlayerApi(
     OpenIdProviders providers
 )
 {
-    /// <summary>For each address. A provider that gets more could block the game for everybody.</summary>
+    /// <summary>Per IP address. With more calls, a provider might block the game for all players.</summary>
     private const int ProviderCallsPerMinuteMax = 120;
 
     private static readonly string[] Browsers = ["Edg", "Firefox", "Chrome", "Safari"];
@@ -62,7 +62,7 @@ internal sealed class PlayerApi(
 
     public void Map(RouteGroupBuilder api)
     {
-        Post("/login", "The player of a device; with a token, signs it in first", LoginAsync);
+        Post("/login", "Returns a device's player, after signing in with the token if there is one", LoginAsync);
         Post("/passkey/add/begin", "The options for creating a passkey", async (device, _, context) =>
             await passkeys.BeginAddAsync(context, device, (await signIns.RequireFreshAsync(device)).ToString())
         );
@@ -150,7 +150,7 @@ internal sealed class PlayerApi(
         }
     }
 
-    /// <summary>A name for a device from fixed words, so nothing that it sends is stored.</summary>
+    /// <summary>Builds a device's label from fixed words, so that no client-supplied text is stored.</summary>
     private static string LabelOf(HttpContext context)
     {
         var agent = context.Request.Headers.UserAgent.ToString();
@@ -205,7 +205,7 @@ internal sealed class PlayerApi(
         }
         catch (InvalidOperationException)
         {
-            // The account is gone. AccountUpkeep erases the rows, and logs why while it cannot.
+            // The account is gone. AccountUpkeep retries erasing the rows, and logs each failure.
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class HostTokens
     private const int LengthMax = 8 * 1024;
     private const int ClockSkewMs = 60_000;
 
-    /// <summary>A used token is remembered until it expires, so that must not be far away.</summary>
+    /// <summary>A used token is remembered until it expires, so its lifetime must be short.</summary>
     private const int LifetimeHoursMax = 24;
 
     private readonly JsonWebTokenHandler _handler = new() { MaximumTokenSizeInBytes = LengthMax };
@@ -48,7 +48,7 @@ internal sealed class HostTokens
     public async Task<Proof> VerifyAsync(string token, long nowMs)
     {
         if (!_options.IsSet)
-            throw AccountRefusal.BadToken("This server takes no tokens. Set Accounts:Token:Secret or Authority.");
+            throw AccountRefusal.BadToken("This server accepts no tokens. Set Accounts:Token:Secret or Authority.");
         if (_rules.ConfigurationManager is { } keys)
             await _http.AskAsync("The issuer of the token", () => keys.GetBaseConfigurationAsync(default));
         var result = await _handler.ValidateTokenAsync(token, _rules);
@@ -66,7 +66,7 @@ internal sealed class HostTokens
             throw AccountRefusal.BadToken(problem);
         var proof = Proof.Of(Proof.Token, result.ClaimsIdentity, _options.RolesClaim)
             ?? throw AccountRefusal.BadToken("The token needs a subject (sub) of 1 to 255 characters.");
-        // Not the signature: anybody can write a valid one in another way.
+        // Identify the token by its payload: a valid signature can be re-encoded by anyone.
         return proof with { Once = (jwt.EncodedPayload, endsMs + ClockSkewMs) };
     }
 

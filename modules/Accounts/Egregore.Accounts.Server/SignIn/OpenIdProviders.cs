@@ -9,7 +9,7 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Egregore.Accounts.Server.SignIn;
 
-/// <summary>A provider, as a sign-in button needs it.</summary>
+/// <summary>The name and title for a provider's sign-in button.</summary>
 internal sealed record ProviderInfo(string Name, string Title);
 
 /// <summary>
@@ -18,7 +18,7 @@ internal sealed record ProviderInfo(string Name, string Title);
 /// </summary>
 /// <remarks>
 /// A device begins a sign-in with its ticket. The result returns to one of the <see cref="SignInPages"/>, as a sealed
-/// code in the fragment of its address, and only that device can redeem it. So the code of an attacker's link ends on a
+/// code in the fragment of its address, and only that device can redeem it. So a code from an attacker's link reaches a
 /// page that discards it, and a stolen or planted code signs nobody in.
 /// </remarks>
 internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
@@ -91,9 +91,9 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     public async Task StartAsync(HttpContext context, string state)
     {
         var (device, name, home, page) = _starts.Open<Start>(state, NowMs).Value;
-        // The request that began it could name any host. This one comes from the player's browser.
+        // The request that began the sign-in could name any host, but this one comes from the player's browser.
         _pages.RequirePage(context.Request, home, page);
-        // Browsers tell where a navigation comes from. A link elsewhere must not pass for the server's own page.
+        // Browsers report a navigation's origin. A link on another site must not pass for the server's own page.
         var isOwnPage = page.StartsWith(home + "/", StringComparison.Ordinal);
         if (isOwnPage && context.Request.Headers["Sec-Fetch-Site"] is [not "same-origin"])
             throw AccountRefusal.Failed("This sign-in did not begin here. Go to the game, and sign in there.");
@@ -111,7 +111,7 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
         }
     }
 
-    /// <summary>Takes the provider's answer, and sends the browser back to its page.</summary>
+    /// <summary>Handles the provider's response, and sends the browser back to its page.</summary>
     public async Task FinishAsync(HttpContext context, string name) =>
         await (await HandlerAsync(context, Find(name).Name)).HandleRequestAsync();
 
@@ -162,7 +162,8 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
         options.Scope.Clear();
         foreach (var scope in provider.Scopes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Prepend("openid"))
             options.Scope.Add(scope);
-        // The answer is a top-level GET. Behind a proxy, the server knows neither its scheme nor its path prefix.
+        // The provider's response is a top-level GET. Behind a proxy, the server knows neither its scheme nor its path
+        // prefix.
         foreach (var cookie in new[] { options.CorrelationCookie, options.NonceCookie })
         {
             (cookie.SameSite, cookie.Path) = (SameSiteMode.Lax, "/");

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Identity;
 
 namespace Egregore.Accounts.Server.SignIn;
 
-/// <summary>What verifying a passkey needs. It is stored as JSON.</summary>
+/// <summary>The data needed to verify a passkey. It is stored as JSON.</summary>
 internal sealed record StoredPasskey(byte[] Id, byte[] PublicKey, uint SignCount, bool IsBackupEligible)
 {
     public static StoredPasskey Of(UserPasskeyInfo info) =>
@@ -19,8 +19,8 @@ internal sealed record StoredPasskey(byte[] Id, byte[] PublicKey, uint SignCount
 }
 
 /// <summary>
-/// The reads that <see cref="PasskeyHandler{TUser}"/> makes. It never writes: <see cref="Passkeys"/> stores its result
-/// in one transaction with the device.
+/// The read-only store for <see cref="PasskeyHandler{TUser}"/>. It never writes: <see cref="Passkeys"/> stores its
+/// result in one transaction with the device.
 /// </summary>
 internal sealed class PasskeyStore(AccountStore store) : IUserPasskeyStore<string>
 {

@@ -15,13 +15,13 @@ internal sealed partial class ProviderHttp(ILogger<ProviderHttp> log) : IDisposa
     public static Uri DiscoveryOf(string authority) =>
         new(authority.TrimEnd('/') + "/.well-known/openid-configuration");
 
-    /// <summary>Whether an exception, or one of its causes, means that a provider gave no answer.</summary>
+    /// <summary>Whether an exception, or one of its causes, means that a provider did not respond.</summary>
     public static bool IsOutage(Exception? exception) =>
         exception is HttpRequestException or IOException or OperationCanceledException
         || (exception?.InnerException is { } cause && IsOutage(cause));
 
     /// <exception cref="AccountRefusal">
-    /// The provider does not answer, or not as it should. The log says why.
+    /// The provider is unreachable, or its response is invalid. The log has the details.
     /// </exception>
     public async Task AskAsync(string title, Func<Task> ask)
     {

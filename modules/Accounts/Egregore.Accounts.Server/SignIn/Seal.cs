@@ -16,12 +16,12 @@ internal sealed class Seal(LoginKeys keys, string purposes = "accounts") : IData
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
-    /// <summary>The longest that a sealed state lasts: the time that a player has at an OpenID provider.</summary>
+    /// <summary>The maximum lifetime of a sealed state: the time that a player has at an OpenID provider.</summary>
     private const int LifetimeMs = 15 * 60_000;
 
     public IDataProtector CreateProtector(string purpose) => For(purpose);
 
-    /// <summary>A seal whose texts no other purpose accepts.</summary>
+    /// <summary>Derives a seal for one purpose. Seals for other purposes reject its output.</summary>
     public Seal For(string purpose) => new(keys, $"{purposes}\n{purpose}");
 
     public byte[] Protect(byte[] plaintext)
@@ -49,14 +49,14 @@ internal sealed class Seal(LoginKeys keys, string purposes = "accounts") : IData
             }
             catch (AuthenticationTagMismatchException)
             {
-                // It may be of an older key.
+                // It may have been sealed with an older key.
             }
         }
 
         throw new CryptographicException("The text was not sealed here, or not for this purpose.");
     }
 
-    /// <summary>Seals a value until a time, as base64url.</summary>
+    /// <summary>Seals a value with an expiry time, and returns it as base64url.</summary>
     public string Close<T>(T value, long endsMs) =>
         Base64Url.EncodeToString(Protect(JsonSerializer.SerializeToUtf8Bytes(new Sealed<T>(value, endsMs))));
 

@@ -4,21 +4,21 @@ namespace Egregore.Accounts.Server.SignIn;
 
 /// <summary>
 /// The pages on which players may sign in: the server's own <c>/</c> and <c>/account</c>, and those in
-/// <see cref="AccountOptions.SignInPages"/>. An origin that may play is not among them, because a portal's origin also
-/// serves strangers' games.
+/// <see cref="AccountOptions.SignInPages"/>. Origins that are allowed to play are not included, because a portal's
+/// origin also serves third-party games.
 /// </summary>
 internal sealed class SignInPages(AccountOptions options, ServerOptions server)
 {
     private const int UrlLengthMax = 1_000;
 
     private const string Advice =
-        "The operator can add a page to Accounts:SignInPages, unless it shares its origin with strangers' pages.";
+        "The operator can add a page to Accounts:SignInPages, unless it shares its origin with third-party pages.";
 
     private static readonly string[] OwnPages = ["/", "/index.html", "/account"];
 
     private readonly Uri[] _listed = [.. options.SignInPages.Select(page => new Uri(page))];
 
-    /// <summary>Parses an absolute URL without credentials, a query or a fragment; null if it is none.</summary>
+    /// <summary>Parses an absolute URL without credentials, a query or a fragment; null for any other text.</summary>
     public static Uri? Parse(string? text) =>
         text is { Length: <= UrlLengthMax }
         && Uri.TryCreate(text, UriKind.Absolute, out var url)
@@ -34,7 +34,7 @@ internal sealed class SignInPages(AccountOptions options, ServerOptions server)
     /// </param>
     /// <param name="page">Where the browser returns to.</param>
     /// <returns>Both in their normal form, the first without a final slash.</returns>
-    /// <exception cref="AccountRefusal">The page is not one for signing in.</exception>
+    /// <exception cref="AccountRefusal">Signing in is not allowed on that page.</exception>
     public (string Home, string Page) RequirePage(HttpRequest request, string? home, string? page)
     {
         if (Parse(home) is not { } url || Parse(page) is not { } back)
@@ -53,7 +53,7 @@ internal sealed class SignInPages(AccountOptions options, ServerOptions server)
     }
 
     /// <summary>Checks the origin of a passkey, which any page of that origin could ask the browser for.</summary>
-    /// <exception cref="AccountRefusal">It has no page for signing in.</exception>
+    /// <exception cref="AccountRefusal">The origin has no sign-in page.</exception>
     public void RequireOrigin(HttpRequest request, Uri url)
     {
         if (!IsOwn(request, url) && !_listed.Any(one => OriginOf(one) == OriginOf(url)))
@@ -61,8 +61,8 @@ internal sealed class SignInPages(AccountOptions options, ServerOptions server)
     }
 
     /// <summary>
-    /// An attacker's program can send any <c>Host</c>. That is harmless while a passkey belongs to the name of its
-    /// page, but one for a whole domain could be requested by a stranger's subdomain.
+    /// An attacker's program can send any <c>Host</c>. That is harmless if a passkey is bound to its page's host name,
+    /// but a third party's subdomain could request a passkey for a whole domain.
     /// </summary>
     private bool IsOwn(HttpRequest request, Uri url) =>
         url.Scheme is "http" or "https"

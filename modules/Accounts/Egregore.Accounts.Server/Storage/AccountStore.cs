@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Accounts.Server.Storage;
 
-/// <summary>Reads accounts, and tells the worlds of all nodes when one changes. Thread-safe.</summary>
+/// <summary>Reads accounts, and notifies the worlds on all nodes when one changes. Thread-safe.</summary>
 /// <remarks>Each asynchronous method can throw an exception for which <see cref="IsOutage"/> holds.</remarks>
 internal sealed partial class AccountStore(SqlDatabase database, ILogger<AccountStore> log)
     : AccountDirectory,
@@ -27,7 +27,9 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
 
     public static bool IsOutage(Exception exception) => exception is DbException or TimeoutException;
 
-    /// <summary>Null: the device was revoked, or its key gave an account its id and has left that account.</summary>
+    /// <summary>
+    /// Returns a device's player. Null if the device was revoked, or has left the account that was created with its id.
+    /// </summary>
     public static PeerId? PlayerOf(Sql sql, PeerId device) =>
         sql.Rows<(PeerId, bool)>($"SELECT player, revoked FROM account_device WHERE device = {device}") switch
         {
@@ -76,14 +78,14 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
     }
 
     /// <summary>Creates the tables if they are missing.</summary>
-    /// <exception cref="InvalidDataException">They are of a newer version.</exception>
+    /// <exception cref="InvalidDataException">A newer version created them.</exception>
     public Task PrepareAsync() =>
         database.WriteAsync(sql =>
         {
             sql.RunScript("CREATE TABLE IF NOT EXISTS account_schema (version bigint NOT NULL)");
             var version = sql.Find<long>($"SELECT version FROM account_schema");
             if (version > SchemaVersion)
-                throw new InvalidDataException("they are of a newer version of Egregore");
+                throw new InvalidDataException("it was created by a newer version of Egregore");
             if (version > 0)
                 return;
             using var script = new StreamReader(GetType().Assembly.GetManifestResourceStream("schema.sql")!);
@@ -114,7 +116,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
                 sql.Run($"UPDATE account_device SET seen = {sql.NowMs} WHERE device = {device.Id}")
             );
 
-    /// <summary>Runs a write, and tells the worlds of all nodes about the players that it returns.</summary>
+    /// <summary>Runs a write, and notifies the worlds on all nodes about the players that it returns.</summary>
     public async Task<PeerId[]> ChangeAsync(Func<Sql, PeerId[]> change)
     {
         var changed = await database.WriteAsync(sql =>
@@ -136,7 +138,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         return changed;
     }
 
-    /// <summary>Passes the changes that other nodes have made on to the worlds of this one.</summary>
+    /// <summary>Forwards other nodes' changes to this node's worlds.</summary>
     public async Task FollowAsync()
     {
         var changes = await database.ReadAsync(sql =>
@@ -155,7 +157,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         _lastChange = changes[0].Number;
     }
 
-    /// <summary>Logs that the database does not answer, at most once a second.</summary>
+    /// <summary>Logs a database outage, at most once a second.</summary>
     public void NoteOutage(Exception exception)
     {
         lock (_outageLock)
@@ -189,7 +191,7 @@ internal sealed partial class AccountStore(SqlDatabase database, ILogger<Account
         Login? login = null;
         try
         {
-            // Never on the caller's thread, which may be a world's.
+            // Never query on the caller's thread, which may be a world's thread.
             login = LoginOf(
                 device,
                 await FindByDeviceAsync(device).ConfigureAwait(ConfigureAwaitOptions.ForceYielding)

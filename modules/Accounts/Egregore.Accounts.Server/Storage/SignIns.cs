@@ -6,7 +6,7 @@ namespace Egregore.Accounts.Server.Storage;
 /// <summary>A player's own changes: signing devices in and out, removing logins, and deleting the account.</summary>
 internal sealed class SignIns(AccountStore store)
 {
-    /// <summary>Of one account. One more signs out the device that was used longest ago.</summary>
+    /// <summary>Per account. Adding another signs out the least recently used device.</summary>
     public const int DevicesMax = 32;
 
     /// <summary>
@@ -15,7 +15,7 @@ internal sealed class SignIns(AccountStore store)
     /// </summary>
     public const long RetentionMs = 365 * 24 * HourMs;
 
-    /// <summary>Passkeys and providers of one account.</summary>
+    /// <summary>The maximum number of passkeys and providers per account.</summary>
     private const int LoginsMax = 16;
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class SignIns(AccountStore store)
     /// </summary>
     private const long FreshMs = 10 * 60_000;
 
-    /// <summary>Precedes the id of a former login that its account no longer had when it was deleted.</summary>
+    /// <summary>The id prefix of a login that had already been removed when its account was deleted.</summary>
     private const string Removed = "removed:";
 
     /// <summary>Whether a device is a guest, or has just signed in.</summary>
@@ -32,7 +32,7 @@ internal sealed class SignIns(AccountStore store)
         !sql.Exists($"SELECT 1 FROM account_device WHERE device = {device} AND added < {sql.NowMs - FreshMs}");
 
     /// <summary>
-    /// Makes a device play as the owner of a login. A new login joins the device's account, or turns its guest into
+    /// Signs a device in as the owner of a login. A new login joins the device's account, or turns its guest into
     /// one. If the account has a login of that provider already, or the login is a token, it starts another account.
     /// </summary>
     /// <param name="device">It may have been revoked.</param>
@@ -83,7 +83,9 @@ internal sealed class SignIns(AccountStore store)
             return [player];
         });
 
-    /// <exception cref="AccountRefusal">It is not the account's, it is the last, or the sign-in is old.</exception>
+    /// <exception cref="AccountRefusal">
+    /// The login is not the account's or is its only one, or the sign-in is too old.
+    /// </exception>
     public Task RemoveLoginAsync(PeerId device, string login) =>
         store.ChangeAsync(sql =>
         {
@@ -178,7 +180,8 @@ internal sealed class SignIns(AccountStore store)
             && (provider == Proof.Passkey || account.Logins.All(login => login.Provider != provider));
         if (joins)
         {
-            // Otherwise a thief would add a login, and sign in with that. A token here was the account's own before.
+            // Otherwise a thief could add a login and sign in with it. A token login here is a former one of this
+            // account.
             if (provider != Proof.Token)
                 RequireFresh(sql, device);
             return account!.Logins.Count < LoginsMax
@@ -188,7 +191,7 @@ internal sealed class SignIns(AccountStore store)
 
         if (former is { } old)
             RequireErased(sql, old);
-        // It may have been stolen, and the id can still own a wallet.
+        // The login may have been stolen, and the id can still own a wallet.
         if (removedFrom is not null)
             throw AccountRefusal.Failed("This login was removed from an account that is now deleted. Use another.");
         var player = former ?? (Exists(sql, device) ? PeerId.Read(RandomNumberGenerator.GetBytes(16)) : device);
@@ -199,7 +202,9 @@ internal sealed class SignIns(AccountStore store)
             sql.Find<PeerId?>($"DELETE FROM account_former_login WHERE id = {login} RETURNING player");
     }
 
-    /// <summary>A former login brings its deleted player back, without data, but never opens a live account.</summary>
+    /// <summary>
+    /// A former login restores its deleted player's id, without data, but never signs in to a live account.
+    /// </summary>
     private static void RequireErased(Sql sql, PeerId player)
     {
         if (IsLive(sql, player))
@@ -208,7 +213,9 @@ internal sealed class SignIns(AccountStore store)
             throw AccountRefusal.Failed("The account of this login is still being deleted. Try again in a minute.");
     }
 
-    /// <remarks>A repeated token is no fresh sign-in, because the thief of a device has that token too.</remarks>
+    /// <remarks>
+    /// A repeated token does not count as a fresh sign-in, because the thief of a device has that token too.
+    /// </remarks>
     private static void AddDevice(Sql sql, PeerId device, string label, PeerId player, bool isFresh)
     {
         // Twice the period, since the clocks of nodes differ.

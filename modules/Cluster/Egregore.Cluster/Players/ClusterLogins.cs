@@ -19,7 +19,7 @@ internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeP
     /// <summary>A rotation deletes all but this many keys.</summary>
     private const int KeysMax = 8;
 
-    /// <summary>A nonce is stored this much longer than it lasts, for nodes whose clocks are behind.</summary>
+    /// <summary>A nonce is stored this much longer than it is valid, for nodes whose clocks are behind.</summary>
     private const int ClockSkewMs = 60_000;
 
     private const int PendingMax = 16_384;
@@ -31,8 +31,8 @@ internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeP
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <remarks>
-    /// Nonces are written in groups, on one connection. So a flood of logins delays another one by a round trip, and
-    /// leaves the pool to the journals.
+    /// Nonces are written in groups, on one connection. So a flood of logins delays each login by only one round trip,
+    /// and leaves the connection pool free for the journals.
     /// </remarks>
     public Task<IdentityResult> UseAsync(byte[] nonce, long expiresMs)
     {
@@ -110,7 +110,7 @@ internal sealed class ClusterLogins(LoginKeys keys, NpgsqlDataSource data, TimeP
     /// <returns>The nonces that were new, in hexadecimal; null if the database has failed.</returns>
     private async Task<HashSet<string>?> InsertAsync(List<PendingNonce> group)
     {
-        // In order, so that the groups of two nodes cannot deadlock.
+        // Insert in sorted order, so that the groups of two nodes cannot deadlock.
         const string Sql = """
             INSERT INTO login_nonce SELECT * FROM unnest(@nonces, @expiries) ORDER BY 1
             ON CONFLICT DO NOTHING RETURNING upper(encode(nonce, 'hex'))

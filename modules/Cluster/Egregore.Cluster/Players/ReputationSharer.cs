@@ -24,9 +24,9 @@ internal sealed partial class ReputationSharer(IReputationLog own, NpgsqlDataSou
     private byte[]? _unsent;
 
     /// <summary>Reads the other nodes' records, and appends this node's changes.</summary>
-    /// <param name="all">False: appends only if a sanction has changed.</param>
-    /// <param name="cancel">Cancels it.</param>
-    /// <exception cref="NpgsqlException">The database does not answer. The next call repeats what is left.</exception>
+    /// <param name="all">If false, appends only if a sanction has changed.</param>
+    /// <param name="cancel">Cancels the operation.</param>
+    /// <exception cref="NpgsqlException">The database is unreachable. The next call retries the rest.</exception>
     public async Task ShareAsync(bool all, CancellationToken cancel)
     {
         await ReadAsync(cancel);

@@ -18,11 +18,11 @@ internal static class ClusterDatabase
     private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=40;";
 
     /// <summary>Connects, and creates or upgrades the tables.</summary>
-    /// <param name="options">Its connection string.</param>
+    /// <param name="options">Supplies the connection string.</param>
     /// <param name="seed">The seed of the worlds; null for the stored one, or 1.</param>
-    /// <param name="cancel">Cancels it.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     /// <returns>The connections, and the seed and the private key that all nodes share.</returns>
-    /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
+    /// <exception cref="EgregoreEnvironmentException">The database is unusable; the message says why.</exception>
     public static async Task<(NpgsqlDataSource Data, ulong Seed, byte[] Key)> OpenAsync(
         ClusterOptions options,
         ulong? seed,
@@ -45,7 +45,7 @@ internal static class ClusterDatabase
     }
 
     /// <summary>Connects without changing any table, and passes the worlds' seed to a function.</summary>
-    /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
+    /// <exception cref="EgregoreEnvironmentException">The database is unusable; the message says why.</exception>
     public static T Read<T>(string database, Func<NpgsqlDataSource, ulong, T> read)
     {
         using var data = NpgsqlDataSource.Create(Settings(database));
@@ -111,7 +111,7 @@ internal static class ClusterDatabase
         catch (ArgumentException e)
         {
             throw new EgregoreEnvironmentException(
-                "the cluster's database is named like 'Host=db.example;Database=egregore;Username=egregore': "
+                "expected a connection string like 'Host=db.example;Database=egregore;Username=egregore': "
                     + e.Message,
                 e
             );
@@ -124,8 +124,8 @@ internal static class ClusterDatabase
             // An unknown database, or a refused login.
             PostgresException { SqlState: "3D000" or "28P01" or "28000" } e => e.MessageText,
             PostgresException e => $"{e.MessageText} ({e.SqlState})",
-            { InnerException: { } inner } => $"it does not answer: {inner.Message}",
-            _ => $"it does not answer: {exception.Message}",
+            { InnerException: { } inner } => $"it is not responding: {inner.Message}",
+            _ => $"it is not responding: {exception.Message}",
         };
 
     /// <returns>The seed of the worlds.</returns>
@@ -143,7 +143,7 @@ internal static class ClusterDatabase
         if (version > SchemaVersion)
         {
             throw new EgregoreEnvironmentException(
-                $"the cluster's database was made by a newer version of Egregore (format {version}, this one knows "
+                $"the cluster's database was made by a newer version of Egregore (format {version}, this node supports "
                     + $"{SchemaVersion}): update this node"
             );
         }

@@ -5,7 +5,9 @@ using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>Creates rooms in the database, and evicts others for them, by the rules of a single server.</summary>
+/// <summary>
+/// Creates rooms in the database, and evicts old ones to make space, by the same rules as a single server.
+/// </summary>
 /// <remarks>Thread-safe. Concurrent requests can exceed the limit, by one room for each connection.</remarks>
 internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
@@ -54,7 +56,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 
     private readonly Lock _gate = new();
 
-    // The last second's answers. A failed world's players all ask at once, and counting rooms is expensive.
+    // Caches the results of the last second. A failed world's players all ask at once, and counting rooms is expensive.
     private readonly Dictionary<string, Task<bool>> _rooms = new(StringComparer.Ordinal);
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private long _forgottenAt;

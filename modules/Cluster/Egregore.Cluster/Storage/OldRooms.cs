@@ -15,7 +15,9 @@ internal static class OldRooms
 
     public const string DeleteWorlds = "DELETE FROM world USING old WHERE world.name = old.name";
 
-    /// <summary>No room is deleted sooner after it was created, opened or used, since players may be joining.</summary>
+    /// <summary>
+    /// A room is never deleted within this time of being created, opened or used, since players may be joining.
+    /// </summary>
     public static readonly TimeSpan Margin = TimeSpan.FromMinutes(2);
 
     private const int MoveKeepDays = 30;
@@ -23,7 +25,7 @@ internal static class OldRooms
     private const string DeleteOld = $"{DeleteJournals} {DeleteWorlds}";
 
     // A node that opens such a room meanwhile waits, and finds it empty. Zones (ZoneId) are parts of the main world,
-    // and other names in parentheses are no rooms either. A room that was opened twice counts as played.
+    // and other names in parentheses are not rooms either. A room that was opened twice counts as played.
     private const string Old = """
         WITH old AS (
           SELECT name FROM world
@@ -51,7 +53,7 @@ internal static class OldRooms
     /// <param name="data">The database.</param>
     /// <param name="visited">The rooms that have players now.</param>
     /// <param name="retention">Says how long a room is stored without a visit.</param>
-    /// <param name="cancel">Cancels it.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     public static async Task DeleteAsync(
         NpgsqlDataSource data,
         IEnumerable<string> visited,

@@ -11,8 +11,8 @@ namespace Egregore.Cluster.Storage;
 /// later writes of an earlier owner are refused, however late they arrive.
 /// </summary>
 /// <remarks>
-/// Not thread-safe. Each write reads the world's row under a share lock. So a takeover waits for the writes that are
-/// under way, and those behind it find another epoch. A write is retried during a short outage of the database.
+/// Not thread-safe. Each write reads the world's row under a share lock. So a takeover waits for the writes in
+/// progress, and later writes see a different epoch. A write is retried during a short outage of the database.
 /// </remarks>
 internal sealed class PgJournalStore : IJournalStore
 {
@@ -32,7 +32,7 @@ internal sealed class PgJournalStore : IJournalStore
     private readonly string _node;
     private readonly bool _retries;
 
-    // Null for a reader, so that no write of it matches the world's row.
+    // Null for a reader, so that none of its writes matches the world's row.
     private long? _epoch;
     private bool _isUncertain;
 
@@ -257,5 +257,5 @@ internal sealed class PgJournalStore : IJournalStore
             exception
         );
 
-    private JournalStoreException Taken() => new($"another node has taken {World} over") { IsTaken = true };
+    private JournalStoreException Taken() => new($"another node has taken over {World}") { IsTaken = true };
 }

@@ -16,7 +16,7 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data) : IClusterJournal
     /// <summary>No room can have this name.</summary>
     public const string Name = "(shared)";
 
-    // Advisory locks: of the node that opens the journal, and of one that pauses all writers.
+    // Advisory locks: one for opening the journal, and one for pausing all writers.
     private const long OpenLock = 0x4547_5348_4152_4531;
     private const long PauseLock = OpenLock + 1;
 
@@ -69,8 +69,8 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data) : IClusterJournal
         try
         {
             var (isOwner, isOpen, isStored) = connection.QuerySingle<(bool, bool, bool)>(AppendSql, values);
-            return !isOwner ? throw new JournalStoreException($"another node has taken {name} over") { IsTaken = true }
-                : !isOpen ? throw new JournalStoreException("another node is changing their schema")
+            return !isOwner ? throw new JournalStoreException($"another node has taken over {name}") { IsTaken = true }
+                : !isOpen ? throw new JournalStoreException("another node is changing the shared tables' schema")
                 : isStored;
         }
         catch (NpgsqlException e)

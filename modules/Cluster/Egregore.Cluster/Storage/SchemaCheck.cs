@@ -26,7 +26,7 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
         select ((string?)name, (IJournalStore)PgJournalStore.OpenToRead(data, world));
 
     /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
-    /// <exception cref="SchemaRefusedException">It cannot take one of them over.</exception>
+    /// <exception cref="SchemaRefusedException">The game cannot read one of them.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
         const string Samples = """

@@ -37,7 +37,7 @@ internal sealed class ClusterNodes(
     private const int RetryMs = 100;
     private const int ListMs = 250;
 
-    // One for each world that a request waits for, and for FindMs at most.
+    // One search for each world that a request is waiting for. Each lasts at most FindMs.
     private readonly ConcurrentDictionary<string, Lazy<Task<Uri>>> _searches = new(StringComparer.Ordinal);
 
     private readonly Lock _gate = new();
@@ -73,7 +73,7 @@ internal sealed class ClusterNodes(
     public Task<byte[]> TellAsync(string world, byte[] message) =>
         grains.GetGrain<IWorldGrain>(world).TellAsync(message).WaitAsync(TimeSpan.FromMilliseconds(FindMs));
 
-    // Every page that shows the list asks once a second, so they share an answer.
+    // Every page that shows the list polls once a second, so they share a cached result.
     public Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel)
     {
         lock (_gate)
@@ -214,7 +214,7 @@ internal sealed class ClusterNodes(
 #pragma warning restore CA1031
             {
                 if (Stopwatch.GetElapsedTime(started).TotalMilliseconds > FindMs)
-                    throw new EgregoreEnvironmentException($"no node answers: {e.Message}", e);
+                    throw new EgregoreEnvironmentException($"no node is responding: {e.Message}", e);
             }
 
             await Task.Delay(RetryMs, cancel);

@@ -5,7 +5,7 @@ namespace Egregore.Cluster.Worlds;
 
 /// <summary>
 /// Declares a node dead at once if its machine refuses connections to it, since its process has ended then. Three
-/// failed probes take seconds, and longer on a busy cluster. They remain for nodes that hang or are cut off.
+/// failed probes take seconds, and longer on a busy cluster. Probes still detect nodes that hang or are cut off.
 /// </summary>
 internal sealed partial class CrashDetector(
     IClusterMembershipService membership,
@@ -72,6 +72,6 @@ internal sealed partial class CrashDetector(
     [LoggerMessage(Level = LogLevel.Warning, Message = "node {Node} refuses connections, so it is declared dead")]
     private static partial void LogEnded(ILogger log, string node);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "a node that has ended could not be declared dead: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "a crashed node could not be declared dead: {Why}")]
     private static partial void LogFailed(ILogger log, string why);
 }

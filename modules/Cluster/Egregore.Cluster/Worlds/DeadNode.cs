@@ -10,7 +10,7 @@ internal sealed class DeadNode : IFatalErrorHandler
 
     public void OnFatalException(object? sender, string? context, Exception? exception)
     {
-        Console.Error.WriteLine("error: the other nodes have taken this one for dead, so it ends");
+        Console.Error.WriteLine("error: the other nodes have declared this node dead, so it is shutting down");
         Environment.Exit(EgregoreEnvironmentException.ExitCode);
     }
 }

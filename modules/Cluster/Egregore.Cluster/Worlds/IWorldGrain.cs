@@ -8,7 +8,7 @@ internal interface IWorldGrain : IGrainWithStringKey
     /// <summary>The address of the node it runs on, as players reach it.</summary>
     Task<string> WhereAsync();
 
-    /// <summary>Delivers another zone's message to a zone, or an order to a room, and returns the reply.</summary>
+    /// <summary>Delivers another zone's message to a zone, or a command to a room, and returns the reply.</summary>
     [AlwaysInterleave]
     Task<byte[]> TellAsync(byte[] message);
 

@@ -9,8 +9,8 @@ namespace Egregore.Cluster.Worlds;
 internal interface ILobbyGrain : IGrainWithIntegerKey
 {
     /// <summary>Replaces a node's previous report. Nodes call it once a second.</summary>
-    /// <param name="node">Its address.</param>
-    /// <param name="worlds">Those that have players.</param>
+    /// <param name="node">The node's address.</param>
+    /// <param name="worlds">The worlds that have players.</param>
     /// <param name="matches">The members are null unless the match is locked.</param>
     /// <param name="listed">Its part of the room list, as JSON.</param>
     Task ReportAsync(

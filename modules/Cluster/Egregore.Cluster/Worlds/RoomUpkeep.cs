@@ -24,7 +24,7 @@ internal sealed class RoomUpkeep(
     private const int WokenAtOnce = 16;
     private const int WakeRetryMs = 30_000;
 
-    // Postponing its alarm claims a room, and has it tried again if it does not start.
+    // Postponing its alarm claims a room, and causes a retry if it does not start.
     private const string Claim = """
         UPDATE world SET alarm = @retryMs WHERE name IN (
           SELECT name FROM world WHERE alarm <= @dueMs AND node <> ALL(@others) AND name <> ALL(@running)

@@ -28,7 +28,8 @@ internal sealed partial class WorldGrain(
     // A newer version of the game has written the world, so a node of that version has to run it.
     private bool _isRefused;
 
-    // Nodes that have passed it on since it last ran. One that stops still seems active, and would hold it for 30 s.
+    // The nodes that have handed the world off since it last ran. A stopping node still seems active, and would hold
+    // the world for 30 s.
     private SiloAddress[] _passedBy = [];
 
     private string World => this.GetPrimaryKeyString();
@@ -78,7 +79,7 @@ internal sealed partial class WorldGrain(
         worlds.CallAsync(World, new ReducerCall(reducer, arguments));
 
     /// <summary>
-    /// Opening a journal blocks. Twenty at once would occupy all threads of the pool, which also has to
+    /// Opening a journal blocks. Opening twenty at once would occupy all threads of the pool, which also has to
     /// answer probes and players.
     /// </summary>
     private static Task BlockAsync(Action work, CancellationToken cancel) =>
@@ -119,6 +120,6 @@ internal sealed partial class WorldGrain(
             : WorldPlacement.Choose(this.GetGrainId(), others, await directory.CountAsync());
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "world {World} is left to another node: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "world {World} is handed off to another node: {Why}")]
     private static partial void LogRefused(ILogger log, string world, string why);
 }

@@ -40,6 +40,6 @@ internal sealed class WorldPlacement(WorldDirectory directory) : IPlacementDirec
 /// <summary>Names <see cref="WorldPlacement"/> for Orleans.</summary>
 internal sealed class WorldPlacementStrategy : PlacementStrategy;
 
-/// <summary>Has a grain placed by <see cref="WorldPlacement"/>.</summary>
+/// <summary>Marks a grain for placement by <see cref="WorldPlacement"/>.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 internal sealed class PlacedAsWorldAttribute() : PlacementAttribute(new WorldPlacementStrategy());

@@ -13,10 +13,10 @@ namespace Egregore.Content.Agents;
 /// So the player's favourite reaches about half of the drafts, and the other half explores.
 /// </remarks>
 /// <param name="recipe">What to make. The agent chooses the wanted tags, and the theme if it is empty.</param>
-/// <param name="player">Whose preferences count.</param>
+/// <param name="player">The player whose preferences apply.</param>
 /// <param name="memories">What earlier agents have learned.</param>
 /// <param name="preferences">The players' ratings.</param>
-/// <param name="nowMs">The time.</param>
+/// <param name="nowMs">The current time.</param>
 public sealed class ContentAgent(
     Recipe recipe,
     PeerId player,

@@ -14,13 +14,13 @@ public sealed class Memories
     internal const int ImportanceMax = 10;
     internal const int BookBytesMax = 1 << 20;
 
-    // Relevance, recency and importance each give up to so many points.
+    // Relevance, recency and importance each give up to this many points.
     private const int Points = 1_000;
 
     // After this time, half of the recency is left.
     private const long FadeMs = 6 * 24 * 3_600_000L;
 
-    // The drafts of each kind that count as recent.
+    // The number of drafts of each kind that count as recent.
     private const int DraftsMax = 24;
 
     private readonly List<Memory> _all = [];

@@ -13,7 +13,7 @@ internal static class CharacterRules
 
     public static int AttributeMax(int level) => 8 + (level / 2);
 
-    /// <summary>The same for a trait and its opposite.</summary>
+    /// <summary>Returns the same number for a trait and its opposite.</summary>
     public static int PairOf(Trait trait) => (int)trait / 2;
 
     public static void Check(Character character, ContentCheck check)
@@ -23,7 +23,7 @@ internal static class CharacterRules
         check.Require((int)character.Class < Names.Classes.Length, "The character's class is unknown.");
         check.Require(
             attributes.All(value => value >= AttributeMin && value <= max),
-            $"At level {check.Level}, each attribute may be {AttributeMin} to {max}.",
+            $"At level {check.Level}, each attribute must be {AttributeMin} to {max}.",
             nameof(Character.Attributes)
         );
         check.Budget("Attributes", attributes.Sum(value => value), Budget(check.Level));
@@ -31,7 +31,7 @@ internal static class CharacterRules
             traits.Length is > 0 and <= TraitsMax
                 && traits.All(trait => (int)trait < Names.Traits.Length)
                 && traits.DistinctBy(PairOf).Count() == traits.Length,
-            $"A character has 1 to {TraitsMax} different traits, and no opposite ones.",
+            $"A character must have 1 to {TraitsMax} different traits, and no opposite ones.",
             nameof(Character.Traits)
         );
     }

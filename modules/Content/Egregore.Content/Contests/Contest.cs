@@ -32,7 +32,9 @@ internal sealed class Contest(SignedRecord announced)
         : timeMs < Rules.VotesUntil ? ContestPhase.Voting
         : ContestPhase.Ended;
 
-    /// <summary>Keeps each player's latest record and, of too many players, those with the lowest hashes.</summary>
+    /// <summary>
+    /// Keeps each player's latest record. With too many players, it keeps the ones with the lowest hashes.
+    /// </summary>
     public void Add(SignedRecord signed)
     {
         var (list, max) = signed.Record.Part.Value is Submission ? (Entries, EntriesMax) : (Sheets, SheetsMax);
@@ -70,7 +72,7 @@ internal sealed class Contest(SignedRecord announced)
             .Select(i => (entries[i], votes.Count(vote => vote.Winner == i), votes.Count(vote => vote.Loser == i)));
     }
 
-    // A modified client can choose its pairs, but has no more say about an entry than an honest one.
+    // A modified client can choose its pairs, but has no more influence on an entry than an honest one.
     private static IEnumerable<(int Winner, int Loser)> Counted(SignedRecord sheet, List<SignedRecord> entries)
     {
         var (uses, pairs) = (new int[entries.Count], new HashSet<(int, int)>());

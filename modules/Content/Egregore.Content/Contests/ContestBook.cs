@@ -11,7 +11,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
 {
     public const int RecordsAtOnce = 32;
 
-    // The contests with the latest deadlines are kept. One host can have half of them.
+    // The contests with the latest deadlines are kept. One host can run at most half of them.
     private const int CountMax = 8;
     private const int BytesAtOnce = 24_000;
     private const long PhaseMsMax = 30L * 24 * 3_600_000;
@@ -58,7 +58,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
         && Identify(record) is { } signed
         && !All.Any(one => one.Key == signed.Key);
 
-    /// <summary>Takes a record whose signature is verified. Returns it if it is valid, and was kept.</summary>
+    /// <summary>Adds a record whose signature is verified. Returns it if it is valid, and was kept.</summary>
     public SignedRecord? Add(ContestRecord record)
     {
         if (Identify(record) is not { } signed || Find(signed.Key) is not null || Check(record) is not null)
@@ -95,7 +95,7 @@ internal sealed class ContestBook(ContentCatalog catalog)
             ),
             (VoteSheet { Votes.Length: <= Contest.EntriesMax }, { } contest)
                 when contest.PhaseAt(record.Time) == ContestPhase.Voting => null,
-            _ => "The contest is not open for that.",
+            _ => "The contest does not accept that at this stage.",
         };
 
     /// <summary>The next step of anti-entropy, or null if there is none.</summary>
@@ -127,15 +127,15 @@ internal sealed class ContestBook(ContentCatalog catalog)
 
     private string? Check(Announcement rules, long timeMs) =>
         rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !Round.IsPresentable(rules.Theme)
-            ? $"Name a theme in 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
+            ? $"Enter a theme of 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
         : catalog.Find(rules.Kind) is null ? "This game has no such kind."
         : (rules.EntriesUntil - timeMs, rules.VotesUntil - rules.EntriesUntil)
             is (> 0 and <= PhaseMsMax, > 0 and <= PhaseMsMax)
             ? null
-        : "Each phase lasts from one second to 30 days.";
+        : "Each phase must last from one second to 30 days.";
 
     private string? Check(Submission entry, string kind) =>
-        entry.Asset.Length > Contest.EntryBytesMax ? $"An entry may have {Contest.EntryBytesMax} bytes."
+        entry.Asset.Length > Contest.EntryBytesMax ? $"An entry may have at most {Contest.EntryBytesMax} bytes."
         : catalog.Check(entry.Asset.Span, out var asset).FirstMessage is { } problem ? problem
         : Voters.IsRemoved(ContentId.Of(entry.Asset.Span).A) ? ContentCatalog.TakenDown
         : catalog.KindOf(asset).Kind == kind ? null

@@ -6,7 +6,7 @@ using Egregore.Wire;
 namespace Egregore.Content.Contests;
 
 /// <summary>
-/// A player's part in contests. It publishes the player's records by gossip. While a page shows contests, it also
+/// The client side of contests. It publishes the player's records by gossip. While a page shows contests, it also
 /// compares its book with those of linked peers and of the server.
 /// </summary>
 internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
@@ -144,7 +144,7 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
     private string? Publish(ulong contest, ContestPart part)
     {
         if (!Book.Voters.Has(host.Self))
-            return "Only established players take part in contests. Play the game, or ask its operator.";
+            return "Only established players can take part in contests. Play the game, or ask its operator.";
         var record = new ContestRecord
         {
             Contest = contest,

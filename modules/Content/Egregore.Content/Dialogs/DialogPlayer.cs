@@ -32,13 +32,15 @@ internal sealed class DialogPlayer
             OnEnter = title => _entered.Add(title),
             OnNoOption = title =>
                 throw new YarnException(
-                    $"A player can come to the node {title} of the dialog and have nothing to choose."
+                    $"A player can reach the node {title} of the dialog and have nothing to choose."
                 ),
         };
     }
 
-    /// <summary>Returns all lines and options that it has met.</summary>
-    /// <exception cref="YarnException">A way fails or cannot end, a node is unreachable, or a bound is hit.</exception>
+    /// <summary>Returns all lines and options that it has encountered.</summary>
+    /// <exception cref="YarnException">
+    /// A path fails or cannot end, a node is unreachable, or a bound is hit.
+    /// </exception>
     public static HashSet<string> Play(YarnFile file, IReadOnlyDictionary<string, YarnSignature> methods)
     {
         var player = new DialogPlayer(file, methods);
@@ -47,7 +49,7 @@ internal sealed class DialogPlayer
         while (file.Nodes.FirstOrDefault(node => !player._entered.Contains(node.Title)) is { } unreached)
         {
             if (!player._ends.TryDequeue(out var end))
-                throw new YarnException($"No way leads to the node {unreached.Title} of the dialog.");
+                throw new YarnException($"No path leads to the node {unreached.Title} of the dialog.");
             player.Converse(end.Variables);
         }
         player.CheckEnds();
@@ -104,7 +106,7 @@ internal sealed class DialogPlayer
         if (_states.Values.FirstOrDefault(state => !canEnd.Contains(state)) is { } stuck)
         {
             var title = _program.NodeOf(stuck.Turn).Title;
-            throw new YarnException($"The dialog cannot end any more after the node {title}.");
+            throw new YarnException($"The dialog can never end after the node {title}.");
         }
     }
 
@@ -114,7 +116,7 @@ internal sealed class DialogPlayer
         if ((_steps += steps) > StepsMax)
         {
             throw new YarnException(
-                $"The dialog takes more than {StepsMax} steps to play in every way; "
+                $"The dialog takes more than {StepsMax} steps to explore fully; "
                     + "look for a loop, or use fewer variables."
             );
         }

@@ -27,17 +27,17 @@ internal static class DialogRules
         if ((int)dialog.Topic >= Names.Topics.Length)
             return "The dialog's topic is unknown.";
         if (dialog.Yarn.Length > YarnLengthMax)
-            return $"The dialog's file has {dialog.Yarn.Length} characters; it may have {YarnLengthMax}.";
+            return $"The dialog's file has {dialog.Yarn.Length} characters; the limit is {YarnLengthMax}.";
         if (SharedYarn.Parse(dialog.Yarn, out var file) is { } unread)
             return unread;
         if (file.Nodes.Length > NodesMax)
-            return $"The dialog has {file.Nodes.Length} nodes; it may have {NodesMax}.";
+            return $"The dialog has {file.Nodes.Length} nodes; the limit is {NodesMax}.";
         if (CountVariables(file) is > VariablesMax and var count)
-            return $"The dialog has {count} variables and uses of <<once>>; it may have {VariablesMax}.";
+            return $"The dialog has {count} variables and uses of <<once>>; the limit is {VariablesMax}.";
         // Text that the parser drops would escape the language filter.
         return file.Write() == dialog.Yarn
             ? Play(file, options)
-            : "The dialog's file is not written as YarnFile writes it; comments and hashtags must not be in it.";
+            : "The dialog's file must be formatted as YarnFile writes it, without comments or hashtags.";
     }
 
     // A server stores each of them for each player.

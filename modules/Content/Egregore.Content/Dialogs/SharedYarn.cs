@@ -13,13 +13,13 @@ internal static class SharedYarn
         if (YarnFile.Parse(text, out file) is { } error)
             return error;
         if (file.Nodes.Any(node => !node.Headers.IsEmpty || !IsName(node.Title)))
-            return $"A node may have no header but its title, of up to {NameLengthMax} letters from A to Z.";
+            return $"A node's only header must be its title, of up to {NameLengthMax} letters from A to Z.";
         foreach (var statement in file.Nodes.SelectMany(StatementsOf))
         {
             var problem =
                 statement is YarnLine { Tags: not [] } ? "has a hashtag"
                 : VariableOf(statement) is { } variable && !IsName(variable[1..])
-                    ? $"names a variable that is not up to {NameLengthMax} letters from A to Z"
+                    ? $"has an invalid variable name; use up to {NameLengthMax} letters from A to Z"
                 : null;
             if (problem is not null)
                 return $"Line {statement.LineNumber} of the Yarn file {problem}.";

@@ -40,11 +40,11 @@ internal sealed class TrialHost : IYarnHost
     /// <summary>The variables after the latest trial.</summary>
     public Dictionary<string, object> Variables { get; private set; } = [];
 
-    /// <summary>Equal for values that a dialog shows alike.</summary>
+    /// <summary>Returns the same text for values that a dialog displays identically.</summary>
     public static string Format(object value) =>
         value is double number ? (number + 0.0).ToString("0.##########", CultureInfo.InvariantCulture) : $"{value}";
 
-    /// <summary>Runs a turn in every way, each time from the same variables.</summary>
+    /// <summary>Runs every possible variant of a turn, each from the same variables.</summary>
     public IEnumerable<YarnTurn> Try(Dictionary<string, object> variables, Func<YarnTurn?> run)
     {
         do

@@ -38,7 +38,7 @@ internal static class ItemRules
                 && affixes.DistinctBy(affix => affix.Kind).Count() == affixes.Length
                 && affixes.All(affix => (int)affix.Kind < Names.Affixes.Length)
                 && affixes.All(affix => affix.Percent > 0 && affix.Percent <= PercentMax(rarity)),
-            $"An item of this rarity may have {AffixesMax(rarity)} different affixes, of up to {PercentMax(rarity)} %.",
+            $"An item of this rarity may have {AffixesMax(rarity)} different affixes of up to {PercentMax(rarity)} %.",
             nameof(Item.Affixes)
         );
     }

@@ -51,7 +51,7 @@ public static class ContentKernel
         if (output.Length > OutputBytesMax || Asset.TryRead(output, out var read) != VerifyError.None)
             return $"Its output is not an asset of up to {OutputBytesMax} bytes.";
         if ((byte)read!.Data.Type != asked!.Kind)
-            return "It has generated another kind than it was asked for.";
+            return "It generated a different kind than was requested.";
         asset = read with { Theme = asked.Theme, Level = asked.Level, Seed = asked.Seed };
         return catalog.Check(asset.ToArray(), out _).FirstMessage;
     }
@@ -64,6 +64,6 @@ public static class ContentKernel
         var text = Encoding.UTF8.GetString(output[..Math.Min(output.Length, 4 * SentenceLengthMax)]);
         return text.Length <= SentenceLengthMax && LanguageFilter.Default.Check(text) is null
             ? text
-            : "A validator of this game refuses it.";
+            : "A validator of this game rejects it.";
     }
 }

@@ -9,7 +9,7 @@ public sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOpt
 {
     internal const string TakenDown = "The operator has taken it down.";
 
-    // With its signatures, an asset of this size fits both a gossip message and a row.
+    // With its signatures, an asset of this size fits in both a gossip message and a row.
     private const int SharedBytesMax = 14_500;
 
     /// <summary>Whether peers see an asset only after the server has recorded its author.</summary>

@@ -53,7 +53,7 @@ public sealed class ContentCheck
                 Max = max,
             }
         );
-        Require(used <= max, $"{label} is {used}; it may be at most {max}.");
+        Require(used <= max, $"{label} is {used}; it must be at most {max}.");
     }
 
     /// <summary>Adds a problem unless it is null, and returns whether it is.</summary>

@@ -69,7 +69,7 @@ public abstract class ContentKind : Module
 
     internal abstract FieldValue ToFields(AssetData valid);
 
-    /// <summary>Takes a value that <see cref="FieldRules"/> accepts.</summary>
+    /// <summary>Expects a value that <see cref="FieldRules"/> accepts.</summary>
     internal abstract AssetData FromFields(FieldValue fields);
 
     private FieldForm Refined(FieldForm form) => Refine!(form with { Fields = [.. form.Fields.Select(Refined)] });
@@ -87,8 +87,8 @@ public sealed class Content<T>() : ContentKind(typeof(T))
     where T : class
 {
     /// <summary>
-    /// The rules beyond the fields' bounds, which hold when it is called. It runs on every client and on the server,
-    /// so it must be deterministic. If it throws, the asset is invalid. Default: no rules.
+    /// Validates the rules beyond the fields' bounds, which have already been checked. It runs on every client and on
+    /// the server, so it must be deterministic. If it throws, the asset is invalid. Default: no rules.
     /// </summary>
     public Action<T, ContentCheck>? Validate { get; init; }
 

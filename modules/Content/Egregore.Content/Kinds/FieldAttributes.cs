@@ -38,7 +38,7 @@ public class TilesAttribute(int width, int height, params string[] palette) : At
     public IReadOnlyList<string> Palette => palette;
 }
 
-/// <summary>Makes a string a small picture in 12 colours, which players paint or import from a PNG file.</summary>
+/// <summary>Makes a string a small image in 12 colours, which players paint or import from a PNG file.</summary>
 /// <param name="width">In pixels, 1 to 100.</param>
 /// <param name="height">In pixels, 1 to 100.</param>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]

@@ -10,8 +10,8 @@ namespace Egregore.Content;
 
 /// <summary>Converts between a C# value and a <see cref="FieldValue"/>, and describes its field.</summary>
 /// <param name="Form">The description.</param>
-/// <param name="Write">Takes a value of the field's type.</param>
-/// <param name="Read">Takes a value that <see cref="FieldRules"/> accepts for the form.</param>
+/// <param name="Write">Expects a value of the field's type.</param>
+/// <param name="Read">Expects a value that <see cref="FieldRules"/> accepts for the form.</param>
 internal sealed record FieldCodec(FieldForm Form, Func<object?, FieldValue> Write, Func<FieldValue, object?> Read);
 
 /// <summary>Builds the <see cref="FieldCodec"/> of a type by reflection.</summary>

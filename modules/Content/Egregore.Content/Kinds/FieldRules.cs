@@ -52,7 +52,7 @@ internal static class FieldRules
         return value.Kind switch
         {
             ValueKind.Number or ValueKind.Flag when !IsWithin(value.Number) =>
-                $"is {value.Number}; it may be {form.Min} to {form.Max}",
+                $"is {value.Number}; it must be {form.Min} to {form.Max}",
             ValueKind.Number or ValueKind.Flag when form.IsWhole && value.Number % 1 != 0 => "must be a whole number",
             ValueKind.Text => Length(value.Text.Length, "characters"),
             ValueKind.Bytes => Length(value.Data.Length, "bytes"),
@@ -66,7 +66,7 @@ internal static class FieldRules
         bool IsWithin(double number) => number >= form.Min && number <= form.Max;
 
         string? Length(int length, string unit) =>
-            IsWithin(length) ? null : $"has {length} {unit}; it may have {form.Min} to {form.Max}";
+            IsWithin(length) ? null : $"has {length} {unit}; it must have {form.Min} to {form.Max}";
 
         string? Grid(string[] rows, string palette) =>
             rows.Any(row => row.Length != rows[0].Length) ? "has rows of different lengths"

@@ -22,7 +22,7 @@ internal sealed class IntegerNet
     private readonly long[] _logits;
     private readonly int[] _probabilities;
 
-    /// <param name="inputs">The symbols in a context.</param>
+    /// <param name="inputs">The number of symbols in a context.</param>
     /// <param name="symbols">The size of the alphabet.</param>
     public IntegerNet(int inputs, int symbols)
     {
@@ -98,7 +98,7 @@ internal sealed class IntegerNet
     private static void Descend(ref int weight, long gradient, int rate) =>
         weight = (int)Math.Clamp(weight - (((gradient * rate) + (1L << 31)) >> 32), -WeightMax, WeightMax);
 
-    // Linear between whole exponents. The network learns around the error.
+    // Interpolates linearly between integer exponents. Training compensates for the error.
     private static int PowerOfHalf(long exponent) =>
         exponent >= Bits * One ? 0 : (One - (int)(exponent % One / 2)) >> (int)(exponent / One);
 }

@@ -1,9 +1,9 @@
 namespace Egregore.Content.Learning;
 
 /// <summary>A network with its examples. It trains in slices, so that a page stays responsive.</summary>
-/// <param name="inputs">The symbols in a context.</param>
+/// <param name="inputs">The number of symbols in a context.</param>
 /// <param name="symbols">The size of the alphabet.</param>
-/// <param name="steps">The length of the training.</param>
+/// <param name="steps">The number of training steps.</param>
 internal abstract class LearnedModel(int inputs, int symbols, int steps)
 {
     private const int FirstRate = IntegerNet.One / 32;

@@ -13,7 +13,7 @@ internal sealed class NameModel : LearnedModel
     private const int LengthMax = 10;
     private const int Tries = 16;
 
-    // Symbol 0 stands before and after a name, and for letters beyond the alphabet's size.
+    // Symbol 0 marks the start and the end of a name, and replaces letters that do not fit in the alphabet.
     private readonly string _alphabet;
     private readonly string[] _names;
 

@@ -33,7 +33,7 @@ internal static class Caves
             grid[cell] = wave[cell] switch
             {
                 <= Slope => Tile.Wall,
-                // A single tile of water is no pond.
+                // A single tile of water is not a pond.
                 Water when new[] { -width, -1, 1, width }.Any(step => wave[cell + step] == Water) => Tile.Water,
                 _ => Tile.Floor,
             };

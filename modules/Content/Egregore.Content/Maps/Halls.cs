@@ -71,7 +71,7 @@ internal static class Halls
     {
         if (one >= WallBits && next >= WallBits)
         {
-            // A room's first tile is followed by one in the middle, and so is each of these, or by the last.
+            // Across a room, the order is a first tile, one or more middle tiles, and a last tile.
             var (from, to) = (position(one - WallBits), position(next - WallBits));
             return from != Last && to != First && (from != First || to != Last);
         }

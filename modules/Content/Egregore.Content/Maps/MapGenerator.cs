@@ -23,7 +23,7 @@ internal static class MapGenerator
     private const int NookTries = 200;
     private const int TreasureDistanceMin = 5;
 
-    /// <param name="recipe">Has a valid theme.</param>
+    /// <param name="recipe">A recipe with a valid theme.</param>
     /// <param name="tryDraw">Draws the ground instead of the wave function, unless it returns false.</param>
     public static Map Make(Recipe recipe, Func<Grid, DeterministicRandom, bool>? tryDraw = null)
     {

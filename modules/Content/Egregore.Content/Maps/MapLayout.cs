@@ -26,7 +26,7 @@ public sealed record MapLayout(
         string Tiles
 )
 {
-    // By the value of each Tile.
+    // Indexed by the value of Tile.
     private const string Symbols = "%#.+<>$,T~o";
 
     /// <exception cref="ArgumentException">The map is malformed.</exception>

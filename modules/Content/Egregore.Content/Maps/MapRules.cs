@@ -3,10 +3,10 @@ namespace Egregore.Content.Maps;
 /// <summary>Validates untrusted maps.</summary>
 public static class MapRules
 {
-    /// <summary>The least width and height.</summary>
+    /// <summary>The minimum width and height.</summary>
     public const int SideMin = 12;
 
-    /// <summary>The greatest width and height.</summary>
+    /// <summary>The maximum width and height.</summary>
     public const int SideMax = 64;
 
     private const int TilesPerTreasure = 64;
@@ -27,9 +27,9 @@ public static class MapRules
     /// <summary>The first problem, with its cell or -1.</summary>
     private static (string Message, int Cell)? Find(Map map)
     {
-        const string OneOfEach = "A map has one entry and one exit.";
+        const string OneOfEach = "A map must have one entry and one exit.";
         if (map is not { Width: >= SideMin and <= SideMax, Height: >= SideMin and <= SideMax })
-            return ($"A map is {SideMin} to {SideMax} tiles wide and high.", -1);
+            return ($"A map must be {SideMin} to {SideMax} tiles wide and high.", -1);
         if (map.Tiles.Length != map.Width * map.Height)
             return ("The map's tiles do not fill its width and height.", -1);
         var grid = new Grid(map.Width, map.Tiles.ToArray());
@@ -39,7 +39,7 @@ public static class MapRules
             cells.Where(all => all.Key > Tile.Pillar).SelectMany(all => all)
         )
             ?? At("The map's edge is open.", grid.Cells.Where(cell => grid.IsWalkable(cell) && grid.IsEdge(cell)))
-            ?? At("A door stands in no wall.", cells[Tile.Door].Where(cell => !grid.IsDoorway(cell)))
+            ?? At("A door must be in a wall.", cells[Tile.Door].Where(cell => !grid.IsDoorway(cell)))
             ?? At(OneOfEach, cells[Tile.Entry].Skip(1).Concat(cells[Tile.Exit].Skip(1)))
             ?? (cells.Contains(Tile.Entry) && cells.Contains(Tile.Exit) ? null : At(OneOfEach, [-1]))
             ?? At(

@@ -25,7 +25,7 @@ internal sealed class RatingNode
     private const double Penalty = 8;
     private const double PenaltyPerRating = 0.05;
 
-    // With so many ratings in common, half of a correlation counts.
+    // With this many ratings in common, half of a correlation counts.
     private const double CommonShrinkage = 50;
 
     public List<RatingEdge> Ratings { get; } = [];
@@ -38,10 +38,10 @@ internal sealed class RatingNode
 
     public double[] Factors { get; } = new double[FactorCount];
 
-    /// <summary>Of an asset.</summary>
+    /// <summary>Set only for an asset.</summary>
     public ContentId Id { get; init; }
 
-    /// <summary>Of an asset.</summary>
+    /// <summary>Set only for an asset.</summary>
     public ImmutableArray<string> Tags { get; set; } = [];
 
     /// <summary>The summed trust of an asset's raters.</summary>

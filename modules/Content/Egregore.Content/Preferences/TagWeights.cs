@@ -8,7 +8,7 @@ internal sealed class TagWeights
     private const int Sweeps = 4;
     private const double LikedStarsMin = 0.1;
 
-    // With so many ratings, half of a tag's effect counts.
+    // With this many ratings, half of a tag's effect counts.
     private const double Shrinkage = 4;
 
     private readonly Dictionary<string, double> _stars = [];

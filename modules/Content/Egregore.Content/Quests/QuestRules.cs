@@ -21,8 +21,8 @@ internal static class QuestRules
         check.Require((int)quest.Goal < Names.Goals.Length, "The quest's goal is unknown.");
         check.Require(difficulty < Names.Difficulties.Length, "The quest's difficulty is unknown.");
         check.Require(quest.People.Length is > 0 and <= PeopleMax, $"A quest has 1 to {PeopleMax} people.");
-        check.Require(quest.Places.Length <= PlacesMax, $"A quest has at most {PlacesMax} places.");
-        check.Require(quest.Items.Length <= ItemsMax, $"A quest has at most {ItemsMax} items.");
+        check.Require(quest.Places.Length <= PlacesMax, $"A quest may have at most {PlacesMax} places.");
+        check.Require(quest.Items.Length <= ItemsMax, $"A quest may have at most {ItemsMax} items.");
         check.Require(quest.Steps.Length is > 0 and <= StepsMax, $"A quest has 1 to {StepsMax} steps.");
         for (var i = 0; i < Math.Min(quest.Steps.Length, StepsMax); i++)
             check.Report(CheckStep(quest, i), $"steps.{i}");
@@ -34,7 +34,7 @@ internal static class QuestRules
         // The reward must be earned.
         check.Require(
             shortest >= 4 + difficulty,
-            $"The quest can be finished in {shortest} steps; with this difficulty, it takes at least {4 + difficulty}.",
+            $"The quest can be finished in {shortest} steps; this difficulty requires at least {4 + difficulty}.",
             nameof(Quest.Difficulty)
         );
         check.Budget("Gold", quest.Reward.Gold, GoldMax(difficulty, check.Level));
@@ -60,11 +60,11 @@ internal static class QuestRules
         if (step.Item is null && step.Kind is StepKind.Find or StepKind.Give or StepKind.Use)
             return $"{name} needs an item, and names none.";
         if (step.Next.Length > PathsMax)
-            return $"{name} has {step.Next.Length} paths; it may have {PathsMax}.";
+            return $"{name} has {step.Next.Length} paths; the limit is {PathsMax}.";
         foreach (var path in step.Next)
         {
             if (path.Step <= index || path.Step >= quest.Steps.Length)
-                return $"{name} leads to step {path.Step + 1}; it may lead to a later one of {quest.Steps.Length}.";
+                return $"{name} leads to step {path.Step + 1}; it must lead forward, up to step {quest.Steps.Length}.";
             if (path.Needs >= quest.Items.Length)
                 return $"{name} has a path that needs item {path.Needs + 1}; the quest has {quest.Items.Length}.";
             if (path.Choice.Length == 0 && step.Next.Length > 1)

@@ -8,9 +8,9 @@ public static class QuestSolver
 {
     /// <summary>Explores a quest whose indices are in range, and which has at most 24 steps and 6 items.</summary>
     /// <param name="quest">The quest.</param>
-    /// <param name="shortest">The steps of the shortest way to an end, without decisions.</param>
+    /// <param name="shortest">The length of the shortest path to an end, not counting decisions.</param>
     /// <param name="stuckAt">The index of the step that the problem is about.</param>
-    /// <returns>A sentence that says where a player can get stuck; null if every way leads to an end.</returns>
+    /// <returns>A sentence that says where a player can get stuck; null if every path leads to an end.</returns>
     public static string? Play(Quest quest, out int shortest, out int stuckAt)
     {
         ArgumentNullException.ThrowIfNull(quest);
@@ -21,12 +21,12 @@ public static class QuestSolver
         {
             var (step, name) = (quest.Steps[stuckAt], $"step {stuckAt + 1} of the quest");
             if (arrivals[stuckAt].Count == 0)
-                return $"No way leads to {name}.";
+                return $"No path leads to {name}.";
             foreach (var (before, taken) in arrivals[stuckAt])
             {
                 var count = taken + (step.Kind == StepKind.Decide ? 0 : 1);
                 if (InventoryAfter(step, before) is not { } after)
-                    return $"A player can come to {name} without the {quest.Items[step.Item ?? 0]}.";
+                    return $"A player can reach {name} without the {quest.Items[step.Item ?? 0]}.";
                 if (step.Next.IsEmpty)
                     shortest = Math.Min(shortest, count);
                 else if (!OpenPaths(step, after).Any())

@@ -3,7 +3,7 @@ using Egregore.Modules;
 namespace Egregore.Content.Sharing;
 
 /// <summary>
-/// Votes by hand, on what rules cannot detect: an ugly, stolen or hurtful asset. Any player can object to an asset, and
+/// Manual votes, on what rules cannot detect: an ugly, stolen or hurtful asset. Any player can object to an asset, and
 /// its author can appeal once against the removal. The methods return null, or a sentence that says why they failed.
 /// </summary>
 internal sealed class Appeals(IClientHost host, Library library, Electorate electorate, Voting voting)
@@ -16,7 +16,7 @@ internal sealed class Appeals(IClientHost host, Library library, Electorate elec
     public string? Start(ContentId id, string objection)
     {
         if (library.Find(id) is not { } entry)
-            return "It is not in the library.";
+            return "This asset is not in the library.";
         if (string.IsNullOrWhiteSpace(objection) || !Round.IsPresentable(objection))
             return $"Give a reason of 1 to {Round.ReasonLengthMax} characters, without offensive words.";
         if (entry.Decisions.Count > Entry.StageMax)
@@ -24,7 +24,7 @@ internal sealed class Appeals(IClientHost host, Library library, Electorate elec
         if (entry.IsRemoved && entry.Author != host.Self)
             return "Only its author can appeal.";
         if (RoundOf(entry) is not null)
-            return "A vote on it is open already.";
+            return "A vote on it is already open.";
         var proposal = new Proposal
         {
             Asset = entry.Decisions[0].Proposal.Asset,
@@ -34,11 +34,11 @@ internal sealed class Appeals(IClientHost host, Library library, Electorate elec
             Objection = objection,
         };
         if (voting.HasFailed(proposal))
-            return "Such a vote has just failed. Try again in an hour.";
+            return "The same vote failed recently. Try again in an hour.";
         if (electorate.Draw(proposal) is not { Length: >= Electorate.Min } electors)
             return "Too few established players are here to vote. Report it to the operator.";
         if (!voting.TryCharge(host.Self))
-            return "You start too many votes at once. Wait a little.";
+            return "You are starting votes too quickly. Wait a moment.";
         voting.Propose(proposal with { Electors = electors }, out var problem);
         return problem;
     }

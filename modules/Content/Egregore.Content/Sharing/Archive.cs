@@ -7,13 +7,13 @@ namespace Egregore.Content.Sharing;
 /// <summary>A client's share of the <see cref="HashTable"/>: evicted assets, and an index of their words.</summary>
 internal sealed class Archive(PeerId self, int breadth, RosterSync roster, Presence presence, SubNetworks networks)
 {
-    /// <summary>The peers that store each key, on average.</summary>
+    /// <summary>The average number of peers that store each key.</summary>
     public const int Replicas = 12;
 
     private const int WordsMax = 16;
     private const int WordLengthMin = 3;
 
-    // For each share.
+    // The limit per share.
     private const int CountMax = 1_000;
     private const int BytesMax = 4 << 20;
     private const int IndexMax = 4_096;

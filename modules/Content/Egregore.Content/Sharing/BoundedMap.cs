@@ -27,7 +27,7 @@ internal sealed class BoundedMap<TKey, TValue>(int countMax)
     }
 }
 
-/// <summary>A token bucket for each of the latest peers.</summary>
+/// <summary>A token bucket for each recently seen peer.</summary>
 internal sealed class PeerLimiter(int perSecond, int burst, int peersMax = 1_024)
 {
     private readonly BoundedMap<PeerId, TokenBucket?> _buckets = new(peersMax);
@@ -42,7 +42,7 @@ internal sealed class PeerLimiter(int perSecond, int burst, int peersMax = 1_024
         return isTaken;
     }
 
-    /// <summary>Takes tokens, also into debt.</summary>
+    /// <summary>Removes tokens, even if the balance becomes negative.</summary>
     public void Charge(PeerId peer, int cost, long nowMs)
     {
         var bucket = CopyOf(peer, nowMs);

@@ -13,12 +13,12 @@ internal sealed class CertificateQueue(
     Electorate electorate
 )
 {
-    /// <summary>Each source, a linked peer or a lookup, has room for one answer.</summary>
+    /// <summary>Each source, a linked peer or a lookup, may queue one response's worth of certificates.</summary>
     public const int PerSourceMax = 64;
 
     private const int CountMax = 512;
 
-    // Links open one after the other, and the first may be a liar's.
+    // Links open one after the other, and the first may be to a malicious peer.
     private const int LinksOpenMs = 10_000;
 
     private readonly Queue<(ulong Source, Certificate Certificate)> _queue = new();
@@ -48,7 +48,7 @@ internal sealed class CertificateQueue(
     {
         if (_isVerifying || !_queue.TryDequeue(out var next) || Read(next.Certificate) is not { } round)
             return;
-        // Spare bytes would take room in every library.
+        // Padding would waste space in every library.
         if (!Round.IsWellFormed(round.Proposal, host.NowMs) || ContentId.Of(round.Proposal.ToArray()) != round.Id)
             return;
         var ballots = next
@@ -56,7 +56,7 @@ internal sealed class CertificateQueue(
             .Where(ballot => Round.VoterOf(ballot) is { } voter && roster.Voters.MayCertify(voter))
             .Take(Electorate.Max)
             .ToArray();
-        // It is checked before any signature, and again with the valid ballots.
+        // Check credibility before verifying any signature, and again with only the valid ballots.
         if (ballots.Length == 0 || !IsCredible(round, ballots.Select(ballot => Round.VoterOf(ballot)!.Value)))
             return;
         var left = ballots.Length;

@@ -12,7 +12,7 @@ public sealed class ContentClient : ClientModule
 {
     private const int SaveMs = 5_000;
 
-    // Twice the library, and twice each share of the hash table.
+    // Twice the size limit of the library, and of each share of the hash table.
     private const int SavedBytesMax = 16 << 20;
     private const int SavedBytesPerShare = 8 << 20;
 
@@ -100,7 +100,7 @@ public sealed class ContentClient : ClientModule
             case Roster roster:
                 Node.Roster.ReceiveFromServer(roster);
                 break;
-            // While peers vote on the player's asset, their certificate is awaited.
+            // While peers are voting on the player's asset, wait for their certificate.
             case Certificate certificate
                 when !Node.Outbox.IsInVote(ContentRules.Read<Proposal>(certificate.Proposal).AssetId()):
                 Node.Certificates.ApplyTrusted(certificate);

@@ -13,7 +13,7 @@ public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
     /// <summary>The id of some bytes.</summary>
     public static ContentId Of(ReadOnlySpan<byte> bytes) => Read(SHA256.HashData(bytes));
 
-    /// <summary>Reads 32 bytes. Any other length gives the id of no asset.</summary>
+    /// <summary>Reads 32 bytes. Any other length gives an id that matches no asset.</summary>
     public static ContentId Read(ReadOnlySpan<byte> bytes) =>
         bytes.Length == SizeBytes ? MemoryMarshal.Read<ContentId>(bytes) : default;
 
@@ -34,9 +34,9 @@ public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
 
 public readonly partial record struct Member
 {
-    /// <summary>The same player.</summary>
+    /// <summary>Converts between the two types of player id.</summary>
     public static implicit operator PeerId(Member member) => new(member.High, member.Low);
 
-    /// <summary>The same player.</summary>
+    /// <summary>Converts between the two types of player id.</summary>
     public static explicit operator Member(PeerId peer) => new(peer.High, peer.Low);
 }

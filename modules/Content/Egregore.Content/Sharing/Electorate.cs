@@ -47,7 +47,7 @@ internal sealed class Electorate(
         100 * one.Join(other, a => a.Member, b => b.Member, (a, b) => (long)Math.Min(a.Weight, b.Weight)).Sum()
         >= percent * Math.Max(one.Sum(elector => elector.Weight), other.Sum(elector => elector.Weight));
 
-    /// <summary>Draws neither the proposer nor the asset's author, and different electors for each stage.</summary>
+    /// <summary>Never draws the proposer or the asset's author. Each stage has different electors.</summary>
     public ImmutableArray<Elector> Draw(Proposal proposal)
     {
         presence.Sweep();
@@ -59,7 +59,7 @@ internal sealed class Electorate(
             .Concat(isAppeal || canValidate ? [host.Self] : [])
             .Where(player => player != proposal.Author && player != author && roster.Voters.Has(player))
             .ToArray();
-        // Exclusions do not apply to votes by hand: an attacker can make an elector seem absent.
+        // Exclusions do not apply to manual votes: an attacker can make an elector seem absent.
         if (isAppeal)
             return Sample(id with { A = id.A + proposal.Stage }, candidates);
         // Nor do they apply if they leave less than half of an electorate: every client may be slow at times.
@@ -70,7 +70,7 @@ internal sealed class Electorate(
     }
 
     /// <summary>
-    /// Whether a proposal's electors match this client's draw well enough. A vote by hand needs three quarters of the
+    /// Whether a proposal's electors match this client's draw well enough. A manual vote needs three quarters of the
     /// weight in common, so that invented electors can neither block nor win it. Every client validates a new asset
     /// anyway, so half of the weight or of the seats is enough there.
     /// </summary>

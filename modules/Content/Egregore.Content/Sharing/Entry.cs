@@ -3,7 +3,9 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>Who supports an asset. It never evicts one of a higher rank, so new keys cannot flush a library.</summary>
+/// <summary>
+/// An asset's level of support. An asset never evicts one of a higher level, so new keys cannot flush a library.
+/// </summary>
 internal enum Backing
 {
     Newcomers,
@@ -54,7 +56,7 @@ internal sealed class Entry(Round accepted, byte kinds, bool isOwn)
 
     public IReadOnlyCollection<AssetRating> Ratings => _ratings.Values;
 
-    /// <summary>Equal for equal <see cref="Ratings"/>.</summary>
+    /// <summary>A hash of <see cref="Ratings"/>.</summary>
     public uint RatingsDigest { get; private set; }
 
     /// <summary>This player's rating, which need not be in the sample.</summary>

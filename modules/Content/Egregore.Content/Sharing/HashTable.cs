@@ -4,9 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>
-/// A one-hop distributed hash table for the assets that libraries have evicted, by id and by word.
-/// </summary>
+/// <summary>A one-hop distributed hash table for the assets that libraries have evicted, by id and by word.</summary>
 /// <remarks>
 /// Distance is exclusive or, as in Kademlia, but a key is stored by all peers within a region around it, and not by the
 /// nearest few. An attacker with ids near a key then adds peers to ask, but displaces none (Sridhar et al., "Content
@@ -44,7 +42,7 @@ internal sealed class HashTable(
     private uint _replicationOffset;
     private long _replicationDueMs;
 
-    /// <summary>The lookups by id or by words that this client has received.</summary>
+    /// <summary>The number of lookups by id or by words that this client has received.</summary>
     public int QueryCount { get; private set; }
 
     /// <summary>Searches for an asset, which then enters the library.</summary>
@@ -158,7 +156,7 @@ internal sealed class HashTable(
             _searches[NextNumber()] = new Search(key, lookup);
     }
 
-    /// <summary>Searches for the newest missing assets of an index, and returns how many those are.</summary>
+    /// <summary>Searches for the newest missing assets of an index, and returns their number.</summary>
     private int Follow(IEnumerable<IndexEntry> index, int countMax)
     {
         var ids = index.Reverse().Select(entry => ContentId.Read(entry.AssetId.Span));
@@ -180,7 +178,8 @@ internal sealed class HashTable(
             where !search.Asked.Contains(peer.Id)
             let breadth = SuperPeers.BreadthIn(search.Round, peer)
             let covers = Archive.Covers(search.Key, peer.Id, sizeOf(peer.Kinds), breadth)
-            // A key does not tell its kind. Two of three rounds prefer peers that follow all of this client's kinds.
+            // A key does not reveal its asset's kind. Two of three rounds prefer peers that follow all of this client's
+            // kinds.
             let isLikely = covers && ((peer.Kinds & own.Kinds) == own.Kinds || search.Round % 3 == 0)
             orderby (isLikely || search.Round % 3 == 0) && roster.Voters.Has(peer.Id) descending, peer.SinceMs
                 / CohortMs, (isLikely, covers ? breadth : 0) descending, covers
@@ -243,7 +242,7 @@ internal sealed class HashTable(
 
         public bool IsAnswered { get; set; }
 
-        /// <summary>The searches by id that this search by words has started.</summary>
+        /// <summary>The number of searches by id that this search by words has started.</summary>
         public int Followed { get; set; }
     }
 }

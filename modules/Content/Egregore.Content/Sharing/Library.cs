@@ -41,7 +41,9 @@ internal sealed class Library(PeerId self, int countMax, RosterSync roster, SubN
 
     public IEnumerable<Entry> EntriesOf(byte kinds) => Entries.Where(entry => (entry.Kinds & kinds) != 0);
 
-    /// <summary>Equal for libraries with the same decisions and ratings in these sub-networks.</summary>
+    /// <summary>
+    /// A digest that is equal for libraries with the same decisions and ratings in these sub-networks.
+    /// </summary>
     public ulong DigestOf(byte kinds) =>
         EntriesOf(kinds)
             .Aggregate(0UL, (digest, one) =>

@@ -15,7 +15,7 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
     private const int AnswerBytesMax = 256 * 1024;
     private const int PeersMax = 1_024;
 
-    // A key with its digest has 12 bytes, so a pause of this length for each limits summaries to 4 KB a second.
+    // A key with its digest has 12 bytes, so this pause per key limits summaries to 4 KB a second.
     private const int PauseMsPerKey = 3;
 
     private readonly BoundedMap<PeerId, bool> _isAsked = new(PeersMax);
@@ -25,7 +25,8 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
     private int _pauseMs;
     private int _nextPeer;
 
-    // The answers since the library has last changed. Full libraries evict different assets, and so never agree.
+    // The number of responses since the library last changed. Full libraries evict different assets, and so never
+    // agree.
     private int _fruitless;
 
     public void OnLibraryChanged() => _fruitless = 0;
@@ -33,7 +34,7 @@ internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence 
     public void Tick()
     {
         var linked = host.Linked;
-        // The interval starts to double after every linked peer has been asked in vain.
+        // The interval starts to double after every linked peer has been queried without result.
         var intervalMs = IntervalMs << Math.Clamp(_fruitless - linked.Count, 0, DoublingsMax);
         if (host.NowMs - _comparedMs < Math.Max(_pauseMs, intervalMs) || linked.Count == 0)
             return;

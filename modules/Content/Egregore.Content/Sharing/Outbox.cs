@@ -40,7 +40,7 @@ internal sealed class Outbox(
     {
         // The other clients apply the same rate limit.
         if (!voting.TryCharge(host.Self))
-            return "You share too much at once. Wait a little.";
+            return "You are sharing too quickly. Wait a moment.";
         if (rules.Validate(bytes.Span, out var asset) is { } problem)
         {
             voting.Penalize(host.Self);
@@ -49,11 +49,11 @@ internal sealed class Outbox(
 
         var id = ContentId.Of(bytes.Span);
         if (library.Find(id) is { } entry)
-            return entry.IsRemoved ? "Players have removed it from the library." : "It is in the library already.";
+            return entry.IsRemoved ? "Players have removed it from the library." : "It is already in the library.";
         if (roster.Voters.IsRemoved(id.A))
             return ContentCatalog.TakenDown;
         if (Contains(id) || voting.Open.Any(round => round.AssetId == id))
-            return "A vote on it is open already.";
+            return "A vote on it is already open.";
         if (_pending.Count >= CountMax)
             return "Too many of your assets are waiting for the server. Try again when it is back.";
         host.Sign(Signed.Asset(id), signature =>

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-/// <summary>Another peer that runs the module, with what its <see cref="Beacon"/> has said.</summary>
+/// <summary>Another peer that runs the module, with the data from its <see cref="Beacon"/>.</summary>
 internal sealed class PeerState(PeerId id, long sinceMs)
 {
     public PeerId Id => id;
@@ -35,7 +35,7 @@ internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
     private const int SweepMs = 1_000;
     private const int ListsMax = 4;
 
-    // So many fit a direct message.
+    // This many fit in a direct message.
     private const int ListLengthMax = 1_200;
 
     private readonly Dictionary<PeerId, PeerState> _peers = [];

@@ -18,7 +18,7 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
     /// <summary>Raised when this player's rating is signed.</summary>
     public event Action? Published;
 
-    /// <summary>The unverified player of a rating; null if it is malformed or dated ahead.</summary>
+    /// <summary>The unverified player of a rating; null if it is malformed or dated in the future.</summary>
     public static PeerId? RaterOf(AssetRating rating, long nowMs) =>
         rating is { Stars: >= 1 and <= 5, AssetId.Length: ContentId.SizeBytes }
         && rating.Time <= nowMs + Signed.AheadMsMax
@@ -58,7 +58,7 @@ internal sealed class RatingSync(IClientHost host, RosterSync roster, Library li
         library.Add(entry, player, rating);
     }
 
-    /// <summary>Takes a gossiped rating, and returns whether to forward it.</summary>
+    /// <summary>Handles a gossiped rating, and returns whether to forward it.</summary>
     public bool Receive(PeerId from, AssetRating rating)
     {
         if (RaterOf(rating, host.NowMs) != from)

@@ -25,7 +25,9 @@ internal sealed class RosterSync(IClientHost host)
     /// <summary>False while it is a stored roster, which may be that of another server at this address.</summary>
     public bool IsFromServer { get; private set; }
 
-    /// <summary>The weight of a player's vote; 0 for a newcomer, and for one that this client saw cheat.</summary>
+    /// <summary>
+    /// The weight of a player's vote; 0 for a newcomer, or a player that this client has seen cheating.
+    /// </summary>
     public int WeightOf(PeerId player) => host.WeightOf(player) * Voters.WeightOf(player);
 
     public void Tick()

@@ -23,13 +23,13 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
 
     public long StartMs => startMs;
 
-    /// <summary>Whether it is an objection or an appeal, on which players vote by hand.</summary>
+    /// <summary>Whether it is an objection or an appeal, on which players vote manually.</summary>
     public bool IsAppeal => proposal.Stage > 0;
 
     /// <summary>Why this client finds the asset invalid, or null.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Whether it still takes ballots.</summary>
+    /// <summary>Whether it still accepts ballots.</summary>
     public bool IsOpen { get; set; }
 
     /// <summary>The electors that have sent a ballot.</summary>
@@ -72,13 +72,15 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
     /// <summary>The size of <see cref="Certificate"/>.</summary>
     public int SizeBytes => field > 0 ? field : field = Certificate.ToArray().Length;
 
-    /// <summary>Whether a stranger's text is short and polite, and has no control or direction characters.</summary>
+    /// <summary>Whether an untrusted text is short and polite, and has no control or direction characters.</summary>
     public static bool IsPresentable(string text) =>
         text.Length <= ReasonLengthMax
         && !text.Any(letter => letter is < ' ' or (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069'))
         && LanguageFilter.Default.Check(text) is null;
 
-    /// <summary>A proposal must not be dated ahead, to stay the newest, or be padded with unused fields.</summary>
+    /// <summary>
+    /// A proposal must not be dated in the future, to stay the newest, or be padded with unused fields.
+    /// </summary>
     public static bool IsWellFormed(Proposal proposal, long nowMs) =>
         proposal.Time <= nowMs + Signed.AheadMsMax
         && Electorate.IsWellFormed(proposal.Electors)
@@ -94,10 +96,10 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Asset
             ? Signed.Signer(ballot.PublicKey, ballot.Signature)
             : null;
 
-    /// <summary>0 for a player who is no elector.</summary>
+    /// <summary>0 for a player who is not an elector.</summary>
     public uint WeightOf(PeerId player) => proposal.Electors.FirstOrDefault(one => one.Member == player).Weight;
 
-    /// <summary>Counts a verified ballot. Returns false if its voter is no elector, or has voted.</summary>
+    /// <summary>Counts a verified ballot. Returns false if its voter is not an elector, or has voted.</summary>
     public bool TryAdd(Ballot ballot)
     {
         if (VoterOf(ballot) is not { } voter || WeightOf(voter) == 0 || !_ballots.TryAdd(voter, ballot))

@@ -3,7 +3,7 @@ namespace Egregore.Content.Sharing;
 /// <summary>A <see cref="Sharing.Roster"/>, indexed. Only the players in it have a vote.</summary>
 internal sealed class Voters(Roster roster)
 {
-    /// <summary>With these two bounds, a roster fits a message between peers.</summary>
+    /// <summary>With these two bounds, a roster fits in a message between peers.</summary>
     public const int CountMax = 512;
     public const int RemovedMax = 2_000;
     public const int WeightMax = 1_000;

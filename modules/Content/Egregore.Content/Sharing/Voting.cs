@@ -22,10 +22,10 @@ internal sealed class Voting(
     private const int AppealMs = 600_000;
     private const int RepeatAppealMs = 3_600_000;
 
-    // After this time, a silent elector is absent. A closed round stays so long, to see the late ballots.
+    // After this time, a silent elector is absent. A closed round is kept this long, to collect late ballots.
     private const int AnswerMs = 2_000;
 
-    // The open votes on new assets, and as many by hand.
+    // The limit of open votes on new assets. Manual votes have a separate limit of the same size.
     private const int OpenMax = 64;
     private const int RoundsMax = 6 * OpenMax;
     private const int AppealsPerPlayerMax = 8;
@@ -161,7 +161,10 @@ internal sealed class Voting(
         return round;
     }
 
-    /// <summary>Proposers share the open votes by weight. When all are taken, the most loaded one loses one.</summary>
+    /// <summary>
+    /// Proposers share the open votes by weight. When all slots are taken, the proposer with the highest load loses
+    /// one.
+    /// </summary>
     private bool HasRoom(Proposal proposal, out Round? displaced)
     {
         displaced = null;
@@ -173,7 +176,7 @@ internal sealed class Voting(
             return false;
         if (open.Length < OpenMax)
             return true;
-        // Among equals, the oldest automatic vote is probably stuck, and gives way. A vote by hand needs its time.
+        // Among equals, the oldest automatic vote is probably stuck, and gives way. A manual vote needs its full time.
         var load = (own.Length + 1.0) / ShareOf(proposal.Author);
         displaced = open.Where(round => isAppeal ? LoadOf(round) > load : LoadOf(round) >= load)
             .MinBy(round => (-LoadOf(round), round.StartMs, round.Id.A));
@@ -190,7 +193,7 @@ internal sealed class Voting(
         if (Round.VoterOf(ballot) is not { } voter || round.WeightOf(voter) == 0)
             return;
         round.Answered.Add(voter);
-        // A no may come from a kernel that this client cannot run.
+        // A no vote may come from a kernel that this client cannot run.
         if (!round.IsAppeal && (ballot.Yes || rules.CanValidate) && ballot.Yes != round.Problem is null)
             electorate.ExcludeLiar(voter);
         if (!round.IsOpen)

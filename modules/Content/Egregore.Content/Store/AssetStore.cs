@@ -38,10 +38,10 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
     public string? CheckRoom(PeerId author, Voters voters) =>
         world.ReadShared(db =>
             Assets(db).Where("author", author).Count >= PerAuthorMax
-                ? $"The server stores {PerAuthorMax} assets of each player."
+                ? $"The server stores at most {PerAuthorMax} assets per player."
             : Assets(db).Count >= options.StoredMax
             || (!voters.Has(author) && Assets(db).Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2)
-                ? "The server has no room for more assets. Tell its operator."
+                ? "The server has no room for more assets. Contact its operator."
             : null
         );
 

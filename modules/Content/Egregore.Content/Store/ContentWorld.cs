@@ -10,10 +10,10 @@ namespace Egregore.Content.Store;
 /// </summary>
 internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : WorldModule
 {
-    /// <summary>The assets in one request.</summary>
+    /// <summary>The maximum number of assets in one request.</summary>
     public const int FetchMax = 16;
 
-    // In tokens. A request that costs more than its sender has is dropped, and clients repeat what matters.
+    // Costs are in tokens. A request that costs more than its sender has is dropped, and clients repeat what matters.
     private const int ReadCost = 1;
     private const int WriteCost = 5;
     private const int PlayerTokensPerSecond = 10;
@@ -47,7 +47,7 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         RefreshRoster();
         switch (Signed.Unpack(message))
         {
-            // Newcomers must not be able to keep takedowns from each other.
+            // Skip the shared allowance, so that newcomers cannot stop each other from receiving takedowns.
             case RosterQuery query when query.Time != Voters.Time && TryChargeAlone(player, WriteCost, nowMs):
                 Send(player, MessageBody.Roster(Voters.Roster));
                 break;

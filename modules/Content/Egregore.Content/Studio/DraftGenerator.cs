@@ -21,7 +21,7 @@ internal sealed class DraftGenerator
     private const int ExamplesMax = 60;
     private const int StepsAtOnce = 300;
 
-    // What a vote on an asset counts for the agent that has generated it.
+    // The rating that a vote's outcome gives to the agent that generated the asset.
     private const int AcceptedStars = 4;
     private const int RefusedStars = 1;
 

@@ -48,9 +48,9 @@ internal sealed class StudioApi
     public StudioResponse Handle(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > RequestBytesMax)
-            return Result($"That is too large: it may have {RequestBytesMax >> 20} MiB.");
+            return Result($"That is too large: the limit is {RequestBytesMax >> 20} MiB.");
         if (StudioRequest.TryRead(bytes, VerifyLimits.OfSize(RequestBytesMax), out var read) != VerifyError.None)
-            return Result("This page is of another version.");
+            return Result("This page is from a different version of the game.");
         var response = read!.Request.Value switch
         {
             ListKinds => new() { Kinds = Catalog.ListKinds() },

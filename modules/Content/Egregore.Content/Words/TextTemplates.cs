@@ -6,7 +6,7 @@ namespace Egregore.Content.Words;
 /// Expands the templates of one asset's texts, as Tracery does. A slot such as <c>{town}</c> is drawn once, and stays
 /// the same in all of them. <c>{town2}</c> is another draw, and <c>{Town}</c> begins with a capital.
 /// </summary>
-/// <param name="recipe">Has the seed, the theme and the vocabulary.</param>
+/// <param name="recipe">Supplies the seed, the theme and the vocabulary.</param>
 /// <param name="file">The word file of the asset's kind.</param>
 internal sealed class TextTemplates(Recipe recipe, string file)
 {

@@ -2,7 +2,7 @@ using Egregore.Work;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>Bytes by their SHA-256. The least recently used ones are evicted.</summary>
+/// <summary>A cache of blobs, keyed by SHA-256. The least recently used ones are evicted.</summary>
 internal sealed class BlobCache(int countMax, long bytesMax)
 {
     private readonly OrderedDictionary<KernelHash, ReadOnlyMemory<byte>> _blobs = [];

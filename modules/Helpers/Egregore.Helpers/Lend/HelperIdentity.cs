@@ -42,7 +42,7 @@ internal static class HelperIdentity
         var text = File.ReadAllText(path);
         var fields = PemEncoding.Find(text);
         if (!text.AsSpan()[fields.Label].SequenceEqual(Label))
-            throw new EgregoreEnvironmentException($"--identity {path}: it holds no private key");
+            throw new EgregoreEnvironmentException($"--identity {path}: the file contains no private key");
         return EcdsaP256.FromPrivateKey(Convert.FromBase64String(text[fields.Base64Data]));
     }
 

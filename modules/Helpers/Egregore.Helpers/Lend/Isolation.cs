@@ -17,7 +17,7 @@ internal static class Isolation
     /// <summary>The path of bubblewrap, or null.</summary>
     public static string? FindBubblewrap() => Find("bwrap");
 
-    /// <summary>The worker, which lies beside this assembly.</summary>
+    /// <summary>The command for the worker, which is installed next to this assembly.</summary>
     /// <param name="bubblewrap">The path of bubblewrap; null for an ordinary process.</param>
     /// <param name="memoryBytes">The limit of the worker's heap.</param>
     /// <param name="pagesMax">The memory limit of a run, in pages of 64 KiB.</param>
@@ -64,7 +64,7 @@ internal static class Isolation
     }
 
     // --new-session stops input being injected into the terminal. The empty mounts come before the read-only ones,
-    // because the program may lie below /tmp.
+    // because the program may be under /tmp.
     private static string[] BubblewrapArguments(string runtime, string program) =>
         [
             .. "--unshare-all --die-with-parent --new-session --cap-drop ALL --uid 65534 --gid 65534".Split(' '),

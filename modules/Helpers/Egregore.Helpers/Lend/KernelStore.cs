@@ -6,7 +6,7 @@ namespace Egregore.Helpers.Lend;
 /// <summary>Downloads kernels, and the sample tasks with which workers measure their speed.</summary>
 internal sealed class KernelStore(HttpClient http)
 {
-    /// <summary>The most kernels that are loaded before their first task.</summary>
+    /// <summary>The maximum number of kernels that are loaded before their first task.</summary>
     public const int PreloadMax = 8;
 
     private const int SampleBytesMax = 1 << 20;
@@ -28,7 +28,9 @@ internal sealed class KernelStore(HttpClient http)
     /// <summary>The speeds that workers have measured on those samples.</summary>
     public Dictionary<KernelHash, uint> FuelPerMs { get; } = [];
 
-    /// <summary>Downloads the kernels that a welcome names. A failure shows with the kernel's first task.</summary>
+    /// <summary>
+    /// Downloads the kernels that a welcome names. A failure is reported with the kernel's first task.
+    /// </summary>
     public async Task PreloadAsync(ReadOnlyMemory<byte> hashes)
     {
         var count = Math.Min(hashes.Length / KernelHash.Size, PreloadMax);

@@ -9,8 +9,8 @@ internal sealed record Lease(WorkAssign Task, ReadOnlyMemory<byte> Shared, long 
 
 /// <summary>
 /// Credit-based flow control between the server and the workers. The helper parks a slot for each free worker, and the
-/// server uses up a slot with each task. Workers that never rest get a second slot, so that their next task is already
-/// here when one ends.
+/// server uses up a slot with each task. Workers without a duty cycle limit get a second slot, so that their next task
+/// is already here when one ends.
 /// </summary>
 internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendStatus status, ILendView view)
 {
@@ -28,12 +28,12 @@ internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendS
     private byte[] _heldSent = [];
     private byte[] _speedsSent = [];
 
-    /// <summary>Why no tasks are taken, or null.</summary>
+    /// <summary>The reason for the current pause, or null.</summary>
     public string? Pause { get; private set; }
 
     public bool IsEmpty => _leases.Count == 0;
 
-    /// <summary>Starts to take tasks. The free workers first load the kernels that have been downloaded.</summary>
+    /// <summary>Starts accepting tasks. The free workers first load the kernels that have been downloaded.</summary>
     public void Connect(LendSocket socket, int slotsMax)
     {
         (_socket, _slotsMax, _parked) = (socket, slotsMax > 0 ? slotsMax : int.MaxValue, 0);
@@ -50,7 +50,7 @@ internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendS
             Cancel(lease);
     }
 
-    /// <summary>A pause takes the parked slots back, and lets the tasks that are here finish.</summary>
+    /// <summary>A pause withdraws the parked slots, and lets tasks that have already arrived finish.</summary>
     public void SetPause(string? reason)
     {
         if (reason is not null && Pause is null)
@@ -76,7 +76,7 @@ internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendS
         if (shared.IsEmpty && !task.Shared.IsEmpty)
             Answer(task.Lease, new(WorkFault.Missing, "the shared block is not cached"));
         else if (Pause is not null || !wasOffered || !_leases.TryAdd(task.Lease, lease))
-            Answer(task.Lease, new(WorkFault.Declined, Pause ?? "no slot was parked for it"));
+            Answer(task.Lease, new(WorkFault.Declined, Pause ?? "no free slot was offered for the task"));
         else
             _waiting.Add(lease);
         Dispatch();
@@ -123,7 +123,7 @@ internal sealed class LeaseTable(LendOptions options, KernelStore kernels, LendS
         Answer(lease.Task.Lease, Environment.TickCount64 > lease.DeadlineMs ? WorkerRun.TooLate : run);
     }
 
-    /// <summary>Gives up the tasks that have missed their deadline. Call it regularly.</summary>
+    /// <summary>Abandons the tasks that have missed their deadline. Call it regularly.</summary>
     public void Tick()
     {
         foreach (var lease in _leases.Values.Where(lease => Environment.TickCount64 > lease.DeadlineMs).ToArray())

@@ -19,7 +19,7 @@ internal sealed class LendCommand : Command
 
     private readonly Argument<string?> _url = new("url")
     {
-        Description = "Address of the server [default: the option Url]",
+        Description = "Address of the server [default: the Url option]",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<int> _cores;
@@ -44,7 +44,7 @@ internal sealed class LendCommand : Command
     {
         Add(_url);
         var half = Math.Clamp(Environment.ProcessorCount / 2, 1, 64);
-        _cores = Add("--cores", "Worker processes, 1 to 64; by default half of the processors", half, 1, 64);
+        _cores = Add("--cores", "Number of workers, 1 to 64; by default half of the processors", half, 1, 64);
         _memory = Add("--memory", "Megabytes for all workers together; at least 96 for each", 1_024, 1, 1 << 24);
         _share = Add("--share", "Percent of the time that a worker computes, 10 to 100", 100, 10, 100);
         _name = Add<string?>("--name", "The name on the server's dashboard, at most 32 characters");
@@ -56,7 +56,7 @@ internal sealed class LendCommand : Command
         _identity = Add<string?>("--identity", "The file for the helper's key, so that its trust survives restarts");
         _noBubblewrap = Add<bool>("--no-bubblewrap", "Do not isolate the workers with bubblewrap");
         _payTo = Add<string?>("--pay-to", "The id of the player who gets the earnings; needs --identity");
-        _watts = Add("--watts", "The extra power of one busy core, for the estimate of electricity", 10.0, 0, 1_000);
+        _watts = Add("--watts", "Extra power draw of one busy core, to estimate electricity use", 10.0, 0, 1_000);
         _kwhPrice = Add("--kwh-price", "The price of a kilowatt-hour, in the server's currency", 0.2, 0, 1e6);
         _worlds = Add<bool>("--worlds", "List the server's worlds that want help, and exit");
         _json = Add<bool>("--json", "Print JSON lines: metrics each second, and each task and receipt");
@@ -134,7 +134,7 @@ internal sealed class LendCommand : Command
     {
         var address = result.GetValue(_url) ?? new CommandSettings().Url;
         if (!Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            return Usage("the url is http://HOST:PORT or https://HOST");
+            return Usage("the URL must be http://HOST:PORT or https://HOST");
         using var http = ServerLogin.CreateHttpClient(url);
         if (result.GetValue(_worlds))
             return await ListWorldsAsync(http, result.GetValue(_json), cancel);
@@ -147,9 +147,9 @@ internal sealed class LendCommand : Command
             ApiKey = result.GetValue(_apiKey) ?? Environment.GetEnvironmentVariable(KeyVariable) ?? "",
         };
         if (hello.Name.Length > 32)
-            return Usage("--name has at most 32 characters");
+            return Usage("--name must have at most 32 characters");
         if (payTo is not null && !PeerId.TryParse(payTo, out _))
-            return Usage("--pay-to is a player's id of 32 hexadecimal digits, as /account shows it");
+            return Usage("--pay-to must be a player's id of 32 hexadecimal digits, as /account shows it");
         if (payTo is not null && result.GetValue(_identity) is null)
             return Usage("--pay-to needs --identity FILE, because uncollected earnings belong to the helper's key");
         if (memory / cores < WorkerMbMin)

@@ -37,7 +37,7 @@ internal sealed record LendStatus
     public long Cancelled { get; set; }
     public long Accepted { get; set; }
 
-    /// <summary>Results that the server has called late, wrong or refused.</summary>
+    /// <summary>Results that the server has judged late, wrong or refused.</summary>
     public long Rejected { get; set; }
 
     /// <summary>Receipts whose signature is not the server's.</summary>

@@ -136,7 +136,7 @@ internal sealed class Lender
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                SetState(LendState.Away, "the server does not answer");
+                SetState(LendState.Away, "the server is not responding");
             }
 
             var backoffMs = Math.Min(RetryMsMax, RetryMsMin << Math.Min(10, _failures++));

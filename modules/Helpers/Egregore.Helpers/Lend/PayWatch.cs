@@ -5,13 +5,15 @@ using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>This run's earnings and electricity for an hour.</summary>
-/// <param name="WorkCredits">By the receipts.</param>
-/// <param name="Credits">What the server's payments give for them; null if it has none.</param>
-/// <param name="Money">The part that can be paid out, going by the settled hours; all of it until one is.</param>
+/// <summary>This run's earnings and electricity use, per hour.</summary>
+/// <param name="WorkCredits">The work credits, according to the receipts.</param>
+/// <param name="Credits">Their value in payment credits; null if the server has no payments.</param>
+/// <param name="Money">
+/// The part that can be paid out, estimated from the settled hours. It is the full amount until an hour is settled.
+/// </param>
 /// <param name="WattHours">Estimated from the kernels' processor time.</param>
-/// <param name="Electricity">Their cost.</param>
-/// <param name="Currency">Of the money; empty if the server pays none.</param>
+/// <param name="Electricity">The cost of that energy.</param>
+/// <param name="Currency">The currency; empty if the server pays none.</param>
 /// <param name="Note">Why the helper is not paid; may be empty.</param>
 internal sealed record HourlyPay(
     double WorkCredits,
@@ -35,7 +37,7 @@ internal sealed record HourlyPay(
 }
 
 /// <summary>Asks the server's payments module what work is worth, and names the player who gets the earnings.</summary>
-/// <param name="wattsPerCore">The extra power of one busy core.</param>
+/// <param name="wattsPerCore">The extra power draw of one busy core.</param>
 /// <param name="kwhPrice">The price of a kilowatt-hour.</param>
 /// <param name="payTo">A player's id, or null.</param>
 internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? payTo)
@@ -84,7 +86,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
     {
         try
         {
-            // The module's script shows without a login whether the server has it.
+            // Fetching the module's script shows whether the server has payments, without a login.
             using var probe = _answer is null ? await http.GetAsync("modules/wallet.js", stop) : null;
             if (probe?.StatusCode == HttpStatusCode.NotFound)
             {

@@ -85,7 +85,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException)
         {
-            throw new WorkerException($"{start.FileName} does not start: {e.Message}", e);
+            throw new WorkerException($"cannot start {start.FileName}: {e.Message}", e);
         }
     }
 
@@ -189,7 +189,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw new WorkerException($"a worker has not answered in {timeout.TotalSeconds:0.#} s", e);
+            throw new WorkerException($"a worker did not respond within {timeout.TotalSeconds:0.#} s", e);
         }
         catch (IOException e)
         {

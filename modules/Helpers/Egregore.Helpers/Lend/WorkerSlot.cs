@@ -28,7 +28,7 @@ internal sealed class WorkerSlot(
     /// <summary>The id of the running process, or null.</summary>
     public int? ProcessId { get; private set; }
 
-    /// <summary>The rest that keeps a worker's duty cycle at the given share.</summary>
+    /// <summary>The idle time that keeps a worker's duty cycle at the given share.</summary>
     public static TimeSpan RestAfter(TimeSpan run, double share) =>
         TimeSpan.FromMilliseconds(Math.Ceiling(run.TotalMilliseconds * (1 - share) / share));
 

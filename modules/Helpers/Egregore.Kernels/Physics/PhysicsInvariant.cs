@@ -4,7 +4,7 @@ using Egregore.Work;
 namespace Egregore.Kernels.Physics;
 
 /// <summary>
-/// Checks an output of the physics kernel. Its form must be right: finite numbers, unit rotations, and sleeping or
+/// Checks an output of the physics kernel. Its structure must be valid: finite numbers, unit rotations, and sleeping or
 /// immovable bodies that have not moved. Its motion should conserve energy: the kinetic energy at the end comes from
 /// the start, from impulses and from falling. That bounds each body's speed, distance and depth in a voxel.
 /// </summary>
@@ -34,7 +34,7 @@ public sealed class PhysicsInvariant : IInvariant
         PhysicsTask task;
         try
         {
-            LayoutReader.Require(shared.IsEmpty, "It has no shared block.");
+            LayoutReader.Require(shared.IsEmpty, "It accepts no shared block.");
             task = new PhysicsTask(input);
         }
         catch (ArgumentException e)
@@ -45,7 +45,7 @@ public sealed class PhysicsInvariant : IInvariant
         if (PhysicsOutput.Read(output, out var answer) is { } malformed)
             return InvariantVerdict.Broken(malformed);
         if (answer.BodyCount != task.Bodies.Length)
-            return InvariantVerdict.Broken("There are not as many bodies as in the task");
+            return InvariantVerdict.Broken("The number of bodies differs from the task's");
         return CheckForm(task, answer)
             ?? CheckImpacts(task, answer)
             ?? CheckMotion(task, answer)
@@ -62,7 +62,7 @@ public sealed class PhysicsInvariant : IInvariant
             if (!isFinite || !float.IsFinite(body.Rotation.LengthSquared()))
                 return Broken(i, "has a number that is not finite");
             if (MathF.Abs(body.Rotation.Length() - 1) > NormError)
-                return Broken(i, "has a rotation that is not of length 1");
+                return Broken(i, "has a rotation whose length is not 1");
             if ((uint)body.State > 7)
                 return Broken(i, "has an unknown state");
             var sleeps = (body.State & PhysicsBodyState.Asleep) != 0;
@@ -81,18 +81,18 @@ public sealed class PhysicsInvariant : IInvariant
             if (!before.IsAsleep && !before.IsImmovable)
                 return Broken(i, "fell asleep");
             if (body != new PhysicsBodyResult(before.Position, before.Rotation, default, default, body.State))
-                return Broken(i, "moved in its sleep");
+                return Broken(i, "moved while asleep");
         }
 
         if (rest != answer.AllAtRest)
-            return InvariantVerdict.Broken("The flag that all rest contradicts the bodies");
+            return InvariantVerdict.Broken("The all-at-rest flag contradicts the bodies");
         if (answer.PairCount != Math.Min(answer.PairsFound, task.Settings.PairsMax))
-            return InvariantVerdict.Broken("Pairs are left out");
+            return InvariantVerdict.Broken("Some pairs are missing");
         for (var i = 0; i < answer.PairCount; i++)
         {
             var (first, second) = answer.Pair(i);
             if (first >= second || second >= answer.BodyCount)
-                return InvariantVerdict.Broken("A pair is not of two bodies in order");
+                return InvariantVerdict.Broken("A pair is not two valid bodies in order");
             if (i > 0 && (first, second).CompareTo(answer.Pair(i - 1)) <= 0)
                 return InvariantVerdict.Broken("Pairs are not in order");
         }
@@ -114,7 +114,7 @@ public sealed class PhysicsInvariant : IInvariant
                 || !task.Bodies[body].ReportsImpacts
             )
             {
-                return InvariantVerdict.Broken("An impact is not of a body that reports them");
+                return InvariantVerdict.Broken("An impact names invalid or non-reporting bodies");
             }
             if (!float.IsFinite(speed) || speed <= 0 || !(MathF.Abs(normal.Length() - 1) < 0.1f))
                 return Broken(body, "has an impact without a speed or a normal");

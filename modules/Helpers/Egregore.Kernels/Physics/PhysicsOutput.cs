@@ -38,13 +38,13 @@ public readonly ref struct PhysicsOutput
     /// <summary>Whether every body slept, or was slow after each step.</summary>
     public bool AllAtRest { get; }
 
-    /// <summary>Checks the form of untrusted bytes; <see cref="PhysicsInvariant"/> checks the numbers.</summary>
-    /// <returns>Null, or what is wrong with the form.</returns>
+    /// <summary>Checks the structure of untrusted bytes; <see cref="PhysicsInvariant"/> checks the numbers.</summary>
+    /// <returns>Null, or what is wrong with the structure.</returns>
     public static string? Read(ReadOnlySpan<byte> bytes, out PhysicsOutput output)
     {
         output = default;
         if (!MemoryMarshal.TryRead<Header>(bytes, out var header) || header.Version != PhysicsTask.Version)
-            return "The header is not of version 1";
+            return "The header's version is not 1";
         var (_, bodies, pairs, found, atRest, impacts, reserved) = header;
         if (bodies is 0 or > PhysicsTask.BodiesMax || pairs > PhysicsTask.PairsMax || impacts > PhysicsTask.ImpactsMax)
             return "A count is out of bounds";

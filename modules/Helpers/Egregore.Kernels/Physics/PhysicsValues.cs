@@ -20,16 +20,18 @@ public readonly record struct PhysicsSettings()
     /// <summary>Friction of the voxels, 0 to 10.</summary>
     public float StaticFriction { get; init; } = 0.5f;
 
-    /// <summary>The most pairs of touching bodies that the output lists, 0 to 8,192.</summary>
+    /// <summary>The maximum number of pairs of touching bodies that the output lists, 0 to 8,192.</summary>
     public int PairsMax { get; init; } = 4096;
 
-    /// <summary>The most impacts that the output lists, 0 to 1,024.</summary>
+    /// <summary>The maximum number of impacts that the output lists, 0 to 1,024.</summary>
     public int ImpactsMax { get; init; }
 
     /// <summary>Whether bodies move only along x and y, and turn only about z.</summary>
     public bool IsPlanar { get; init; }
 
-    /// <summary>Whether a contact has the lesser friction and the greater restitution, and not the means.</summary>
+    /// <summary>
+    /// Whether a contact has the lesser friction and the greater restitution, instead of their means.
+    /// </summary>
     public bool HasOwnMaterials { get; init; }
 }
 
@@ -57,7 +59,7 @@ public readonly record struct PhysicsBody()
     /// <summary>The output lists its impacts.</summary>
     public bool ReportsImpacts { get; init; }
 
-    /// <summary>It stands for a player, and does not stop bodies with <see cref="IgnoresPlayers"/>.</summary>
+    /// <summary>It represents a player, and does not stop bodies with <see cref="IgnoresPlayers"/>.</summary>
     public bool IsPlayer { get; init; }
 
     /// <summary>It passes through bodies with <see cref="IsPlayer"/>.</summary>
@@ -69,22 +71,22 @@ public readonly record struct PhysicsBody()
     /// <summary>Its centre, within 8192 m.</summary>
     public Vector3 Position { get; init; }
 
-    /// <summary>Its rotation, of length 1 to a hundredth.</summary>
+    /// <summary>Its rotation, a quaternion whose length is within 1 % of 1.</summary>
     public Quaternion Rotation { get; init; } = Quaternion.Identity;
 
-    /// <summary>Within 1000 m/s.</summary>
+    /// <summary>Its linear velocity, within 1000 m/s.</summary>
     public Vector3 LinearVelocity { get; init; }
 
-    /// <summary>Within 1000 rad/s.</summary>
+    /// <summary>Its angular velocity, within 1000 rad/s.</summary>
     public Vector3 AngularVelocity { get; init; }
 
     /// <summary>Mass of a cubic metre, 0.000001 to 10,000,000 kg.</summary>
     public float Density { get; init; } = 1;
 
-    /// <summary>0 to 10.</summary>
+    /// <summary>The coefficient of friction, 0 to 10.</summary>
     public float Friction { get; init; } = 0.5f;
 
-    /// <summary>0 to 1.</summary>
+    /// <summary>The coefficient of restitution, 0 to 1.</summary>
     public float Restitution { get; init; }
 
     /// <summary>Its volume times its density.</summary>
@@ -120,13 +122,13 @@ public readonly record struct PhysicsBody()
 /// <param name="Body">The index of a body with <see cref="PhysicsBody.ReportsImpacts"/>.</param>
 /// <param name="Other">The index of the other body; -1 for voxels.</param>
 /// <param name="Speed">The speed of the approach along the normal, in m/s.</param>
-/// <param name="Normal">Of length 1. It points from the other to the body.</param>
+/// <param name="Normal">A unit vector that points from the other body to this one.</param>
 public readonly record struct PhysicsImpact(int Body, int Other, float Speed, Vector3 Normal);
 
 /// <summary>An impulse on one body before the first step.</summary>
 /// <param name="Body">Its index.</param>
 /// <param name="Impulse">N·s, each coordinate within 10,000,000.</param>
-/// <param name="Point">Where, in the task's coordinates.</param>
+/// <param name="Point">The point of application, in the task's coordinates.</param>
 public readonly record struct PhysicsImpulse(int Body, Vector3 Impulse, Vector3 Point);
 
 /// <summary>A radial impulse before the first step. It falls linearly to zero at the radius.</summary>
@@ -137,10 +139,10 @@ public readonly record struct PhysicsBlast(Vector3 Centre, float Radius, float S
 
 /// <summary>A body after the last step.</summary>
 /// <param name="Position">Its centre.</param>
-/// <param name="Rotation">Of length 1.</param>
+/// <param name="Rotation">A unit quaternion.</param>
 /// <param name="LinearVelocity">m/s.</param>
 /// <param name="AngularVelocity">rad/s.</param>
-/// <param name="State">Sleep, contact with voxels, rest.</param>
+/// <param name="State">Whether it is asleep, touches voxels, or is slow.</param>
 public readonly record struct PhysicsBodyResult(
     Vector3 Position,
     Quaternion Rotation,

@@ -76,7 +76,9 @@ public readonly ref struct RayScene
 
     internal ReadOnlySpan<byte> Cells { get; }
 
-    /// <summary>Encodes a scene: the looks of 256 kinds, and a kind at <c>(y * size.Z + z) * size.X + x</c>.</summary>
+    /// <summary>
+    /// Encodes a scene: the materials of 256 kinds, and a kind at <c>(y * size.Z + z) * size.X + x</c>.
+    /// </summary>
     /// <exception cref="ArgumentException">A value is out of bounds.</exception>
     public static byte[] Encode((int X, int Y, int Z) size, ReadOnlySpan<RayLook> looks, ReadOnlySpan<byte> cells)
     {

@@ -14,7 +14,9 @@ public readonly record struct RayView
     /// <summary>The camera's position, in cells. It must be inside the scene.</summary>
     public Vector3 Camera { get; init; }
 
-    /// <summary>From the camera to the middle of the image. Each coordinate is -16 to 16, as in the next two.</summary>
+    /// <summary>
+    /// The vector from the camera to the middle of the image. Each coordinate is -16 to 16, as in the next two.
+    /// </summary>
     public Vector3 Forward { get; init; }
 
     /// <summary>Spans the image's width.</summary>

@@ -20,12 +20,12 @@ public interface IInvariant
 /// <param name="IsProof">Whether the violation proves the result wrong.</param>
 public readonly record struct InvariantVerdict(bool Holds, string? Reason, bool IsProof = true)
 {
-    /// <summary>The result may be right.</summary>
+    /// <summary>The result is plausible.</summary>
     public static InvariantVerdict Held { get; } = new(true, null);
 
     /// <summary>The result is wrong, and its helper is penalized.</summary>
     public static InvariantVerdict Broken(string reason) => new(false, reason);
 
-    /// <summary>The result violates a rule that right results rarely violate. The server's own run decides.</summary>
+    /// <summary>The result violates a rule that correct results rarely violate. The server's own run decides.</summary>
     public static InvariantVerdict Doubted(string reason) => new(false, reason, IsProof: false);
 }

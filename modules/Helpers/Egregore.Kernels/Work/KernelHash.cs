@@ -9,7 +9,7 @@ namespace Egregore.Work;
 /// </summary>
 public readonly record struct KernelHash : IComparable<KernelHash>
 {
-    /// <summary>Bytes of a hash.</summary>
+    /// <summary>The size of a hash in bytes.</summary>
     public const int Size = 32;
 
     private readonly ulong _a,
@@ -31,7 +31,7 @@ public readonly record struct KernelHash : IComparable<KernelHash>
     }
 
     /// <summary>Reads 32 bytes.</summary>
-    /// <exception cref="ArgumentException">Not 32 bytes.</exception>
+    /// <exception cref="ArgumentException">The input is not 32 bytes long.</exception>
     public static KernelHash Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Size)

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Work;
 
-/// <summary>The final verdict on a helper's result. The server signs those with pay.</summary>
+/// <summary>The final verdict on a helper's result. The server signs the receipts that carry pay.</summary>
 /// <param name="Lease">The result's lease.</param>
 /// <param name="Kernel">Its kernel; none if the lease is unknown.</param>
 /// <param name="Verdict">Whether it was accepted.</param>

@@ -9,6 +9,6 @@ public enum VerificationClass : byte
     /// <summary>For bodies and light: reported at once, sampled, and rolled back within a second if wrong.</summary>
     Simulated = 1,
 
-    /// <summary>For images: reported at once, and sampled. The server never computes it in a helper's place.</summary>
+    /// <summary>For images: reported at once, and sampled. The server never computes it instead of a helper.</summary>
     Cosmetic = 2,
 }

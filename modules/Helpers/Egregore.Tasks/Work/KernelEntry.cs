@@ -1,6 +1,6 @@
 namespace Egregore.Work;
 
-/// <summary>A registered kernel, with what was measured of its tasks.</summary>
+/// <summary>A registered kernel, with statistics about its tasks.</summary>
 public sealed class KernelEntry
 {
     private const double Weight = 0.05;
@@ -18,7 +18,7 @@ public sealed class KernelEntry
     /// <summary>The number of first results, indexed by <see cref="FailoverLevel"/>.</summary>
     public long[] ByLevel { get; } = new long[4];
 
-    /// <summary>The total time from submit to first result, in microseconds.</summary>
+    /// <summary>The total time from submission to first result, in microseconds.</summary>
     public long ElapsedUs { get; internal set; }
 
     /// <summary>The number of its tasks that have failed.</summary>
@@ -26,10 +26,10 @@ public sealed class KernelEntry
 
     internal Ringers Ringers { get; } = new();
 
-    /// <summary>The estimate for tasks that bring none.</summary>
+    /// <summary>The mean fuel, used for tasks that have no estimate of their own.</summary>
     internal double FuelMean { get; private set; }
 
-    /// <summary>In fuel per microsecond, as all speeds.</summary>
+    /// <summary>The server's speed. All speeds are in fuel per microsecond.</summary>
     internal double ServerSpeed { get; private set; } = 2_000;
 
     /// <summary>The assumed speed of an unmeasured helper: half of the usual one.</summary>

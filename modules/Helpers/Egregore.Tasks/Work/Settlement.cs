@@ -9,7 +9,7 @@ public enum TaskOutcome : byte
     /// <summary>A final result, without a provisional one before it.</summary>
     Verified,
 
-    /// <summary>The provisional result stands.</summary>
+    /// <summary>The provisional result is confirmed.</summary>
     Confirmed,
 
     /// <summary>The provisional result was wrong, and this one replaces it.</summary>
@@ -22,7 +22,7 @@ public enum TaskOutcome : byte
 /// <summary>Why a task was refused or has failed.</summary>
 public enum TaskFailure : byte
 {
-    /// <summary>It has not.</summary>
+    /// <summary>The task has not failed.</summary>
     None,
 
     /// <summary>Its kernel is not registered.</summary>
@@ -53,7 +53,7 @@ public enum TaskFailure : byte
 /// <summary>The evidence for a result.</summary>
 public enum VerifiedBy : byte
 {
-    /// <summary>Only its invariant so far.</summary>
+    /// <summary>Only the invariant has been checked so far.</summary>
     None,
 
     /// <summary>The server has computed it.</summary>
@@ -89,7 +89,7 @@ public enum FailoverLevel : byte
 /// <param name="By">The evidence for the result.</param>
 /// <param name="Level">The source of the result.</param>
 /// <param name="Failure">Why the task has failed.</param>
-/// <param name="ElapsedUs">The time since the submit, in microseconds.</param>
+/// <param name="ElapsedUs">The time since submission, in microseconds.</param>
 public sealed record Settlement(
     TaskOutcome Outcome,
     ReadOnlyMemory<byte> Output,

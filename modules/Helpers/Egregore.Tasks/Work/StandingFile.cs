@@ -23,13 +23,13 @@ public static class StandingFile
     private const int HeaderBytes = 32;
     private const byte WorldAccount = 2;
     private const byte OwnerAccount = 3;
-    private const string WrongLength = "its parts do not fit its length";
+    private const string WrongLength = "its contents do not match its length";
 
     private static ReadOnlySpan<byte> Name => "egregore-standing-1\0\0\0\0\0"u8;
 
     /// <summary>Returns the file's bytes.</summary>
-    /// <param name="coordinator">Has the reputations.</param>
-    /// <param name="credits">Has the balances.</param>
+    /// <param name="coordinator">Supplies the reputations.</param>
+    /// <param name="credits">Supplies the balances.</param>
     /// <param name="nowUs">The coordinator's time.</param>
     /// <param name="unixUs">The same moment, in microseconds since the Unix epoch.</param>
     public static byte[] Write(WorkCoordinator coordinator, WorkCredits credits, long nowUs, long unixUs)
@@ -56,14 +56,14 @@ public static class StandingFile
     }
 
     /// <summary>Restores the bytes of <see cref="Write"/> into a new coordinator and new credits.</summary>
-    /// <returns>Null, or why it cannot. After a failure, neither object may be used.</returns>
+    /// <returns>Null, or the reason for the failure. After a failure, neither object may be used.</returns>
     public static string? Read(byte[] bytes, WorkCoordinator coordinator, WorkCredits credits, long nowUs, long unixUs)
     {
         var end = bytes.Length - SHA256.HashSizeInBytes;
         if (end < HeaderBytes)
             return "it is too short";
         if (!bytes.StartsWith(Name))
-            return bytes.StartsWith("egregore-standing-"u8) ? "it is of another version" : "it is of another format";
+            return bytes.StartsWith("egregore-standing-"u8) ? "it has another version" : "it has an unknown format";
         if (!SHA256.HashData(bytes.AsSpan(..end)).AsSpan().SequenceEqual(bytes.AsSpan(end)))
             return "its checksum is wrong";
 

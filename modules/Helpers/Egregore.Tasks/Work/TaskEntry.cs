@@ -63,7 +63,7 @@ internal sealed record Answer(byte[] Output, KernelHash Hash, ulong Fuel, Lease?
 /// <summary>A task in the coordinator.</summary>
 internal sealed class TaskEntry
 {
-    /// <summary>The limit of results for one task.</summary>
+    /// <summary>The maximum number of results for one task.</summary>
     public const int CopiesMax = 6;
 
     private const long DeadlineMsMax = 60_000;

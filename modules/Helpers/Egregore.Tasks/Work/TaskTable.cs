@@ -6,7 +6,7 @@ internal sealed class TaskTable
     public const int TasksMax = 65_536;
     public const int WaitingMax = 8_192;
 
-    /// <summary>The limit of inputs and outputs, with those that wait for a pay audit.</summary>
+    /// <summary>The size limit of all inputs and outputs, including those that wait for a pay audit.</summary>
     public const long BytesMax = 256L << 20;
 
     private static readonly Comparer<TaskEntry> ByPriority = Order(task => (long)task.Work.Priority);
@@ -65,7 +65,7 @@ internal sealed class TaskTable
         task.Block?.Users -= 1;
     }
 
-    /// <summary>Has the task advanced before the current call of the coordinator ends.</summary>
+    /// <summary>Schedules the task to advance before the current call of the coordinator ends.</summary>
     public void Wake(TaskEntry task) => WakeBy(task, long.MinValue);
 
     /// <summary>Sets the task's one timer to this time, or to the first expiry of its leases.</summary>
@@ -78,7 +78,9 @@ internal sealed class TaskTable
         _timers.Add(task);
     }
 
-    /// <summary>Returns a task that is due. It has no timer and does not wait, until its next step says so.</summary>
+    /// <summary>
+    /// Returns a task that is due. It leaves the timers and the waiting queue until its next step adds it again.
+    /// </summary>
     public TaskEntry? TakeDue(long nowUs)
     {
         if (_timers.Min is not { } task || task.DueUs > nowUs)

@@ -17,10 +17,10 @@ namespace Egregore.Work;
 /// </remarks>
 public sealed class WorkCoordinator
 {
-    /// <summary>The limit of registered kernels.</summary>
+    /// <summary>The maximum number of registered kernels.</summary>
     public const int KernelsMax = 64;
 
-    /// <summary>The limit of free slots that one helper may offer.</summary>
+    /// <summary>The maximum number of free slots that one helper may offer.</summary>
     public const int FreeSlotsMax = 64;
 
     private const int SampleRunBytes = KernelHash.Size + sizeof(uint);
@@ -47,7 +47,7 @@ public sealed class WorkCoordinator
     /// <param name="ledger">Receives the helpers' pay.</param>
     /// <param name="random">
     /// On a server, <see cref="Random.Next(int)"/>, <see cref="Random.NextInt64(long)"/> and
-    /// <see cref="Random.NextDouble"/> must be unpredictable, or helpers can guess leases and foresee audits.
+    /// <see cref="Random.NextDouble"/> must be unpredictable, or helpers can guess leases and predict audits.
     /// </param>
     /// <param name="startRun">Starts a kernel on the server. Call <see cref="CompleteRun"/> after it returns.</param>
     public WorkCoordinator(WorkOptions options, IWorkLedger ledger, Random random, Action<ServerRun> startRun)
@@ -129,7 +129,9 @@ public sealed class WorkCoordinator
         Tick(nowUs);
     }
 
-    /// <summary>Connects a helper. It gets no task until it parks. The host bounds the number of helpers.</summary>
+    /// <summary>
+    /// Connects a helper. It gets no task until it offers a free slot. The host bounds the number of helpers.
+    /// </summary>
     /// <returns>Null if its owner is banned, or if there is no room for another owner.</returns>
     public HelperEntry? Join(HelperProfile profile, IHelperLink link, long nowUs)
     {

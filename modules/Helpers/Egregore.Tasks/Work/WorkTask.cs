@@ -5,13 +5,13 @@ namespace Egregore.Work;
 /// <summary>The order in which waiting tasks get a helper.</summary>
 public enum TaskPriority : byte
 {
-    /// <summary>First.</summary>
+    /// <summary>Assigned before all other tasks.</summary>
     Urgent,
 
     /// <summary>The default.</summary>
     Normal,
 
-    /// <summary>Last.</summary>
+    /// <summary>Assigned after all other tasks.</summary>
     Background,
 }
 
@@ -48,8 +48,8 @@ public sealed record WorkTask
     public (KernelHash Hash, ReadOnlyMemory<byte> Bytes) Shared { get; init; }
 
     /// <summary>
-    /// Gets each settlement, on any thread and possibly before the submit returns. It runs under the host's lock, so it
-    /// must be short, and must not throw.
+    /// Gets each settlement, on any thread and possibly before the call to submit returns. It runs under the host's
+    /// lock, so it must be short, and must not throw.
     /// </summary>
     public Action<Settlement>? OnSettled { get; init; }
 
@@ -61,7 +61,7 @@ public sealed record WorkTask
 
     /// <summary>
     /// A delay that is acceptable, in milliseconds. While proven helpers work on the task, the server starts its own
-    /// run up to so much later. Default 0.
+    /// run up to this much later. Default 0.
     /// </summary>
     public int LateMs { get; init; }
 

@@ -5,8 +5,10 @@ using Egregore.Wire;
 
 namespace Egregore.Npcs;
 
-/// <summary>The server's end of a connection to a host of minds. Thread-safe: a machine serves all worlds.</summary>
-/// <param name="name">For the NPCs' status.</param>
+/// <summary>
+/// The server's end of a connection to a host that runs NPC minds. Thread-safe: a machine serves all worlds.
+/// </summary>
+/// <param name="name">The name shown in the NPCs' status.</param>
 /// <param name="isTrusted">Whether it may run any mind, without audits.</param>
 /// <param name="send">Queues a message for ordered delivery; false if it cannot.</param>
 public sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> send)
@@ -28,7 +30,7 @@ public sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> sen
     /// <summary>Raised once, when it is closed.</summary>
     public event Action? Closed;
 
-    /// <summary>The most minds that it runs.</summary>
+    /// <summary>The maximum number of minds that it runs.</summary>
     public int Capacity { get; set; }
 
     internal string Name => name;
@@ -42,7 +44,7 @@ public sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> sen
 
     internal int Free => Capacity - Volatile.Read(ref _leases);
 
-    /// <summary>Hands a message of the host to its world. A malformed one closes the link.</summary>
+    /// <summary>Passes a message from the host to its world. A malformed one closes the link.</summary>
     public void Receive(ReadOnlySpan<byte> message)
     {
         ConcurrentQueue<(HostLink, Decisions)>? inbox;
@@ -56,7 +58,7 @@ public sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> sen
             Close();
     }
 
-    /// <summary>Ends its leases for good.</summary>
+    /// <summary>Ends its leases permanently.</summary>
     public void Close()
     {
         if (Interlocked.Exchange(ref _isClosed, 1) == 0)

@@ -10,7 +10,7 @@ namespace Egregore.Npcs;
 /// <param name="world">Supplies the game's definition. Its rows are not read.</param>
 public sealed class MindHost(Database world)
 {
-    /// <summary>An upper bound of the size of an incomplete decision.</summary>
+    /// <summary>An upper bound on the size of an incomplete decision.</summary>
     internal const int IncompleteBytes = 256;
 
     private readonly NpcsModule _module = Of(world.Definition);
@@ -19,7 +19,7 @@ public sealed class MindHost(Database world)
     /// <summary>Hosts and servers with the same signature make the same decisions, unless only code differs.</summary>
     internal ulong Signature { get; } = SignatureOf(world.Definition);
 
-    /// <summary>Answers a message of the server.</summary>
+    /// <summary>Answers a message from the server.</summary>
     public Decisions Answer(Percepts percepts)
     {
         if (percepts.Signature != Signature)
@@ -38,7 +38,7 @@ public sealed class MindHost(Database world)
         return new Decisions { Items = [.. decisions] };
     }
 
-    /// <summary>What an honest host answers.</summary>
+    /// <summary>Computes the decision that an honest host returns.</summary>
     internal Decision Decide(Percept percept)
     {
         var view = new View(_module.Kinds[percept.Kind], percept);

@@ -7,7 +7,7 @@ namespace Egregore.Npcs;
 
 /// <summary>
 /// A mind that plays a real client, for load tests. It reads the client's cache, keeps its memory in the process, and
-/// learns neither of events nor of refused calls.
+/// is not told about events or refused calls.
 /// </summary>
 internal sealed class ClientMind : MindView, IClientBot
 {

@@ -9,10 +9,10 @@ namespace Egregore.Npcs;
 // one.
 public sealed partial class Mind
 {
-    /// <summary>How long a goal that has failed is left alone.</summary>
+    /// <summary>How long a failed goal is skipped.</summary>
     internal const int RetryMs = 3_000;
 
-    // The running goal's score is raised by this factor, so that two close scores do not take turns.
+    // The running goal's score is raised by this factor, so that two close scores do not alternate.
     private const double Inertia = 1.25;
     private const int ProblemLengthMax = 200;
 
@@ -43,7 +43,7 @@ public sealed partial class Mind
         Acting,
     }
 
-    /// <summary>The plan of the last thought, also if that has thrown.</summary>
+    /// <summary>The plan of the last thought, even if that thought threw.</summary>
     internal PlanState LastPlan => _plan;
 
     /// <summary>The plan after its goal has failed.</summary>
@@ -232,7 +232,7 @@ public sealed partial class Mind
         if (_phase != Phase.Acting)
         {
             throw new InvalidOperationException(
-                "An NPC acts only in an action or a goal, not while it senses or steers."
+                "An NPC can act only in an action or a goal, not while it senses or steers."
             );
         }
     }
@@ -242,7 +242,7 @@ public sealed partial class Mind
         if (_phase == Phase.Steering)
             throw new InvalidOperationException("An NPC cannot change its memory while it steers.");
         if (_notes.Count == NotesMax)
-            throw new InvalidOperationException($"A thought can make {NotesMax} changes to the memory.");
+            throw new InvalidOperationException($"A thought can make at most {NotesMax} changes to the memory.");
         var note = new Note
         {
             Topic = topic,

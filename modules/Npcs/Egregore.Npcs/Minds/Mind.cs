@@ -47,7 +47,7 @@ public sealed partial class Mind
     /// <summary>Its position.</summary>
     public Position Here => _motion.Position(_view.State);
 
-    /// <summary>Its position when it had joined.</summary>
+    /// <summary>Its position when it joined.</summary>
     public Position Home => _view.Home;
 
     /// <summary>The name of the goal that its last thought has chosen; empty if there is none.</summary>
@@ -170,7 +170,7 @@ public sealed partial class Mind
     /// <param name="text">At most 200 characters.</param>
     /// <param name="seconds">How long the NPC remembers it. Default 0: for ever.</param>
     /// <returns>True, so that it can follow a step.</returns>
-    /// <exception cref="ArgumentException">An argument is out of its bounds.</exception>
+    /// <exception cref="ArgumentException">An argument is out of range.</exception>
     public bool Remember(string topic, PeerId about = default, double value = 1, string text = "", double seconds = 0)
     {
         if (NpcMemory.Problem(topic, value, text) is { } problem)
@@ -186,16 +186,16 @@ public sealed partial class Mind
 
     /// <summary>
     /// A step that walks to a position, around walls. The target may move from one thought to the next. If there is no
-    /// way, or the NPC makes no progress for three seconds, the goal <see cref="Fail">fails</see>.
+    /// path, or the NPC makes no progress for three seconds, the goal <see cref="Fail">fails</see>.
     /// </summary>
     /// <param name="target">In a 3D game, its height does not count.</param>
     /// <param name="within">The distance at which it has arrived, 0.25 to 1,000 units.</param>
     /// <param name="direct">Whether to walk in a straight line, without pathfinding.</param>
     public bool WalkTo(Position target, double within = 1.5, bool direct = false) =>
         Walk(target, within, direct ? Gait.Direct : Gait.Walk)
-        ?? Fail("There is no way to the target, or it is blocked.");
+        ?? Fail("There is no path to the target, or it is blocked.");
 
-    /// <summary>A step that walks to a random point in a square. It also ends if there is no way.</summary>
+    /// <summary>A step that walks to a random point in a square. It also ends if there is no path.</summary>
     /// <param name="centre">The square's centre.</param>
     /// <param name="radius">Half of its side, 0 to 10,000 units.</param>
     public bool Wander(Position centre, double radius)
@@ -228,7 +228,7 @@ public sealed partial class Mind
         if (BeginStep())
             return true;
         if (_calls.Count == CallsMax)
-            throw new InvalidOperationException($"A thought can make {CallsMax} calls: put a Wait between them.");
+            throw new InvalidOperationException($"A thought can make at most {CallsMax} calls: add a Wait.");
         _calls.Add(new Request { Reducer = call.Reducer, Arguments = call.Arguments });
         return FinishStep();
     }
@@ -246,7 +246,7 @@ public sealed partial class Mind
     }
 
     /// <summary>Gives up the goal, and does not consider it for three seconds. Returns false.</summary>
-    /// <param name="reason">For the NPC's status.</param>
+    /// <param name="reason">Shown in the NPC's status.</param>
     public bool Fail(string reason)
     {
         RequireAction();
@@ -260,7 +260,7 @@ public sealed partial class Mind
             throw new ArgumentException($"The input of the game's motion has {expectedBytes} bytes, not {sizeBytes}.");
     }
 
-    /// <summary>Returns whether it has arrived; null if there is no way.</summary>
+    /// <summary>Returns whether it has arrived; null if there is no path.</summary>
     private bool? Walk(Position target, double within, Gait gait)
     {
         Bounds.Within(within, 0.25, 1_000, nameof(within));

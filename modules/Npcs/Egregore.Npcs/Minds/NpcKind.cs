@@ -9,10 +9,10 @@ namespace Egregore.Npcs;
 /// <summary>Where the minds of a kind of NPC may run, apart from the server.</summary>
 public enum NpcHosts
 {
-    /// <summary>On machines that have an API key.</summary>
+    /// <summary>Also on machines that have an API key.</summary>
     Trusted,
 
-    /// <summary>Nowhere else.</summary>
+    /// <summary>Only on the server.</summary>
     Server,
 
     /// <summary>
@@ -63,9 +63,9 @@ public abstract class NpcKind : IClientBotFactory
     public NpcHosts Hosts { get; init; }
 
     /// <summary>
-    /// Whether helpers may find its long paths, which needs the package Egregore.Helpers. The NPC then stands for about
-    /// half a second before such a trip. Helpers see the ground and both ends, and a dishonest one can choose a detour.
-    /// Default false.
+    /// Whether helpers may find its long paths, which needs the package Egregore.Helpers. The NPC then stands still for
+    /// about half a second before such a trip. Helpers see the ground and both ends, and a dishonest one can choose a
+    /// detour. Default false.
     /// </summary>
     public bool HelpersFindPaths { get; init; }
 
@@ -113,7 +113,7 @@ public abstract class NpcKind : IClientBotFactory
     }
 
     /// <summary>Declares an action for the planner.</summary>
-    /// <param name="name">For the NPC's status.</param>
+    /// <param name="name">Shown in the NPC's status.</param>
     /// <param name="run">Runs in every thought, until it returns true or fails.</param>
     /// <param name="causes">What the planner expects to hold afterwards.</param>
     /// <param name="requires">What must hold before. It is checked until the action's first step has finished.</param>
@@ -127,7 +127,7 @@ public abstract class NpcKind : IClientBotFactory
     /// <summary>
     /// Declares a goal for the planner. It is not considered while it holds, or while it has no plan.
     /// </summary>
-    /// <param name="name">For the NPC's status.</param>
+    /// <param name="name">Shown in the NPC's status.</param>
     /// <param name="wants">What has to hold.</param>
     /// <param name="weight">Its highest score, above 0.</param>
     /// <param name="considers">The score is the weight times the values of these. A goal needs more than 0.</param>
@@ -135,7 +135,7 @@ public abstract class NpcKind : IClientBotFactory
         AddGoal(name, ConditionOf(wants), 0, weight, considers ?? []);
 
     /// <summary>Declares a goal that consists of one action, which starts again whenever it has finished.</summary>
-    /// <param name="name">For the NPC's status.</param>
+    /// <param name="name">Shown in the NPC's status.</param>
     /// <param name="run">Runs in every thought, until it returns true or fails.</param>
     /// <param name="weight">Its highest score, above 0.</param>
     /// <param name="considers">The score is the weight times the values of these. A goal needs more than 0.</param>
@@ -147,7 +147,7 @@ public abstract class NpcKind : IClientBotFactory
 
     /// <summary>
     /// Handles an <c>[Event]</c> that a player in the NPC's place would receive, at the start of its next thought. The
-    /// handler can change the memory. Of more than 16 events between two thoughts, the last are lost.
+    /// handler can change the memory. At most 16 events are kept between two thoughts; later ones are dropped.
     /// </summary>
     protected void On<TEvent>(Action<Mind, TEvent> handle)
         where TEvent : class, IFlatTable<TEvent> =>
@@ -158,7 +158,7 @@ public abstract class NpcKind : IClientBotFactory
     /// that it lists in this way, wherever its mind runs.
     /// </summary>
     /// <param name="reducer">Its name, as in <c>nameof(Calls.Dig)</c>.</param>
-    /// <param name="perMinute">1 to 60,000. As many may come at once.</param>
+    /// <param name="perMinute">1 to 60,000. It is also the burst limit.</param>
     protected void Allow(string reducer, int perMinute) =>
         Add(Allowed, (reducer, Bounds.Within(perMinute, 1, 60_000, nameof(perMinute))));
 
@@ -187,7 +187,7 @@ public abstract class NpcKind : IClientBotFactory
     internal void Validate()
     {
         if (Goals.Count == 0)
-            throw new ArgumentException($"The kind of NPC {Name} has no goal: call Goal(…) in its constructor.");
+            throw new ArgumentException($"The NPC kind {Name} has no goal: call Goal(…) in its constructor.");
         foreach (var goal in Goals.Where(goal => goal.Plan == 0))
         {
             if (!Actions.Exists(action => action.Causes.Shares(goal.Wants)))

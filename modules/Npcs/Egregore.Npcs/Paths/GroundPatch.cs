@@ -6,10 +6,10 @@ internal readonly record struct Trip((int X, int Z) From, (int X, int Z) To, int
 /// <summary>A copy of the rectangle of ground that one search has covered.</summary>
 public sealed class GroundPatch
 {
-    /// <summary>The most units that a step climbs.</summary>
+    /// <summary>The maximum height that a step climbs, in units.</summary>
     public const int ClimbMax = 1;
 
-    /// <summary>The most units that a step drops.</summary>
+    /// <summary>The maximum height that a step drops, in units.</summary>
     public const int DropMax = 3;
 
     private readonly (int X, int Z) _origin;

@@ -35,21 +35,21 @@ internal sealed class Navigator(IMotion motion, Database world)
     private int _level;
     private long _nowMs;
 
-    /// <summary>The four straight ones come first.</summary>
+    /// <summary>The eight directions, the four straight ones first.</summary>
     public static (int X, int Z)[] Directions { get; } =
     [(1, 0), (0, 1), (-1, 0), (0, -1), (1, 1), (-1, 1), (-1, -1), (1, -1)];
 
-    /// <summary>The squares that it has visited or sampled so far.</summary>
+    /// <summary>The number of squares that it has visited or sampled so far.</summary>
     public long Work { get; private set; }
 
-    /// <summary>The squares that the last search has visited.</summary>
+    /// <summary>The number of squares that the last search has visited.</summary>
     public int Visited { get; private set; }
 
     public static (int X, int Z) SquareOf(IMotion motion, Position at) =>
         (at.RawX >> 8, (motion.IsFlat ? at.RawY : at.RawZ) >> 8);
 
     /// <summary>
-    /// The way to a route's target, or to the nearest square that can be reached. Empty if a straight line is free.
+    /// The path to a route's target, or to the nearest square that can be reached. Empty if a straight line is free.
     /// Null if no step leads any closer.
     /// </summary>
     /// <param name="from">Where the NPC is.</param>

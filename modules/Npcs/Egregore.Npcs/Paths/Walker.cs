@@ -41,10 +41,10 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
     /// <summary>The route for which the path was found. The target may have moved a little since.</summary>
     public Route Route { get; private set; }
 
-    /// <summary>Whether it stands until it gets a path.</summary>
+    /// <summary>Whether it stands still until it gets a path.</summary>
     public bool NeedsPath { get; private set; }
 
-    /// <summary>Whether its last path has led it against something.</summary>
+    /// <summary>Whether its last path has run into an obstacle.</summary>
     public bool HasStalled => _stalls > 0;
 
     /// <summary>Whether it avoids squares that the ground shows as free.</summary>
@@ -59,7 +59,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
         || (current.Gait != Gait.Blocked && current.Gait != next.Gait)
         || !current.Target.ToPosition().IsWithinRaw(SameTarget, next.Target.ToPosition());
 
-    /// <summary>Takes over a decision.</summary>
+    /// <summary>Applies a decision.</summary>
     public void Set(Route route, ReadOnlyMemory<byte> held, long nowMs)
     {
         (_held, _target) = (held, route.Target.ToPosition());
@@ -115,7 +115,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : IBotDriv
             mind.Steer(npc, rule, input, nowMs);
     }
 
-    /// <summary>The point to head for; null: it stands.</summary>
+    /// <summary>The point to head for; null to stand still.</summary>
     private Position? NextPoint(Position here, long nowMs)
     {
         var left = motion.GroundDistance(here, _target) - (Route.Within / (double)Position.RawPerUnit);

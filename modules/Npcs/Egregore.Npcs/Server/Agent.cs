@@ -18,7 +18,8 @@ internal sealed class Agent : MindView, IBotDriver
 
     private readonly NpcWorld _world;
 
-    // What its thoughts on the server have read since it got its host. Each percept has the current answers.
+    // What its thoughts on the server have read since it was assigned to its host. Each percept has the current
+    // answers.
     private readonly List<(Table Table, byte[]? Key)> _reads = [];
     private bool _readsNearby;
 

@@ -20,8 +20,8 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
 
     private readonly List<Area> _areas = [];
 
-    /// <summary>Finds an NPC's path at once, or orders it.</summary>
-    /// <returns>False if it was ordered.</returns>
+    /// <summary>Finds an NPC's path at once, or requests it from a helper.</summary>
+    /// <returns>False if it was requested from a helper.</returns>
     public bool TryFind(Agent agent, long nowMs)
     {
         var walker = agent.Walker;
@@ -47,7 +47,7 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
         return true;
     }
 
-    /// <summary>Sends this tick's orders.</summary>
+    /// <summary>Sends this tick's requests.</summary>
     public void Flush(long nowMs)
     {
         foreach (var area in _areas)
@@ -63,7 +63,7 @@ internal sealed class HelperPaths(IPathHelpers helpers, Navigator navigator, Npc
     private void Apply(Agent agent, Position from, Route route, Trip trip, ImmutableArray<(int X, int Y)> cells)
     {
         agent.WaitsForPath = false;
-        // The way may lead over ground beyond the area.
+        // The path may lead over ground beyond the area.
         if (cells.IsEmpty)
             ExpireAround(trip.From);
         if (agent.IsRemoved || !agent.Walker.NeedsPath)

@@ -9,7 +9,7 @@ namespace Egregore.Npcs;
 /// <summary>Which host runs one NPC's mind, and what that host has been asked.</summary>
 internal sealed class Lease
 {
-    /// <summary>Null: the server.</summary>
+    /// <summary>The host; null for the server.</summary>
     public HostLink? Host { get; set; }
 
     /// <summary>The percept that waits for its decision. There is never more than one.</summary>
@@ -22,10 +22,10 @@ internal sealed class Lease
     public long AuditAtMs { get; set; }
 }
 
-/// <summary>Lends one world's minds to hosts, one thought at a time.</summary>
+/// <summary>Leases one world's minds to hosts, one thought at a time.</summary>
 /// <remarks>
 /// The server keeps all state. Each percept carries a fencing token (Kleppmann, 2016), and the server applies at most
-/// one decision for it, so no NPC can be doubled or lost. A thought is a pure function of its percept, so the server
+/// one decision for it, so no NPC can be duplicated or lost. A thought is a pure function of its percept, so the server
 /// audits an untrusted host by running one again. See docs/decisions/0088-minds-on-other-hosts.md.
 /// </remarks>
 internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost server)
@@ -118,7 +118,7 @@ internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost serve
     public bool TrySend(Agent agent, long nowMs)
     {
         var lease = agent.Lease;
-        // The first thought of a lease runs on the server, which so learns what the mind reads.
+        // The first thought of a lease runs on the server, which thereby learns what the mind reads.
         if (lease.Host is not { } host)
         {
             TryLease(agent, nowMs);
@@ -201,7 +201,7 @@ internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost serve
             return;
         }
 
-        // A goal that fails is left alone for a while, so a rare lie of that sort would stall the NPC.
+        // A goal that fails is skipped for a while, so a rare lie of that sort would stall the NPC.
         var hasFailed =
             (decision.Plan.Blocked & ~percept.Plan.Blocked) != 0 || decision.Plan.RetryMs > percept.Plan.RetryMs;
         if (!host.IsTrusted && !decision.IsIncomplete && (nowMs >= lease.AuditAtMs || hasFailed))
@@ -211,7 +211,7 @@ internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost serve
             var honest = Auditor.Decide(percept);
             if (!honest.IsIncomplete && !honest.ToArray().AsSpan().SequenceEqual(decision.ToArray()))
             {
-                Dismiss(host, $"its decision for an NPC of the kind {agent.Kind.Name} differs from the server's");
+                Dismiss(host, $"its decision for an NPC of kind {agent.Kind.Name} differs from the server's");
                 return;
             }
 
@@ -237,7 +237,7 @@ internal sealed class Leases(NpcWorld world, NpcsModule module, IWorldHost serve
     private void Dismiss(HostLink host, string reason)
     {
         world.Counters.Dismissed++;
-        server.LogFailure("a host", new InvalidOperationException($"The {host.Name} hosts no more NPCs: {reason}."));
+        server.LogFailure("a host", new InvalidOperationException($"The {host.Name} no longer hosts NPCs: {reason}."));
         host.Close();
     }
 

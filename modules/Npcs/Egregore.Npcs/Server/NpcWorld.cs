@@ -7,7 +7,7 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-/// <summary>What one world's NPCs have done since it opened.</summary>
+/// <summary>Counters for one world's NPCs, since the world opened.</summary>
 internal sealed class NpcCounters
 {
     public long ServerThoughts { get; set; }
@@ -39,7 +39,7 @@ internal sealed class NpcWorld : WorldModule
     private const int ProblemMs = 10_000;
     private const int MinuteMs = 60_000;
 
-    // The squares that pathfinding may visit in one tick, after which other NPCs wait. It takes about 5 ms.
+    // The number of squares that pathfinding may visit in one tick, after which other NPCs wait. It takes about 5 ms.
     private const int PathSquaresPerTick = 50_000;
 
     private readonly NpcsModule _module;
@@ -209,7 +209,7 @@ internal sealed class NpcWorld : WorldModule
         {
             var reducer = game.Reducers.FirstOrDefault(known => !known.IsInternal && Plain(known.Name) == Plain(name))
                 ?? throw new InvalidOperationException(
-                    $"The kind of NPC {kind.Name} allows {name}, which is not a reducer that players can call."
+                    $"The NPC kind {kind.Name} allows {name}, which is not a reducer that players can call."
                 );
             _allowed[(kind, reducer.Name)] = index;
         }
@@ -218,7 +218,7 @@ internal sealed class NpcWorld : WorldModule
         {
             var known = rule.Find(game)
                 ?? throw new InvalidOperationException(
-                    $"The kind of NPC {kind.Name} handles {rule.Type.Name}, which is not an [Event] of the game."
+                    $"The NPC kind {kind.Name} handles {rule.Type.Name}, which is not an [Event] of the game."
                 );
             _handledEvents.Add((kind, known.Name));
         }
@@ -335,7 +335,7 @@ internal sealed class NpcWorld : WorldModule
         var (kind, plan) = (agent.Kind, agent.Plan);
         var problem = nowMs - agent.Problem.AtMs < ProblemMs ? agent.Problem.Text : "";
         var status = (plan.Goal, plan.Actions, agent.Lease.Host, problem);
-        // Between two plans, the last one stays on show.
+        // Between two plans, the status keeps showing the previous one.
         if (plan is { Goal: not 0, Actions: 0 } && agent.Reported.Goal == plan.Goal)
             status.Actions = agent.Reported.Actions;
         if (status == agent.Reported)

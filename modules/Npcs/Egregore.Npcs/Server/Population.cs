@@ -45,7 +45,7 @@ internal sealed class Population
 
     public Agent? Find(PeerId id) => _agents.GetValueOrDefault(id);
 
-    /// <summary>Has the next <see cref="FollowRows"/> check an NPC, although its row has not changed.</summary>
+    /// <summary>Makes the next <see cref="FollowRows"/> check an NPC, although its row has not changed.</summary>
     public void Recheck(PeerId id) => _changed.Add(id);
 
     public void FollowRows(long nowMs)
@@ -110,7 +110,7 @@ internal sealed class Population
         agent.Lease.Pending = null;
     }
 
-    /// <summary>Null if it cannot live in this version of the game. Its rows stay.</summary>
+    /// <summary>Null if the NPC is not valid in this version of the game. Its rows stay.</summary>
     private Agent? Create(NpcRecord record, long nowMs)
     {
         var npc = _host.Transactor.Db.Table<Npc, PeerId>().Find(record.Id)!;
@@ -118,7 +118,7 @@ internal sealed class Population
         {
             var kind = _module.FindKind(npc.Kind)
                 ?? throw new InvalidOperationException(
-                    $"The stored NPC {npc.Name} is of the kind {npc.Kind}, which the game no longer has. Add the kind "
+                    $"The stored NPC {npc.Name} has the kind {npc.Kind}, which the game no longer has. Add the kind "
                         + "again, or despawn its NPCs."
                 );
             var state = record.Layout == StoredPositions.LayoutOf(_world.Motion) ? record.State.Span : default;
@@ -154,7 +154,7 @@ internal sealed class Population
         var outcome = _host.Transactor.Run(Calls.LeaveAsNpc(runsOnLeave: true), id, nowMs);
         if (outcome.Code == RefusalCode.None || Retries(id, outcome))
             return;
-        _host.LogFailure("OnLeave", new InvalidOperationException($"An NPC is removed without it: {outcome.Text}"));
+        _host.LogFailure("OnLeave", new InvalidOperationException($"The NPC is removed anyway: {outcome.Text}"));
         _host.Transactor.Run(Calls.LeaveAsNpc(runsOnLeave: false), id, nowMs);
     }
 

@@ -76,7 +76,7 @@ public static class Deeds
 
     internal static bool IsFirstHand(NpcMemory deed) => deed.Source == deed.Npc;
 
-    /// <summary>Tells an NPC of a deed, unless it knows better.</summary>
+    /// <summary>Tells an NPC of a deed, unless it already has a better account of it.</summary>
     internal static void Tell(ReducerContext ctx, PeerId hearer, NpcMemory deed)
     {
         var weight = Math.Truncate(deed.Value / 2);

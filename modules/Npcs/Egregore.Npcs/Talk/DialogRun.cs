@@ -6,7 +6,7 @@ using static Egregore.Npcs.DialogsModule;
 
 namespace Egregore.Npcs;
 
-/// <summary>Runs a script for one player and one NPC in one transaction, and has the built-in methods.</summary>
+/// <summary>Runs a script for one player and one NPC in one transaction, and implements the built-in methods.</summary>
 [ServerOnly]
 internal sealed class DialogRun(ReducerContext context, Game game, DialogScript script, NpcsModule.Npc npc) : IYarnHost
 {
@@ -121,7 +121,7 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
 
     private static string Filter(string text) => LanguageFilter.Default.Check(text) is null ? text : "…";
 
-    // An NPC's own script has its own variables, so it cannot change those of the game's.
+    // An NPC's own script has its own variables, so it cannot change those of the game's script.
     private string KeyOf(string name) =>
         script.Hash == 0 ? $"{context.Sender} {name}" : $"{context.Sender}{npc.Id} {name}";
 }

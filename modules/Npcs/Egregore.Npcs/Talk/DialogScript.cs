@@ -61,7 +61,7 @@ internal sealed class DialogScript
         return script;
     }
 
-    /// <summary>The built-in functions, and these of the game's commands and functions.</summary>
+    /// <summary>Returns the built-in functions, and the named commands and functions of the game.</summary>
     /// <exception cref="YarnException">The game has no such method.</exception>
     public Dictionary<string, MethodInfo> Expose(IEnumerable<string> names)
     {
@@ -134,7 +134,7 @@ internal sealed class DialogScript
         return file;
     }
 
-    /// <summary>Adds the marked methods of a class. They replace those of the same name that are there.</summary>
+    /// <summary>Adds the marked methods of a class. They replace existing methods of the same name.</summary>
     private static Dictionary<string, MethodInfo> MethodsOf(Type type, Dictionary<string, MethodInfo> methods)
     {
         const BindingFlags All =

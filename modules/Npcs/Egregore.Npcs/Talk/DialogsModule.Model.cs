@@ -20,7 +20,7 @@ public sealed partial class DialogsModule
     [Table(Durable = false, Private = true)]
     internal partial record DialogModel([Key] int Id);
 
-    /// <summary>The model's choice among the offered options, and its line. -1 stands for the fallback.</summary>
+    /// <summary>The model's choice among the offered options, and its line. -1 means the fallback.</summary>
     [Table(Durable = false, Private = true)]
     internal partial record ModelAnswer([Key] PeerId Player, int Choice, string Text);
 

@@ -58,7 +58,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     } = 120;
 
     /// <summary>
-    /// For how many seconds an NPC stands still and waits for each choice, 0 to 86,400. 0 lets it go on with its plan.
+    /// For how many seconds an NPC stands still and waits for each choice, 0 to 86,400. 0 lets it continue its plan.
     /// Default 30.
     /// </summary>
     public int PauseSeconds
@@ -107,7 +107,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     /// <param name="AtMs">When the turn began.</param>
     /// <param name="Position">Where the script waits.</param>
     /// <param name="Options">The index of each offered option in its group.</param>
-    /// <param name="Texts">The text of each.</param>
+    /// <param name="Texts">The text of each option.</param>
     /// <param name="History">What was said last, for the model.</param>
     [Table(Durable = false, Private = true)]
     internal partial record DialogCursor(

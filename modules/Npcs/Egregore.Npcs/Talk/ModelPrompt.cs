@@ -63,7 +63,7 @@ internal sealed record ModelPrompt(
         string.IsNullOrWhiteSpace(text) || text.Length > lengthMax ? $"Write 1 to {lengthMax} characters."
         : text.EnumerateRunes().Any(IsHidden) ? "Write one line, without invisible characters."
         : text.Contains("://", StringComparison.Ordinal) || text.Contains("www.", StringComparison.OrdinalIgnoreCase)
-            ? "Write no web address."
+            ? "Web addresses are not allowed."
         : LanguageFilter.Default.Check(text) ?? (allows?.Invoke(text) == false ? "The text is not allowed." : null);
 
     /// <summary>The index of the choice, and the line; null if the answer is unusable in any way.</summary>

@@ -9,7 +9,7 @@ internal sealed class NpcModel(IChatClient? client, NpcModelOptions options)
 {
     private const int HourMs = 3_600_000;
 
-    // The most requests that wait for the model at once.
+    // The maximum number of requests that wait for the model at once.
     private const int RunningMax = 8;
 
     private static readonly ConditionalWeakTable<IServiceProvider, NpcModel> OfServers = [];

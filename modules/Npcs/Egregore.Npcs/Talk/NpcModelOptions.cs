@@ -18,15 +18,17 @@ public sealed record NpcModelOptions
     /// <summary>The model's name at that address.</summary>
     public string Name { get; init; } = "default";
 
-    /// <summary>The most requests in an hour. Beyond any of these limits, a dialog takes its fallback.</summary>
+    /// <summary>
+    /// The maximum number of requests per hour. Beyond any of these limits, a dialog takes its fallback.
+    /// </summary>
     [Range(0, 1_000_000)]
     public int RequestsPerHourMax { get; init; } = 600;
 
-    /// <summary>The most requests of one player in an hour.</summary>
+    /// <summary>The maximum number of requests per hour for one player.</summary>
     [Range(0, 1_000_000)]
     public int PlayerRequestsPerHourMax { get; init; } = 60;
 
-    /// <summary>The most tokens in an answer. A model that reasons before it answers needs more.</summary>
+    /// <summary>The maximum number of tokens in an answer. A model that reasons before it answers needs more.</summary>
     [Range(16, 16_384)]
     public int OutputTokensMax { get; init; } = 200;
 }

@@ -8,7 +8,8 @@ public sealed partial class NpcsModule
     private const int HearersMax = 4;
     private const int RumoursPerTeller = 2;
 
-    // A reducer can read 256 positions. This leaves room for a crowd around the last teller.
+    // A reducer can read 256 positions. This leaves room for many listeners around the last NPC that passes on a
+    // rumour.
     private const int PositionsPerRun = 64;
 
     /// <summary>How near two NPCs must come for a rumour to pass, in units. 0 turns rumours off. Default 4.</summary>

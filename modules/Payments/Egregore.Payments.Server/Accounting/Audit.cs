@@ -5,7 +5,7 @@ using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Accounting;
 
-/// <param name="Transfers">How many were replayed.</param>
+/// <param name="Transfers">The number of transfers that were replayed.</param>
 /// <param name="Problems">The first 100 broken invariants.</param>
 internal sealed record AuditResult(long Transfers, IReadOnlyList<string> Problems);
 
@@ -86,11 +86,11 @@ internal sealed class Audit
         {
             var (has, expected) = (stored.GetValueOrDefault(account), _balances.GetValueOrDefault(account));
             if (has != expected)
-                Report($"{account} has the {has}, but its transfers give the {expected}.");
+                Report($"{account} has {has}, but its transfers add up to {expected}.");
             if (account.Kind is Escrow or GrantedEscrow && has.Available != 0)
                 Report($"{account} holds credit that is owed to nobody.");
             if (HasDebt(account.Player) && PaysDebt(account) && sql.UsableOf(account) > 0)
-                Report($"{account} has money beside an unpaid debt.");
+                Report($"{account} has both money and an unpaid debt.");
         }
 
         bool PaysDebt(Account account) =>

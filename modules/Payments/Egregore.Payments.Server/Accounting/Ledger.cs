@@ -52,7 +52,9 @@ internal static class Ledger
     }
 
     /// <summary>Posts or voids a pending transfer. Repeating it changes nothing.</summary>
-    /// <exception cref="PaymentRefusal">There is no such transfer, or it has ended the other way.</exception>
+    /// <exception cref="PaymentRefusal">
+    /// There is no such transfer, or it has already ended with the opposite outcome.
+    /// </exception>
     public static void EndPending(this Sql sql, string id, bool posts) =>
         sql.Post(
             sql.FindTransfer(id) is { Phase: Phase.Pending } pending

@@ -37,7 +37,7 @@ internal enum Reason
 /// <param name="Debit">The account that gives.</param>
 /// <param name="Credit">The account that receives.</param>
 /// <param name="Amount">Millionths of a credit, 1 to <see cref="Ledger.AmountMax"/>.</param>
-/// <param name="Reason">For people.</param>
+/// <param name="Reason">The purpose of the transfer, for human readers.</param>
 /// <param name="Phase">Whether it moves the amount, or only reserves it.</param>
 /// <param name="AtMs">Set by the ledger.</param>
 /// <param name="Number">Set by the ledger: from 1, without gaps.</param>
@@ -52,10 +52,12 @@ internal sealed record Transfer(
     long Number = 0
 )
 {
-    /// <summary>Follows a pending entry's id in the entry that ends it, so it can end only once.</summary>
+    /// <summary>
+    /// Appended to a pending entry's id to form the id of the entry that ends it, so it can end only once.
+    /// </summary>
     public const string EndSuffix = ":end";
 
-    /// <summary>The rule that it breaks, whatever the balances are; null: none.</summary>
+    /// <summary>The rule that it breaks, whatever the balances are; null if it is valid.</summary>
     public string? Problem =>
         Amount is <= 0 or > Ledger.AmountMax ? "its amount is out of range"
         : Debit == Credit ? "it has only one account"

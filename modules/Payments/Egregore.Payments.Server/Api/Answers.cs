@@ -39,7 +39,7 @@ internal sealed class Answers(Failures failures) : IEndpointFilter
             return Problem(
                 StatusCodes.Status503ServiceUnavailable,
                 "unavailable",
-                $"{who} does not answer. Try again."
+                $"{who} is not responding. Try again."
             );
         }
     }

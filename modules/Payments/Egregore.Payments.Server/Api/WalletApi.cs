@@ -15,7 +15,7 @@ namespace Egregore.Payments.Server.Api;
 /// <param name="Stars">1 to 5.</param>
 /// <param name="Text">A search, or the destination of manual payouts.</param>
 /// <param name="View">The order or the selection of a search.</param>
-/// <param name="Page">Of a search, from 0.</param>
+/// <param name="Page">The page of a search, from 0.</param>
 /// <param name="Before">The number of the last entry of the history that the caller has.</param>
 /// <param name="PayTo">The player who gets a helper's earnings.</param>
 internal sealed record WalletRequest(
@@ -43,7 +43,7 @@ internal sealed class WalletApi(
 {
     private const int PagesMax = 10_000;
 
-    /// <summary>For each address. The provider has one rate limit for the whole game.</summary>
+    /// <summary>Per IP address. The provider has one rate limit for the whole game.</summary>
     private const int ProviderCallsPerMinuteMax = 120;
 
     private delegate Task<object?> Handler(Caller caller, WalletRequest request);
@@ -54,11 +54,11 @@ internal sealed class WalletApi(
         Key = 0,
         NoBan = 1,
 
-        /// <summary>Except with play money.</summary>
+        /// <summary>Requires a signed-in player, except with play money.</summary>
         SignIn = 2 | NoBan,
         FreshSignIn = 4 | SignIn,
 
-        /// <summary>The game's required provider and age. Taking one's money out never depends on them.</summary>
+        /// <summary>Requires the game's provider and account age. Withdrawing money never requires them.</summary>
         Admission = 8 | NoBan,
         Member = SignIn | Admission,
     }
@@ -94,15 +94,15 @@ internal sealed class WalletApi(
                 new { Url = await payments.Payouts.OnboardAsync(caller.Player, request.Text) }
             )
             .WithLimitPerMinute(ProviderCallsPerMinuteMax);
-        Post("/payout", "Pays earnings out", Needs.SignIn, async (caller, request) =>
+        Post("/payout", "Pays out earnings", Needs.SignIn, async (caller, request) =>
             await payments.Payouts.RequestAsync(caller.Player, request.Id, request.Credits)
         );
         Change("/claim", "Claims today's free credits", (caller, _) => shop.ClaimAsync(caller.Player));
-        Change("/rate", "Rates a bought asset", (caller, request) =>
+        Change("/rate", "Rates a purchased asset", (caller, request) =>
             market.RateAsync(caller.Player, request.Order, request.Stars)
         );
         Change("/list", "Lists an asset, or changes its price", (caller, request) => ListAsync(caller, request, true));
-        Change("/withdraw", "Ends an asset's sale", (caller, request) => ListAsync(caller, request, false));
+        Change("/withdraw", "Withdraws an asset from sale", (caller, request) => ListAsync(caller, request, false));
 
         RouteHandlerBuilder Post(string path, string summary, Needs needs, Handler handle) =>
             api.MapPost(path, (WalletRequest request) => AnswerAsync(request, needs, handle)).WithSummary(summary);

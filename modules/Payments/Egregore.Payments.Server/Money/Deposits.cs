@@ -4,7 +4,7 @@ using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
 
-/// <summary>A purchase of credits. <c>Credited</c> is what the ledger has of it, after reversals.</summary>
+/// <summary>A purchase of credits. <c>Credited</c> is the amount booked in the ledger, after reversals.</summary>
 internal sealed record Deposit(
     string Id,
     PeerId Player,
@@ -23,8 +23,8 @@ internal sealed record Deposit(
 );
 
 /// <summary>
-/// Money in. A webhook never moves credit: it marks a deposit, whose state is then fetched from the provider, and the
-/// ledger gets the difference.
+/// Incoming money. A webhook never moves credit: it marks a deposit, whose state is then fetched from the provider, and
+/// the ledger gets the difference.
 /// </summary>
 internal sealed class Deposits(
     SqlDatabase database,
@@ -44,7 +44,8 @@ internal sealed class Deposits(
         var (id, subject, dispute) = notice;
         if (sql.Run($"INSERT INTO payment_notice VALUES ({id}, {subject}, {dispute}) ON CONFLICT DO NOTHING") == 0)
             return;
-        // A due time of 1 jumps the queue. News of an unpaid checkout is free to cause, so it only asks for a poll.
+        // A due time of 1 jumps the queue. Anyone can trigger notices of unpaid checkouts, so those only request a
+        // poll.
         var dueMs = notice.IsUnpaid ? sql.NowMs : 1;
         sql.Run(
             $"""
@@ -54,13 +55,15 @@ internal sealed class Deposits(
         );
     }
 
-    /// <summary>The player who has begun a deposit; null if the text is no deposit's id.</summary>
+    /// <summary>The player who has begun a deposit; null if the text is not a deposit's id.</summary>
     public static PeerId? OwnerOf(Sql sql, string id) =>
         id.StartsWith("deposit-", StringComparison.Ordinal)
             ? (Find(sql, Input.Text(id, "reference")) ?? throw PaymentRefusal.Unknown("deposit")).Player
             : null;
 
-    /// <summary>Whether a paid deposit has news that is not booked yet. Its money can be with anybody.</summary>
+    /// <summary>
+    /// Whether a paid deposit has changes that are not booked yet. Any player may hold its money by now.
+    /// </summary>
     public static bool AreUnchecked(Sql sql) =>
         sql.Exists($"SELECT 1 FROM payment_deposit WHERE due_ms > 0 AND state = 'Paid' LIMIT 1");
 
@@ -128,12 +131,12 @@ internal sealed class Deposits(
                 RequireNewReference(sql, Input.Normalize(charge), id, isForced);
             else if (credits < deposit.Credited && !isForced)
                 RequireUnspent(sql, deposit, deposit.Credited - credits);
-            // Also if it credits nothing: a payment that was sent back stays on the operator's statement.
+            // Record the reference even for 0 credits: a payment that was sent back stays on the operator's statement.
             sql.Run($"INSERT INTO payment_reference VALUES ({Input.Normalize(charge)}, {id}) ON CONFLICT DO NOTHING");
             Apply(sql, deposit, new(state, credits, Charge: charge));
         });
 
-    /// <summary>Has the upkeep return a deposit to the player's card.</summary>
+    /// <summary>Schedules the refund of a deposit to the player's card.</summary>
     public Task RefundAsync(string id, bool isForced = false) =>
         database.WriteAsync(sql =>
         {
@@ -171,9 +174,9 @@ internal sealed class Deposits(
 
     private static void RequireNewReference(Sql sql, string reference, string id, bool isForced)
     {
-        // Each deposit has its own id, so that would not show a payment that is presented twice.
+        // Deposit ids are unique, so using one as the reference would hide a payment that is presented twice.
         if (reference.Contains(Input.Normalize(id), StringComparison.Ordinal))
-            throw PaymentRefusal.Bad("That is the deposit's id. Enter the id that your bank or blockchain has given.");
+            throw PaymentRefusal.Bad("That is the deposit's id. Enter the reference from your bank or blockchain.");
         var first = sql.Find<string>($"SELECT deposit FROM payment_reference WHERE reference = {reference}");
         if (first is not null && !isForced)
             throw PaymentRefusal.Conflict("reference", $"That payment has been recorded before, for {first}.");
@@ -182,7 +185,7 @@ internal sealed class Deposits(
     private static void RequireUnspent(Sql sql, Deposit deposit, long credits)
     {
         if (Unspent(sql, deposit) < credits * Ledger.Credit)
-            throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
+            throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund may cost you money.");
     }
 
     private static void SetDue(Sql sql, string id, long dueMs) =>
@@ -262,7 +265,7 @@ internal sealed class Deposits(
         var isNew = status.Payment != deposit.Payment;
         if (isNew && sql.Exists($"SELECT 1 FROM payment_notice WHERE subject = {status.Payment}"))
             return 1;
-        // Anybody can open checkouts, so one costs only seven requests until it expires. Notices do the rest.
+        // Anybody can open checkouts, so each is polled only seven times before it expires. Notices cover the rest.
         return
             status.State == DepositState.Disputed
             || (status.State == DepositState.Open && sql.NowMs - deposit.AtMs < OpenMsMax)
@@ -302,7 +305,7 @@ internal sealed class Deposits(
         {
             if (refusal is not null)
                 Reconciliation.Report(sql, $"{deposit.Id}-refund", $"{deposit.Id} was not refunded: {refusal}");
-            // After another node or a notice has come between, nobody knows which state is the newer one. Only a
+            // If another node or a notice has intervened, it is unknown which state is newer. Only a
             // difference calls for another request, or two nodes would keep overtaking each other.
             var stored = Find(sql, deposit.Id)!;
             if (status is null)

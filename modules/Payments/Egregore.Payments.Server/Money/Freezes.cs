@@ -13,7 +13,7 @@ internal static class Freezes
     public const string ByLostDeposit = "restore";
     public const string ByLostPayout = "lost-payout";
 
-    /// <summary>How many deposits, payouts and payout setups, each, one player can begin in a day.</summary>
+    /// <summary>A player's daily limit, counted separately for deposits, payouts and payout setups.</summary>
     public const int RequestsPerDayMax = 10;
 
     /// <summary>
@@ -30,7 +30,7 @@ internal static class Freezes
     public static void Freeze(this Sql sql, PeerId player, string cause) =>
         sql.Run($"INSERT INTO payment_freeze VALUES ({player}, {cause}) ON CONFLICT DO NOTHING");
 
-    /// <summary>Stops a deposit's money, as far as it is still with its owner or with that player's sellers.</summary>
+    /// <summary>Blocks the part of a deposit's money that its owner, or that player's sellers, still hold.</summary>
     public static void RaiseDoubt(this Sql sql, Deposit deposit, string cause)
     {
         sql.Freeze(deposit.Player, cause);

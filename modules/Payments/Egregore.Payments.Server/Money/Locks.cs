@@ -70,7 +70,7 @@ internal static class Locks
     public static bool HasShortfall(this Sql sql, PeerId player) =>
         sql.DebtOf(player) > 0 || sql.Exists($"SELECT 1 FROM payment_shortfall WHERE player = {player}");
 
-    /// <summary>The amounts of several causes add up, to the whole share at most.</summary>
+    /// <summary>The amounts of several causes add up, but never exceed the whole share.</summary>
     private static void Add(Sql sql, string subject, PeerId player, string cause, long amount, long whole) =>
         sql.Run(
             $"""

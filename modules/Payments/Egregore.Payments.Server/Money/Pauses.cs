@@ -5,7 +5,7 @@ namespace Egregore.Payments.Server.Money;
 
 /// <summary>
 /// During a pause, players can move no credit, and no earnings are released or paid out. The operator's actions and
-/// the provider's news are still booked. A restored ledger starts so, because its balances are out of date.
+/// the provider's events are still booked. A restored ledger starts paused, because its balances are out of date.
 /// </summary>
 internal static class Pauses
 {
@@ -15,7 +15,9 @@ internal static class Pauses
 
     public static bool IsPaused(this Sql sql) => sql.TimeOf(PausedAt) > 0;
 
-    /// <summary>It counts from the last upkeep, which in a restored ledger is the time of its backup.</summary>
+    /// <summary>
+    /// The pause counts from the last maintenance run, which in a restored ledger is the time of its backup.
+    /// </summary>
     public static void Pause(this Sql sql)
     {
         if (!sql.IsPaused())

@@ -11,7 +11,9 @@ internal enum PayoutState
     Failed,
 }
 
-/// <summary>Its reference is the provider's id of the transfer, or why it has failed or is to be declined.</summary>
+/// <summary>
+/// A payout. Its reference is the provider's id of the transfer, or why it has failed or is to be declined.
+/// </summary>
 internal sealed record Payout(
     string Id,
     PeerId Player,
@@ -24,7 +26,7 @@ internal sealed record Payout(
 );
 
 /// <summary>
-/// Money out: reserve the credit, commit, ask the provider, then post or void. Without a final answer, the credit
+/// Outgoing money: reserve the credit, commit, ask the provider, then post or void. Without a final answer, the credit
 /// stays reserved.
 /// </summary>
 internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPaymentProvider provider)
@@ -49,7 +51,7 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
         if (payout.State == state)
             return;
         if (payout.State != PayoutState.Pending)
-            throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
+            throw PaymentRefusal.Conflict("final", $"{id} has already ended as {payout.State}.");
         sql.EndPending(id, result.IsPaid);
         new Chain(sql, id).RepayDebt(payout.Player);
         Reconciliation.NoteBooked(sql, result.Reference);
@@ -58,7 +60,9 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
         );
     }
 
-    /// <summary>Cancels a player's pending payouts. Those that may have left are only marked for that.</summary>
+    /// <summary>
+    /// Cancels a player's pending payouts. Those that may already have been sent are only marked for cancellation.
+    /// </summary>
     public static void StopAll(Sql sql, PeerId player)
     {
         var pending = sql.Rows<string>(
@@ -148,7 +152,7 @@ internal sealed class Payouts(SqlDatabase database, PaymentOptions options, IPay
             sql.Run($"UPDATE payment_payout SET reference = {reason} WHERE id = {id}");
     }
 
-    // Only the operator knows whether a manual payout has left already.
+    // Only the operator knows whether a manual payout has already been sent.
     private async Task<PayoutResult?> AttemptAsync(Payout payout) =>
         IsManual ? null
         : await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)

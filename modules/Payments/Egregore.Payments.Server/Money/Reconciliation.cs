@@ -23,7 +23,7 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
     /// <summary>The ledger may have been restored before this, so each start asks the provider at once.</summary>
     private readonly long _startMs = database.NowMs;
 
-    /// <summary>Stores a mismatch for the operator. One that was dismissed stays so.</summary>
+    /// <summary>Stores a mismatch for the operator. A dismissed mismatch stays dismissed.</summary>
     public static void Report(Sql sql, string id, string what) =>
         sql.Run($"INSERT INTO payment_mismatch VALUES ({id}, {what}, {sql.NowMs}, 1) ON CONFLICT DO NOTHING");
 
@@ -37,8 +37,10 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
             throw PaymentRefusal.Unknown("mismatch");
     }
 
-    /// <summary>Releases earnings and lets payouts go, but only after asking the provider about chargebacks.</summary>
-    /// <param name="isForced">False: only if money waits for it, or the last request is ten minutes old.</param>
+    /// <summary>Releases earnings and allows payouts, but only after asking the provider about chargebacks.</summary>
+    /// <param name="isForced">
+    /// If false, it runs only if money is waiting for it, or the last request is ten minutes old.
+    /// </param>
     public async Task CatchUpAndReleaseAsync(bool isForced)
     {
         var nowMs = database.NowMs;
@@ -68,13 +70,15 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
     }
 
     /// <summary>Books the provider's fees, and reports each deposit or payout that only one side has.</summary>
-    /// <param name="isForced">False: only if the last comparison is a day old, or older than this node.</param>
+    /// <param name="isForced">
+    /// If false, it runs only if the last comparison is a day old, or older than this node.
+    /// </param>
     public async Task CompareAsync(bool isForced)
     {
         var (nowMs, lastMs) = (database.NowMs, await database.ReadAsync(sql => sql.TimeOf(ReconciledAt)));
         if (!isForced && lastMs >= _startMs && nowMs - lastMs < Times.DayMs)
             return;
-        // Read before the statement, so that it must have them.
+        // Read the booked entries before fetching the statement, so that the statement must contain them.
         var booked = await database.ReadAsync(sql => Booked(sql, lastMs - (2 * Times.DayMs)));
         if (await provider.ListMovementsAsync(lastMs - (3 * Times.DayMs)) is { } statement)
         {
@@ -112,7 +116,7 @@ internal sealed class Reconciliation(SqlDatabase database, PaymentOptions option
             UNION ALL SELECT credits FROM payment_payout WHERE reference = {line.Source} AND state = 'Paid'
             """
         );
-        var what = $"The books lack this line of the provider: {line.Kind} {line.Source}, {line.Credits} credits.";
+        var what = $"The books lack this statement line: {line.Kind} {line.Source}, {line.Credits} credits.";
         if (line.Kind == MovementKind.PayoutReversal || (credits > 0 && credits != (line.Credits ?? credits)))
             Report(sql, line.Id, what);
         else if (credits == 0)

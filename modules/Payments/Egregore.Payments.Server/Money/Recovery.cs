@@ -14,7 +14,9 @@ internal static class Recovery
     /// <summary>The provider rounds its times down to whole seconds.</summary>
     private const long RoundingMs = 1_000;
 
-    /// <summary>Names a player at the provider. Another game on the same account there does not match it.</summary>
+    /// <summary>
+    /// Identifies a player at the provider. Another game on the same provider account uses different tags.
+    /// </summary>
     public static string TagOf(this Sql sql, PeerId player) => $"{sql.Setting(LedgerId)}:{player}";
 
     /// <summary>Adds it as an open checkout, whose state the upkeep then fetches.</summary>
@@ -85,7 +87,7 @@ internal static class Recovery
         {
             throw PaymentRefusal.Conflict(
                 "final",
-                $"That reference is booked already, with {known.Credits} credits. For another payout, add a number."
+                $"That reference is already booked, with {known.Credits} credits. For another payout, add a number."
             );
         }
         Book(
@@ -116,14 +118,15 @@ internal static class Recovery
             VALUES ({id}, {player}, {provider}, {payee}, {credits}, {atMs}, {state}, {reference}, 0, 1)
             """
         );
-        // The sales that were mature then must have been released. From escrow, a refund would hand them out again.
+        // Sales that had matured by then must have been released. If they stayed in escrow, a refund would pay them out
+        // again.
         var byMs = Math.Min(atMs + RoundingMs, sql.NowMs);
         var mature = sql.Rows<Order>(
             $"SELECT * FROM payment_order WHERE seller = {player} AND state = 'Held' AND release_ms <= {byMs}"
         );
         mature.FindAll(sale => !Orders.IsInDoubt(sql, sale.Buyer)).ForEach(sale => Orders.Release(sql, sale));
 
-        // Locked earnings count too: they have left, so no refund may find them.
+        // Locked earnings count too: they were paid out, so no refund may draw on them.
         var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));
         var covered = Math.Min(amount, sql.BalanceOf(new(Earned, player)).Available);
         chain.Move(new(Earned, player), Provider, covered, Reason.Payout);

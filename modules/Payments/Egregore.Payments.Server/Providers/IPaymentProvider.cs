@@ -16,7 +16,7 @@ internal interface IPaymentProvider
     /// <param name="disputes">The disputes that notices have named for its payment.</param>
     Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes);
 
-    /// <summary>Returns all that is left of a payment. The result is null, or why that is refused.</summary>
+    /// <summary>Refunds the remainder of a payment. Returns null, or the reason for a refusal.</summary>
     Task<string?> RefundAsync(string payment);
 
     /// <summary>Returns where a player's payouts go, and the page on which it completes the setup.</summary>
@@ -28,10 +28,12 @@ internal interface IPaymentProvider
     /// <summary>The id of a payout's transfer, however old it is; null if there is none.</summary>
     Task<string?> FindTransferAsync(string payout);
 
-    /// <summary>Sends a payout. Repeating that within a day sends nothing. Null: the operator sends it.</summary>
+    /// <summary>
+    /// Sends a payout. Repeating that within a day sends nothing. Returns null if the operator sends it.
+    /// </summary>
     Task<PayoutResult?> PayAsync(string payout, string tag, string payee, long credits);
 
-    /// <summary>Verifies a webhook. Null: it is about something else.</summary>
+    /// <summary>Verifies a webhook. Returns null for an irrelevant event.</summary>
     /// <exception cref="PaymentRefusal">It is forged, or too old.</exception>
     Notice? ReadWebhook(string body, IHeaderDictionary headers, long nowMs);
 
@@ -55,7 +57,7 @@ internal enum DepositState
     ChargedBack,
 }
 
-/// <param name="State">Where the payment stands.</param>
+/// <param name="State">The payment's state.</param>
 /// <param name="Credits">What was paid, less refunds and disputes. With both, it can be negative.</param>
 /// <param name="Payment">The id that notices use.</param>
 /// <param name="Charge">The id that statements use.</param>

@@ -160,7 +160,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
                 {
                     "insufficient_capabilities_for_transfer" => "Finish your payout setup first.",
                     "balance_insufficient" => PayoutResult.NoFunds,
-                    _ => $"Stripe has refused it ({error.Code ?? error.Type}).",
+                    _ => $"Stripe refused it ({error.Code ?? error.Type}).",
                 }
             );
         }

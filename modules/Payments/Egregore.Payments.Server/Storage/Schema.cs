@@ -13,7 +13,7 @@ internal static class Schema
 
     private const int Version = 8;
 
-    /// <exception cref="InvalidDataException">The tables are of a newer version.</exception>
+    /// <exception cref="InvalidDataException">The tables were created by a newer version.</exception>
     public static Task PrepareAsync(SqlDatabase database) =>
         database.WriteAsync(sql => Prepare(sql, database.IsPostgres));
 
@@ -52,7 +52,7 @@ internal static class Schema
             sql.Set("schema", $"{version}");
         }
         if (version > Version)
-            throw new InvalidDataException("it is of a newer version of Egregore");
+            throw new InvalidDataException("it was created by a newer version of Egregore");
         sql.Set("identity", IdentityOf(sql, isPostgres));
     }
 

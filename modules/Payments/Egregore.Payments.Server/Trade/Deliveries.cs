@@ -22,7 +22,7 @@ internal sealed class Deliveries(SqlDatabase database, IGameLink game, Failures 
 {
     private const int RetryMsMin = 1_000;
 
-    /// <summary>Saves a player the wait for the upkeep, and returns the order as it is then.</summary>
+    /// <summary>Tries to deliver an order now, instead of in the background, and returns its resulting state.</summary>
     public async Task<Order> TryNowAsync(string id)
     {
         if (await FindAsync() is { DueMs: > 0 } order)

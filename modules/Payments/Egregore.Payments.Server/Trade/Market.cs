@@ -17,7 +17,7 @@ internal sealed class Market(SqlDatabase database, PaymentOptions options, IAsse
 
     private const int RemixDepthMax = 64;
 
-    /// <summary>The entries that a contest needs for a badge and a prize.</summary>
+    /// <summary>The number of entries that a contest needs for a badge and a prize.</summary>
     private const int ContestEntriesMin = 3;
 
     private ImmutableHashSet<string> _takenDown = [];
@@ -69,7 +69,7 @@ internal sealed class Market(SqlDatabase database, PaymentOptions options, IAsse
         return assets?.Find(id) is { } asset ? LineageOf(asset) : null;
     }
 
-    /// <summary>Who gets an asset's price.</summary>
+    /// <summary>Splits an asset's price among its recipients.</summary>
     public Share[] SharesOf(Listing listing, List<CatalogAsset> lineage)
     {
         // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
@@ -104,7 +104,7 @@ internal sealed class Market(SqlDatabase database, PaymentOptions options, IAsse
             );
             var listing = FindListing(sql, asset.Id)!;
             if (isForSale && listing.Ancestors >= RemixDepthMax)
-                throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
+                throw PaymentRefusal.Conflict("original", $"A remix can have at most {RemixDepthMax - 1} ancestors.");
             var originals = OriginalsOf(listing, lineage);
             foreach (var priced in originals.Where(one => earlier is null && HasPrice(sql, one)))
                 sql.Run($"INSERT INTO payment_prerequisite VALUES ({asset.Id}, {priced.Id})");
@@ -135,7 +135,7 @@ internal sealed class Market(SqlDatabase database, PaymentOptions options, IAsse
         var ids = (assets?.TakenDown() ?? []).Where(id => !_takenDown.Contains(id)).ToList();
         if (ids is [] || (!isResuming && await database.ReadAsync(Pauses.IsPaused)))
             return;
-        // Each batch is a write of its own, so that purchases go on meanwhile.
+        // Each batch is a write of its own, so that purchases can continue meanwhile.
         foreach (var batch in ids.Chunk(Upkeep.BatchSize))
             await database.WriteAsync(sql => Array.ForEach(batch, id => Delist(sql, id)));
         while (!await database.WriteAsync(RefundTakenDown)) { }

@@ -46,8 +46,8 @@ internal enum ListingState
 }
 
 /// <summary>
-/// An asset's offer. <c>Stars</c> is the sum of its ratings. <c>Ancestors</c> is how many the server had when it was
-/// first listed.
+/// An asset that is offered for sale. <c>Stars</c> is the sum of its ratings. <c>Ancestors</c> is how many the server
+/// had when it was first listed.
 /// </summary>
 internal sealed record Listing(
     string Asset,

@@ -121,7 +121,7 @@ internal static class Orders
     public static void Unwind(Sql sql, Deposit reversed)
     {
         var (buyer, depositEntry) = (reversed.Player, Deposits.FirstFundedBy(sql, reversed));
-        // Open disputes are undecided, and withheld prices stand against the debt without paying it.
+        // Open disputes are undecided, and withheld prices offset the debt without paying it.
         var uncovered =
             sql.DebtOf(buyer)
             - (Ledger.Credit * sql.Find<long>($"SELECT SUM(disputed) FROM payment_deposit WHERE player = {buyer}"))

@@ -15,7 +15,9 @@ internal sealed class Payroll(
     Failures failures
 ) : IHelperPayroll
 {
-    /// <summary>Of a core that runs 6,000 fuel per microsecond, at the kernels' default price.</summary>
+    /// <summary>
+    /// The hourly earnings of a core that runs 6,000 fuel per microsecond, at the kernels' default price.
+    /// </summary>
     public const long WorkCreditsPerCoreHour = 21_600;
 
     public const double FuelPerCoreHour = 6_000 * 3_600e6;
@@ -68,7 +70,7 @@ internal sealed class Payroll(
             )
         );
 
-    /// <summary>Millionths of a credit for millionths of a work credit.</summary>
+    /// <summary>Converts millionths of a work credit to millionths of a credit.</summary>
     private long PayFor(long work) =>
         (long)Math.Min(Ledger.AmountMax, work * (decimal)options.HelperCoreHourPay / WorkCreditsPerCoreHour);
 

@@ -18,7 +18,7 @@ internal sealed class Shop(
 {
     private const int PurchasesPerDayMax = 200;
 
-    /// <summary>With the operator's prices.</summary>
+    /// <summary>The game's products, with the operator's prices.</summary>
     public IReadOnlyList<Product> Products { get; } =
     [.. products.Select(one => one with { Price = options.Prices.GetValueOrDefault(one.Id, one.Price) })];
 
@@ -42,12 +42,12 @@ internal sealed class Shop(
         return await deliveries.TryNowAsync(id);
     }
 
-    /// <summary>Why its buyer cannot return an order; null: it can.</summary>
+    /// <summary>Why its buyer cannot return an order; null if it can be returned.</summary>
     public string? ReturnRefusal(Sql sql, Order order) =>
         order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
         : order.State != OrderState.Held
         || sql.NowMs >= sql.ReturnPeriodStartMs(order.AtMs) + (options.ReturnPeriodHours * Times.HourMs)
-            ? "The time for returning this is over."
+            ? "The return period for this has ended."
         : order.Note is not "" ? order.Note
         : sql.WasRefunded(order.Buyer, order.Item) ? "You have returned this once before."
         : null;
@@ -69,7 +69,7 @@ internal sealed class Shop(
                 Orders.Revoke(sql, order, "Its payment is in doubt.");
             // A restore brings back goods that were unused when the operator first refunded them.
             else if (order.Kind == OrderKind.Product && sql.IsPaused())
-                Orders.Revoke(sql, order, "The operator checks whether it was used.");
+                Orders.Revoke(sql, order, "The operator is checking whether it was used.");
             else
                 Orders.Refund(sql, order, buyer is null ? "Refunded by the operator." : "Returned by the buyer.");
         });
@@ -147,7 +147,7 @@ internal sealed class Shop(
             $"SELECT COUNT(*) FROM payment_order WHERE buyer = {buyer} AND kind <> 'Work' AND at_ms > {sinceMs}"
         );
         if (sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND wants_refund = 1"))
-            throw PaymentRefusal.Conflict("refunding", "A deposit of yours is being refunded. Try again in a minute.");
+            throw PaymentRefusal.Conflict("refunding", "Your deposit is being refunded. Try again in a minute.");
         if (Products.FirstOrDefault(one => one.Id == order.Item) is { } product)
         {
             Require(product.Price, isOwned: !product.IsConsumable && sql.Owns(buyer, product.Id));
@@ -185,7 +185,7 @@ internal sealed class Shop(
         void Require(long price, bool isOwned)
         {
             if (isOwned)
-                throw PaymentRefusal.Conflict("owned", "You own this already.");
+                throw PaymentRefusal.Conflict("owned", "You already own this.");
             if (price * Ledger.Credit != order.Amount)
             {
                 throw PaymentRefusal.Conflict(

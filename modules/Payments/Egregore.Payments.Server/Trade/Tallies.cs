@@ -3,8 +3,8 @@ using Egregore.Payments.Server.Accounting;
 namespace Egregore.Payments.Server.Trade;
 
 /// <summary>
-/// The sales and ratings of listings, as running totals for each price. Any key can order a free asset, so a write
-/// must not take longer with the number of orders.
+/// The sales and ratings of listings, as running totals for each price. Any key can order a free asset, so the cost of
+/// a write must not grow with the number of orders.
 /// </summary>
 internal static class Tallies
 {

@@ -24,7 +24,7 @@ internal static class Withholding
     public static void RecoverShare(Sql sql, Chain refund, Order order, Transfer share)
     {
         var seller = share.Credit.Player;
-        // Or the refund of an accomplice's sale that was cashed out would take the money of later, honest buyers.
+        // Otherwise, refunding an accomplice's sale that was cashed out would take the money of later, honest buyers.
         var reserved = sql.IsFrozen(seller) ? LaterShares(sql, share) : 0;
         var recovered = Math.Clamp(sql.UsableOf(share.Credit) - reserved, 0, share.Amount);
         refund.Move(share.Credit, Escrow, recovered, Reason.Refund);
@@ -35,7 +35,9 @@ internal static class Withholding
     }
 
     /// <summary>Gives the buyer what was withheld. Repeating it changes nothing.</summary>
-    /// <exception cref="PaymentRefusal">There is no such order, or its seller has not paid for good.</exception>
+    /// <exception cref="PaymentRefusal">
+    /// There is no such order, or its seller has not finally repaid the share.
+    /// </exception>
     public static void Repay(Sql sql, string id, bool isForced = false)
     {
         if (sql.FindOrder(id) is not { State: OrderState.Refunded } order)
@@ -76,7 +78,7 @@ internal static class Withholding
         var missing = refund.FindAll(leg => leg.Credit == claims);
         var sellers = missing.ConvertAll(leg => leg.Debit.Player);
         if (!isForced && sellers.Exists(seller => Orders.IsInDoubt(sql, seller) || sql.LockedOf(seller) > 0))
-            throw PaymentRefusal.Conflict("unpaid", "Its seller owes money or is in doubt. This can be your loss.");
+            throw PaymentRefusal.Conflict("unpaid", "Its seller owes money or is in doubt. You may lose money.");
         // Earlier versions paid claims in parts.
         var paid = refund.Where(leg => leg.Debit == claims).Sum(leg => leg.Amount);
         chain.Move(claims, new(Bought, order.Buyer), missing.Sum(leg => leg.Amount) - paid, Reason.Refund);

@@ -4,11 +4,13 @@ using Egregore.Payments.Server.Trade;
 namespace Egregore.Payments.Server.Views;
 
 /// <summary>Income and costs of the last 30 days, in credits.</summary>
-/// <param name="PlayerHours">On all nodes, sampled once a minute.</param>
+/// <param name="PlayerHours">The play time on all nodes, sampled once a minute.</param>
 /// <param name="Income">Deposits, less refunds and chargebacks.</param>
-/// <param name="Creators">Their shares of money, including held ones.</param>
-/// <param name="Helpers">Their pay, including free credit, which players spend in place of bought credit.</param>
-/// <param name="Fees">The provider's.</param>
+/// <param name="Creators">The creators' shares of money, including held ones.</param>
+/// <param name="Helpers">
+/// The helpers' pay, including free credit, which players spend in place of bought credit.
+/// </param>
+/// <param name="Fees">The provider's fees.</param>
 /// <param name="Cloud">What the helpers' work would have cost on cloud cores.</param>
 internal sealed record Economics(
     decimal PlayerHours,

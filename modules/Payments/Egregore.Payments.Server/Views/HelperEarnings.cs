@@ -7,10 +7,12 @@ namespace Egregore.Payments.Server.Views;
 internal sealed record HelperHour(long AtMs, decimal Credits, decimal Settled, decimal Backed);
 
 /// <summary>What <c>/lend</c> and <c>egregore lend</c> show of the last 24 hours.</summary>
-/// <param name="Terms">The server's.</param>
-/// <param name="CreditsPerWorkCredit">This helper's average, since some work can be unpaid; at first the most.</param>
+/// <param name="Terms">The server's terms.</param>
+/// <param name="CreditsPerWorkCredit">
+/// This helper's average, since some work can be unpaid; initially the maximum rate.
+/// </param>
 /// <param name="PayTo">The player who gets the earnings, or null.</param>
-/// <param name="Hours">The newest first.</param>
+/// <param name="Hours">The earnings per hour, the newest first.</param>
 internal sealed record HelperEarnings(Terms Terms, double CreditsPerWorkCredit, string? PayTo, List<HelperHour> Hours)
 {
     public static HelperEarnings Read(Sql sql, PaymentSystem payments, PeerId helper)

@@ -55,7 +55,7 @@ internal sealed class Overview
     /// <summary>Manual deposits that wait to be recorded.</summary>
     public required List<Deposit> Deposits { get; init; }
 
-    /// <summary>Pending ones.</summary>
+    /// <summary>The pending payouts.</summary>
     public required List<Payout> Payouts { get; init; }
 
     /// <summary>The pending payouts whose receiver is frozen, or has owed or may owe a part of them.</summary>
@@ -173,9 +173,9 @@ internal sealed class Overview
         if (FraudWarnings.Count > 0)
             yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
         if (Prizes.Count > 0)
-            yield return "A contest's prize waits for your approval.";
+            yield return "A contest prize is waiting for your approval.";
         if (Blocked.Count > 0)
-            yield return "Sellers wait for an order whose payment is in doubt. Refund or release it.";
+            yield return "Sellers are waiting for an order whose payment is in doubt. Refund or release it.";
         if (UnsafePayouts.Count > 0)
             yield return "A pending payout has frozen, locked or owed earnings. Do not send it.";
         if (Mismatches.Count > 0)

@@ -22,15 +22,15 @@ internal sealed record Storefront(
 {
     private const int PageSize = 24;
 
-    /// <summary>What the player has left; null if the game sells no play time.</summary>
+    /// <summary>The player's remaining play time; null if the game sells no play time.</summary>
     public int? PlayMinutes { get; init; }
 
     /// <param name="sql">The snapshot.</param>
-    /// <param name="payments">The system.</param>
+    /// <param name="payments">The payment system.</param>
     /// <param name="player">The viewer.</param>
     /// <param name="text">A part of a name, a kind or a tag; or an id.</param>
     /// <param name="view"><c>popular</c>, <c>rated</c>, <c>new</c>, <c>cheap</c>, <c>owned</c> or <c>mine</c>.</param>
-    /// <param name="page">From 0.</param>
+    /// <param name="page">The page, from 0.</param>
     public static Storefront Read(Sql sql, PaymentSystem payments, PeerId player, string text, string view, int page)
     {
         var ids =

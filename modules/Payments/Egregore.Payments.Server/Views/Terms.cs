@@ -1,6 +1,6 @@
 namespace Egregore.Payments.Server.Views;
 
-/// <summary>The options that everybody may know.</summary>
+/// <summary>The payment options that are public.</summary>
 internal sealed class Terms(PaymentSystem payments)
 {
     private readonly PaymentOptions _options = payments.Options;

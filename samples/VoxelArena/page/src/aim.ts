@@ -1,12 +1,12 @@
 import type { Solid } from './bodies';
 import type { Body } from './body';
 
-/** As far as blocks are dug: `VoxelArenaGame.ReachBlocks`. */
+/** The reach for digging, in blocks: `VoxelArenaGame.ReachBlocks`. */
 export const AIM_BLOCKS = 6;
-/** Slower than this along an axis, a ray counts as parallel to that axis' sides. */
+/** A ray whose direction has a smaller component on an axis counts as parallel to that axis' faces. */
 const PARALLEL = 1e-9;
 
-/** Where one looks from, and a unit vector of where to; blocks. */
+/** A ray's origin, in blocks, and its direction as a unit vector. */
 export interface Ray {
   x: number;
   y: number;
@@ -16,18 +16,18 @@ export interface Ray {
   dz: number;
 }
 
-/** A box by its centre and a unit quaternion that turns it. */
+/** A box's centre, and its rotation as a unit quaternion. */
 export type Placed = Pick<Body, 'x' | 'y' | 'z' | 'qx' | 'qy' | 'qz' | 'qw'>;
 
-/** A body as it is drawn, with half its sides. */
+/** A body as it is drawn, with its half extents. */
 export interface Aimable extends Placed {
   body: Pick<Body, 'hx' | 'hy' | 'hz'>;
 }
 
-/** The way along a ray to a box with these half sides, in blocks: 0 from inside, Infinity where it is not met. */
+/** The distance along a ray to a box with these half extents, in blocks: 0 from inside, Infinity for a miss. */
 export function wayToBox(ray: Ray, box: Placed, hx: number, hy: number, hz: number): number {
   const { qx, qy, qz, qw } = box;
-  // Into the box's own axes: turned back by its quaternion.
+  // Transform into the box's local space, using the inverse of its rotation.
   const turn = (x: number, y: number, z: number): [number, number, number] => {
     const tx = 2 * (y * qz - z * qy);
     const ty = 2 * (z * qx - x * qz);
@@ -53,32 +53,32 @@ export function wayToBox(ray: Ray, box: Placed, hx: number, hy: number, hz: numb
   return enter <= leave ? enter : Infinity;
 }
 
-/** A block that a ray meets. */
+/** A block that a ray hits. */
 export interface AimedBlock {
   x: number;
   y: number;
   z: number;
-  /** Which of its faces is met: 0 +x, 1 -x, 2 +y, 3 -y, 4 +z, 5 -z. */
+  /** The face that is hit: 0 +x, 1 -x, 2 +y, 3 -y, 4 +z, 5 -z. */
   face: number;
-  /** The way there, in blocks. */
+  /** The distance to the hit, in blocks. */
   way: number;
 }
 
-/** Where a block beside this one is, at the face that is met. */
+/** The position of the block adjacent to the face that was hit. */
 export function besideFace({ x, y, z, face }: AimedBlock): [x: number, y: number, z: number] {
   const step = face % 2 === 0 ? 1 : -1;
   return [x + (face < 2 ? step : 0), y + (face === 2 || face === 3 ? step : 0), z + (face > 3 ? step : 0)];
 }
 
 /**
- * The first solid block that a ray meets within so many blocks, or null: Amanatides and Woo, "A Fast Voxel Traversal
- * Algorithm" (1987).
+ * The first solid block that a ray hits within `within` blocks, or null. See Amanatides and Woo, "A Fast Voxel
+ * Traversal Algorithm" (1987).
  */
 export function aimedBlock(ray: Ray, solid: Solid, within: number): AimedBlock | null {
   const from = [ray.x, ray.y, ray.z];
   const along = [ray.dx, ray.dy, ray.dz];
   const at = from.map(Math.floor);
-  // The way to the next block along each axis, and from there to the one behind it.
+  // The distance to the next block boundary on each axis, and the distance between boundaries.
   const next = along.map((d, i) =>
     Math.abs(d) < PARALLEL ? Infinity : (d > 0 ? at[i]! + 1 - from[i]! : from[i]! - at[i]!) / Math.abs(d),
   );
@@ -95,13 +95,13 @@ export function aimedBlock(ray: Ray, solid: Solid, within: number): AimedBlock |
   }
 }
 
-/** The first body that a ray meets nearer than `within` blocks, or null. */
+/** The first body that a ray hits within `within` blocks, or null. */
 export function aimedBody<T extends Aimable>(ray: Ray, bodies: Iterable<T>, within: number): T | null {
   let nearest = within;
   let found: T | null = null;
   for (const body of bodies) {
     const { hx, hy, hz } = body.body;
-    // Most bodies are farther away than one can reach.
+    // Most bodies are out of reach.
     const far = nearest + hx + hy + hz;
     if (Math.abs(body.x - ray.x) > far || Math.abs(body.y - ray.y) > far || Math.abs(body.z - ray.z) > far) continue;
     const way = wayToBox(ray, body, hx, hy, hz);

@@ -5,13 +5,15 @@ import type { Particles } from './particles';
 import type { Sound } from './sound';
 
 const STEP_BLOCKS = 1.9;
-/** As `MoveFlags` of the engine has it. */
+/** Matches the engine's `MoveFlags`. */
 const GROUNDED = 1;
-/** An older row is a block that has only come into sight. */
+/** A row older than this is not a new change: its block has only just come into view. */
 const FRESH_MS = 1500;
 const ANIMAL_BLOCKS = 12;
 
-/** What no event announces: steps, blocks, birds by day, and crickets, fireflies and growls at night. */
+/**
+ * Effects that no event triggers: footsteps, block changes, birds by day, and crickets, fireflies and growls at night.
+ */
 export class Ambience {
   private readonly world: World;
   private readonly sound: Sound;

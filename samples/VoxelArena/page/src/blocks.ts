@@ -11,7 +11,7 @@ export interface BlockKind {
   placeable: boolean;
 }
 
-/** How a kind of block is drawn. What it does is the game's business (C#). */
+/** How a kind of block is drawn. Its behaviour is defined by the game's C# code. */
 export interface BlockLook {
   /** Names of the tiles (tiles.ts) on top, sides and bottom. */
   top: string;
@@ -19,7 +19,7 @@ export interface BlockLook {
   bottom: string;
   /** Opaque blocks hide what is behind them and stop light. */
   opaque: boolean;
-  /** Light it gives, 0 to 14. */
+  /** The light that it emits, 0 to 14. */
   light: number;
   /** The surface lies a little below the top of the block, and moves. */
   liquid: boolean;
@@ -35,7 +35,7 @@ const cube = (tile: string, more: Partial<BlockLook> = {}): BlockLook => ({
   ...more,
 });
 
-/** Looks by texture name. */
+/** Block appearances, by texture name. */
 export const LOOKS: Readonly<Record<string, BlockLook>> = {
   grass: { ...cube('dirt'), top: 'grass', side: 'grassSide' },
   dirt: cube('dirt'),
@@ -54,7 +54,7 @@ export const LOOKS: Readonly<Record<string, BlockLook>> = {
   crate: cube('crate'),
 };
 
-/** All kinds, as `BlockKind.cs` has them; 0 is air. */
+/** All kinds, matching `BlockKind.cs`; 0 is air. */
 export const KINDS: readonly BlockKind[] = [
   { id: 1, name: 'Bedrock', texture: 'bedrock', placeable: false },
   { id: 2, name: 'Stone', texture: 'stone', placeable: false },
@@ -72,12 +72,12 @@ export const KINDS: readonly BlockKind[] = [
   { id: 14, name: 'Lamp', texture: 'lamp', placeable: true },
 ];
 
-/** The number of a kind in chunks, by its name in rows. */
+/** Converts a kind's name, as used in rows, to its number, as used in chunks. */
 export function kindOf(name: string): number {
   return KINDS.find((kind) => kind.name === name)?.id ?? 0;
 }
 
-/** The look of every kind as flat tables for the mesher; index is the block kind, 0 is air. */
+/** The appearance of every kind, as flat tables for the mesher. The index is the block kind; 0 is air. */
 export interface LookTable {
   opaque: Uint8Array;
   liquid: Uint8Array;
@@ -105,7 +105,7 @@ export function lookTable(kinds: readonly BlockKind[], tileNumber: (name: string
   return table;
 }
 
-/** A block's place by the key of its row, as `BlockAt` packs it: 24 bits of x, 24 of z, 16 of y. */
+/** Decodes a block's position from its row's key, as `BlockAt` packs it: 24 bits of x, 24 of z, 16 of y. */
 export function blockOf(at: bigint): { x: number; y: number; z: number } {
   const offset = 1 << 23;
   return { x: Number(at >> 40n) - offset, y: Number(at & 0xffffn), z: Number((at >> 16n) & 0xffffffn) - offset };

@@ -1,22 +1,22 @@
 import { BodyFlag, BodyKind, type Body } from './body';
 
-/** A body shown ahead of the server flies by itself for at most so long. */
+/** The longest time for which a predicted body is extrapolated. */
 export const AHEAD_MS_MAX = 800;
-/** Blocks a second; below it a body does not fly ahead. */
+/** In blocks per second. Slower bodies are not extrapolated. */
 const AHEAD_SPEED_MIN = 0.5;
-/** More than the world's 1,024, for those that are told gone a frame later. */
+/** Exceeds the world's limit of 1,024, because a removal can be reported one frame late. */
 export const BODIES_MAX = 2048;
-/** As in the rules of physics, blocks a second squared. */
+/** Matches the physics rules, in blocks per second squared. */
 const GRAVITY = 20;
-/** How long a difference between what was shown and what is true takes to fade to a third. */
+/** The time in which a prediction error decays to about a third. */
 const FADE_MS = 260;
-/** A body that sleeps has reached its last pose after so long. */
+/** The time that a sleeping body needs to reach its final pose. */
 const SETTLE_MS = 600;
 
-/** Whether a place is inside something solid; the picture's own blocks answer. */
+/** Whether a point is inside a solid block, according to the renderer's copy of the blocks. */
 export type Solid = (x: number, y: number, z: number) => boolean;
 
-/** Where one body is drawn: at its row's pose, or ahead of the server if this player has just thrown it. */
+/** Where one body is drawn: at its row's pose, or at an extrapolated pose if this player has just thrown it. */
 export class BodyTrack {
   readonly body: Body;
   /** Where it is drawn, as of the last {@link play}. */
@@ -27,12 +27,12 @@ export class BodyTrack {
   qy: number;
   qz: number;
   qw: number;
-  /** It stands where it is drawn until the next state. */
+  /** Whether the body stays where it is drawn until the next state arrives. */
   still = false;
   private receivedMs: number;
   private aheadFromMs: number;
   private playedMs: number;
-  // What is shown minus what is true, fading.
+  // The drawn position minus the true position. It decays over time.
   private dx = 0;
   private dy = 0;
   private dz = 0;
@@ -40,20 +40,20 @@ export class BodyTrack {
   constructor(body: Body, nowMs: number) {
     this.body = { ...body };
     this.receivedMs = nowMs;
-    // What was put down stays where it was put until the server says otherwise.
+    // A body that was placed, not thrown, stays still until the server moves it.
     this.aheadFromMs =
       body.flags & BodyFlag.Ahead && Math.hypot(body.vx, body.vy, body.vz) > AHEAD_SPEED_MIN ? nowMs : NaN;
     this.playedMs = nowMs;
     ({ x: this.x, y: this.y, z: this.z, qx: this.qx, qy: this.qy, qz: this.qz, qw: this.qw } = body);
   }
 
-  /** A new state of it, which arrived at `nowMs`. */
+  /** Applies a new state that arrived at `nowMs`. */
   receive(body: Body, nowMs: number): void {
     Object.assign(this.body, body);
     this.still = false;
     this.receivedMs = nowMs;
     if (Number.isNaN(this.aheadFromMs) || body.movedAtMs === 0) return;
-    // The server's own states have come: what was flown ahead of them fades away.
+    // The server's states have arrived, so the extrapolation error now fades out.
     this.aheadFromMs = NaN;
     const { x, y, z } = this;
     this.follow(0);
@@ -62,7 +62,7 @@ export class BodyTrack {
     this.dz = z - this.z;
   }
 
-  /** Moves what is drawn to the moment `nowMs`. */
+  /** Advances the drawn pose to `nowMs`. */
   play(nowMs: number, solid: Solid): void {
     const deltaMs = Math.max(0, nowMs - this.playedMs);
     this.playedMs = nowMs;
@@ -75,7 +75,7 @@ export class BodyTrack {
     this.dy *= fade;
     this.dz *= fade;
     const away = Math.abs(this.dx) + Math.abs(this.dy) + Math.abs(this.dz);
-    // A turn that was shown ahead is turned back as softly as the place is moved back.
+    // The predicted rotation is corrected as smoothly as the position.
     this.follow(away > 0.01 ? 1 - fade : 1);
     this.x += this.dx;
     this.y += this.dy;
@@ -84,7 +84,7 @@ export class BodyTrack {
     this.still = asleep && away < 0.002 && nowMs - this.receivedMs > SETTLE_MS;
   }
 
-  /** In free fall from the first state, and no farther than into a wall. */
+  /** Extrapolates a free fall from the first state, and stops at walls. */
   private fly(nowMs: number, deltaMs: number, solid: Solid): void {
     const from = this.body;
     const t = Math.min(nowMs - this.aheadFromMs, AHEAD_MS_MAX) / 1000;
@@ -107,7 +107,7 @@ export class BodyTrack {
     );
   }
 
-  /** Takes the row's position, and so much of its rotation, 0 to 1. */
+  /** Adopts the row's position, and blends towards its rotation by `turned`, 0 to 1. */
   private follow(turned: number): void {
     ({ x: this.x, y: this.y, z: this.z } = this.body.pose.at);
     const { x: qx, y: qy, z: qz, w: qw } = this.body.pose.rotation;
@@ -134,13 +134,13 @@ export class BodyTrack {
   }
 }
 
-/** All bodies that the picture was told of, by handle. */
+/** All bodies known to the renderer, by handle. */
 export class BodyTracks {
   readonly tracks = new Map<number, BodyTrack>();
 
   /**
-   * Takes the bodies that changed. Gives the middle of a blast that has just made rubble, or null: the mean place of
-   * what broke loose in this frame.
+   * Applies the changed bodies. Returns the centre of a new blast, which is the mean position of the rubble created in
+   * this frame, or null.
    */
   receive(bodies: readonly Body[], nowMs: number): { x: number; y: number; z: number; count: number } | null {
     const blast = { x: 0, y: 0, z: 0, count: 0 };

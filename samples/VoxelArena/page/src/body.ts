@@ -2,30 +2,27 @@ import type { Game } from '/egregore.js';
 import { kindOf } from './blocks';
 
 export const BodyFlag = {
-  /** It is there no more; the other fields are 0. */
+  /** The body was removed; the other fields are 0. */
   Gone: 1,
   Awake: 2,
-  /** Shown ahead of the server. */
+  /** The body is predicted, and not yet confirmed by the server. */
   Ahead: 4,
 } as const;
 export const BodyKind = { Crate: 0, Rubble: 1 } as const;
 
-/** A rigid body as the picture has it. */
+/** A rigid body, as the renderer uses it. */
 export interface Body {
-  /**
-   * The same for as long as the body is there: one that was shown ahead of the server keeps it when the server has
-   * confirmed it.
-   */
+  /** Constant for the body's lifetime. A predicted body keeps its handle when the server confirms it. */
   handle: number;
   kind: number;
-  /** Kind of the block that it is made of. */
+  /** The kind of block that it is made of. */
   block: number;
   flags: number;
   /** The server's time when physics last moved it, in milliseconds; 0: not yet. */
   movedAtMs: number;
   /** The row's own pose, which the engine interpolates in every frame. */
   pose: Pick<Game.RigidBody, 'at' | 'rotation'>;
-  /** The centre when the row came, in blocks. */
+  /** The centre when the row arrived, in blocks. */
   x: number;
   y: number;
   z: number;
@@ -34,11 +31,11 @@ export interface Body {
   qy: number;
   qz: number;
   qw: number;
-  /** Velocity, blocks a second. */
+  /** The velocity, in blocks per second. */
   vx: number;
   vy: number;
   vz: number;
-  /** Spin, radians a second. */
+  /** The angular velocity, in radians per second. */
   wx: number;
   wy: number;
   wz: number;
@@ -55,18 +52,19 @@ export function emptyBody(): Body {
   return { handle: 0, kind: 0, block: 0, flags: 0, movedAtMs: 0, pose, ...place, ...motion };
 }
 
-/** A prediction's ids lie above all of the server's. */
+/** Predicted ids are greater than all of the server's ids. */
 const isAhead = (id: bigint) => id >> 63n !== 0n;
 
 /**
- * Rows of bodies as the picture takes them. A body that was shown ahead of the server keeps its handle when the
- * server's own row takes its place, so that the picture goes on with it and does not jump.
+ * Converts body rows for the renderer. A predicted body keeps its handle when the server's row replaces it, so that it
+ * does not jump on screen.
  */
 export class BodyRows {
   private readonly self: string;
   private readonly handles = new Map<bigint, number>();
   private readonly rows = new Map<bigint, Game.Body | undefined>();
-  // Since the last time: own predictions that were taken back, and own bodies that the server told.
+  // Changes since the last `take`: this player's predictions that were rolled back, and its bodies that the server
+  // sent.
   private takenBack: Game.Body[] = [];
   private told: Game.Body[] = [];
   private lastHandle = 0;
@@ -75,7 +73,7 @@ export class BodyRows {
     this.self = self;
   }
 
-  /** A row changed. */
+  /** Handles a change of a row. */
   readonly changed = (now: Game.Body | undefined, before: Game.Body | undefined): void => {
     const body = (now ?? before)!;
     if (!now && isAhead(body.id)) this.takenBack.push(body);
@@ -83,7 +81,7 @@ export class BodyRows {
     this.rows.set(body.id, now);
   };
 
-  /** Bodies that came, changed or went since the last call. */
+  /** Returns the bodies that were added, changed or removed since the last call. */
   take(): Body[] {
     this.handOver();
     const bodies: Body[] = [];
@@ -102,8 +100,8 @@ export class BodyRows {
     return bodies;
   }
 
-  // The same place where physics has not moved it yet; else the first of the same make: both lists are in the order in
-  // which the bodies were made.
+  // Matches predicted bodies to the server's: by position if physics has not moved the body yet, or else the first of
+  // the same type. Both lists are in order of creation.
   private handOver(): void {
     for (const shown of this.takenBack) {
       const handle = this.handles.get(shown.id);

@@ -12,9 +12,9 @@ import { BodyKind, type Body } from './body';
 import { bodyMaterial } from './material';
 import { tileNumber } from './tiles';
 
-/** What the drawing of bodies asks of the blocks around them. */
+/** What the body renderer needs to know about the surrounding blocks. */
 export interface Surroundings {
-  /** Whether a place is inside a block that one cannot walk through. */
+  /** Whether a point is inside a solid block. */
   solid: Solid;
   /** Light from the sky, 0 to 1. */
   skyLight(x: number, y: number, z: number): number;
@@ -23,14 +23,14 @@ export interface Surroundings {
 interface Slot {
   track: BodyTrack;
   handle: number;
-  /** Block in which its light was taken. */
+  /** The block at which its light was last sampled. */
   cell: number;
   drawn: boolean;
 }
 
 /**
- * Bodies whose light is taken anew in a frame though they did not leave their block: what is around them may have
- * changed.
+ * The number of bodies per frame whose light is resampled even though they stayed in their block, because their
+ * surroundings may have changed.
  */
 const RELIT_PER_FRAME = 6;
 
@@ -67,7 +67,7 @@ export class BodyMesh {
     return this.slots.length;
   }
 
-  /** Takes the bodies that changed; gives where a blast has just made rubble, see {@link BodyTracks.receive}. */
+  /** Applies the changed bodies, and returns the centre of a new blast; see {@link BodyTracks.receive}. */
   receive(bodies: readonly Body[], nowMs: number): ReturnType<BodyTracks['receive']> {
     if (bodies.length === 0) return null;
     const blast = this.tracks.receive(bodies, nowMs);

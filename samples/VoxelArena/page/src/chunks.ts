@@ -19,7 +19,7 @@ import { KEPT_BEYOND_VIEW, WantedChunks } from './wanted';
 
 /** Where blocks come from: the game's query. */
 export interface ChunkSource {
-  /** Kinds of 16 x 64 x 16 blocks, each at `(y * 16 + z) * 16 + x`. */
+  /** Returns the kinds of a chunk's 16 x 64 x 16 blocks, indexed by `(y * 16 + z) * 16 + x`. */
   chunk(x: number, z: number): Uint8Array;
 }
 
@@ -36,23 +36,29 @@ interface Chunk {
 
 const keyOf = (x: number, z: number) => `${x},${z}`;
 const QUADS_AT_FIRST = 8192;
-/** Making the land of a chunk takes about a millisecond: so long a frame may take for it, but it makes some always. */
+/**
+ * The time budget per frame for generating chunks, which take about a millisecond each. A minimum number is generated
+ * regardless.
+ */
 const FETCH_MS = 3;
 const FETCHED_MIN = 2;
-/** While the player waits for ground: what has to be there before the chunks around them are drawn. */
+/**
+ * The minimum while the player waits for the ground: the chunks that must be loaded before those around the player can
+ * be drawn.
+ */
 const FETCHED_MIN_AT_FIRST = 25;
-/** Regions under way, for each worker. */
+/** The maximum number of regions in progress per worker. */
 const IN_FLIGHT_MAX = 4;
-/** Chunks that helpers are building at one time: the server's limit. */
+/** The maximum number of chunks that helpers build concurrently, which is the server's limit. */
 const ORDERS_MAX = 16;
-/** Sky light reaches so far under a roof, and fades by this for each block: as the mesher has it. */
+/** How far sky light reaches under a roof, and how much it fades per block. Both match the mesher. */
 const SKY_REACH = 6;
 const SKY_FADE = 2 / 15;
 
-/** The chunks around the player: keeps their blocks, has them meshed in workers, and holds the meshes. */
+/** Stores the blocks of the chunks around the player, meshes them in workers, and owns the meshes. */
 export class ChunkField {
   readonly group = new Group();
-  /** While set, helpers build the chunks just beyond the view. The device builds only those that are not in time. */
+  /** While set, helpers build the chunks just beyond the view. The device builds only those that arrive too late. */
   helpers: Pick<Scenery, 'chunk'> | null = null;
   /** How many chunks helpers have built. */
   helped = 0;
@@ -66,7 +72,7 @@ export class ChunkField {
   private readonly regions: Uint8Array<ArrayBuffer>[] = [];
   private readonly waiting = new Map<number, Chunk>();
   private readonly wanted = new WantedChunks();
-  /** Whose rows have changed. */
+  /** The chunks whose rows have changed. */
   private readonly touched = new Set<string>();
   private nextId = 1;
   private indices = quadIndices(QUADS_AT_FIRST);
@@ -92,7 +98,9 @@ export class ChunkField {
     return this.chunks.size;
   }
 
-  /** Chunks that are still to be fetched, and those whose mesh is missing or out of date and could be made now. */
+  /**
+   * The number of chunks that still have to be fetched, or that are ready for a missing or outdated mesh to be built.
+   */
   get pending(): number {
     let count = this.wanted.left + this.touched.size + this.orders.size;
     for (const chunk of this.chunks.values()) if ((chunk.dirty || chunk.meshing) && this.surrounded(chunk)) count++;
@@ -106,15 +114,15 @@ export class ChunkField {
     return chunk.blocks[(Math.floor(y) * SIZE + (Math.floor(z) & 15)) * SIZE + (Math.floor(x) & 15)]!;
   }
 
-  /** Whether a place is inside a block that holds things up; false where nothing is loaded. */
+  /** Whether a point is inside a solid block; false where nothing is loaded. */
   readonly solid = (x: number, y: number, z: number): boolean => {
     const kind = this.block(x, y, z);
     return kind !== 0 && this.looks.liquid[kind] === 0;
   };
 
   /**
-   * Light from the sky at a place, 0 to 1: whole under the open sky, less for each block to the nearest open column
-   * along an axis.
+   * The sky light at a point, 0 to 1. It is 1 under the open sky, and falls with the distance along an axis to the
+   * nearest open column.
    */
   skyLight(x: number, y: number, z: number): number {
     if (this.open(x, y, z)) return 1;
@@ -133,7 +141,7 @@ export class ChunkField {
     return true;
   }
 
-  /** The share of the nine chunks around a place that have their meshes. */
+  /** The fraction of the nine chunks around a position that are meshed. */
   shownNear(x: number, z: number): number {
     let shown = 0;
     for (let dz = -1; dz <= 1; dz++)
@@ -142,7 +150,7 @@ export class ChunkField {
     return shown / 9;
   }
 
-  /** A row of a block in it changed. */
+  /** Marks a chunk in which a block's row has changed. */
   touch(x: number, z: number): void {
     const key = keyOf(x, z);
     const isKnown = this.chunks.has(key);
@@ -151,14 +159,14 @@ export class ChunkField {
       for (let dx = -1; dx <= 1; dx++) {
         const order = this.orders.get(keyOf(x + dx, z + dz));
         if (order) order.isStale = true;
-        // Helpers build a chunk without its neighbours being here, and it may show a side of this one.
+        // A chunk from helpers is built before its neighbours are loaded, so it may show a side of this one.
         const neighbour = isKnown ? undefined : this.chunks.get(keyOf(x + dx, z + dz));
         if (neighbour) neighbour.dirty = true;
       }
     }
   }
 
-  /** A chunk came or changed: its blocks are read anew, and it and the neighbours that see the change are meshed. */
+  /** Reads the blocks of a new or changed chunk, and marks it and the affected neighbours for meshing. */
   private fetch(x: number, z: number): void {
     const blocks = this.source.chunk(x, z);
     const known = this.chunks.get(keyOf(x, z));
@@ -175,7 +183,10 @@ export class ChunkField {
     }
   }
 
-  /** Once a frame: forgets what is far, fetches what is near, hands out the nearest work. `x`, `z` in blocks. */
+  /**
+   * Call it once per frame. It unloads distant chunks, fetches near ones, and dispatches the nearest meshing jobs. `x`
+   * and `z` are in blocks.
+   */
   update(x: number, z: number, viewDistance: number): void {
     const cx = Math.floor(x / SIZE);
     const cz = Math.floor(z / SIZE);
@@ -198,7 +209,7 @@ export class ChunkField {
     }
     const room = this.workers.length * IN_FLIGHT_MAX - this.waiting.size;
     if (ready.length === 0 || room <= 0) return;
-    // What the player changed comes first, then what is near.
+    // Changed chunks come first, then the nearest ones.
     const urgency = (c: Chunk) => (c.meshed ? 0 : 1000) + (c.x - cx) ** 2 + (c.z - cz) ** 2;
     ready.sort((a, b) => urgency(a) - urgency(b));
     for (const chunk of ready.slice(0, room)) this.mesh(chunk);
@@ -211,7 +222,7 @@ export class ChunkField {
   }
 
   private fetchNear(cx: number, cz: number, viewDistance: number): void {
-    // Changes first: they are what the player waits for.
+    // Fetch changed chunks first, because the player is waiting for them.
     for (const key of this.touched) {
       const chunk = this.chunks.get(key);
       if (chunk) this.fetch(chunk.x, chunk.z);
@@ -293,7 +304,7 @@ export class ChunkField {
   ): Mesh | null {
     if (old) {
       this.group.remove(old);
-      // The index is shared: taken out first, so that disposing does not free it for all.
+      // The index buffer is shared. Detach it first, so that disposing of this geometry does not free it.
       old.geometry.setIndex(null);
       old.geometry.dispose();
     }
@@ -325,7 +336,7 @@ function blocksTo(chunk: Chunk, x: number, z: number): number {
   return Math.hypot(along(chunk.x * SIZE, x), along(chunk.z * SIZE, z));
 }
 
-/** Which neighbours a change can be seen from: those whose region holds a changed block. */
+/** The neighbours affected by a change: those whose region contains a changed block. */
 export function changedReach(
   before: Uint8Array,
   after: Uint8Array,

@@ -4,7 +4,7 @@ export interface Calendar {
   readonly dayMs: number;
 }
 
-/** Days since the first midnight. A world without a village has noon for ever. */
+/** Days since the first midnight. A world without a village stays at noon. */
 export function daysAt(calendar: Calendar | null, timeMs: number): number {
   return calendar ? Math.max(0, timeMs - calendar.midnightMs) / calendar.dayMs : 0.5;
 }

@@ -22,7 +22,7 @@ const DAY_HOURS = 15.2;
 
 /** The colours and directions of light at an hour. It changes its members in place. */
 export class Daylight {
-  /** Unit vectors towards the sun, and towards what casts shadows: the sun, or the moon opposite to it. */
+  /** Unit vectors towards the sun, and towards the light that casts shadows: the sun, or the moon opposite to it. */
   readonly sun = new Vector3();
   readonly source = new Vector3();
   readonly horizon = new Color();

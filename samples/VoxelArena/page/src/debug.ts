@@ -4,22 +4,22 @@ import type { VoxelArena } from './game';
 import { Action, Button } from './input';
 
 /**
- * `window.egregore`: what tests and curious players read and press. Documented in docs/guides/web.md; positions are of
- * the feet, in blocks.
+ * `window.egregore`: lets tests and curious players read state and inject input. See docs/guides/web.md. Positions are
+ * those of the feet, in blocks.
  */
 export interface DebugHandle {
   stats(): Record<string, number | boolean | string | null>;
   /**
-   * How long .NET took in each frame since the last call, with what it did since the frame before, milliseconds; of
-   * many, the last 1,200.
+   * The milliseconds spent in .NET in each frame since the last call, including its work between frames. At most the
+   * last 1,200 frames.
    */
   stepTimes(): number[];
   /**
-   * When own states left and others' newest were read since the last call, in milliseconds since the Unix epoch; the
-   * first call turns it on.
+   * When local states were sent and other players' latest were read since the last call, in milliseconds since the Unix
+   * epoch. The first call starts tracing.
    */
   trace(): Trace;
-  /** One entry a direct link, from getStats(). */
+  /** One entry per direct link, from getStats(). */
   rtc(): Promise<Link[]>;
   position(): { x: number; y: number; z: number; yaw: number; pitch: number };
   others(): {
@@ -40,7 +40,7 @@ export interface DebugHandle {
   serverGone(): boolean;
   /** True once the first frame with ground was drawn. */
   walking(): boolean;
-  /** Names of buttons: forward, back, left, right, jump, run, sneak. Ends by itself. */
+  /** Holds buttons for `ms` milliseconds. Their names are forward, back, left, right, jump, run and sneak. */
   press(buttons: (keyof typeof BUTTONS)[] | number, ms: number): void;
   look(yaw: number, pitch: number): void;
   act(action: keyof typeof ACTIONS): void;
@@ -55,11 +55,11 @@ export interface DebugHandle {
     y: number;
     z: number;
   }[];
-  /** Chooses the block kind to place; false when the hotbar has none of it. */
+  /** Chooses the block kind to place; false when the hotbar does not offer it. */
   select(kind: number): boolean;
-  /** The kind of a block as the picture has it. */
+  /** The kind of a block, according to the renderer. */
   block(x: number, y: number, z: number): number;
-  /** Photo mode: whether it is on, and its picture. */
+  /** Whether photo mode is on, and the progress of its image. */
   photo(): { open: boolean; tiles: number; drawn: number; helpers: number; end: string; text: string };
   /** The block under the crosshair. */
   target(): { x: number; y: number; z: number; face: number; kind: number } | null;

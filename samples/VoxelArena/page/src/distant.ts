@@ -14,15 +14,15 @@ import { SIZE } from './mesher';
 
 /** With a panorama, the device draws only this many chunks in each direction: at least 32 blocks. */
 export const NEAR_CHUNKS = 2;
-/** The panorama begins inside of what the device draws, so that no gap opens while the player walks. */
+/** The panorama begins inside the area that the device draws, so that no gap opens while the player walks. */
 const NEAR_BLOCKS = 24;
 const FACE_PIXELS = 320;
-/** The faces stand this far from the eye of the panorama, which is about right for the hills behind the near chunks. */
+/** The faces are this far from the eye of the panorama, which is about right for the hills behind the near chunks. */
 const FACE_BLOCKS = 80;
 /** A new panorama is requested after this many blocks or milliseconds. */
 const RENEW_BLOCKS = 6;
 const RENEW_MS = 30_000;
-/** Farther from its eye, a panorama is too wrong to show. */
+/** Beyond this distance from its viewpoint, a panorama is too distorted to show. */
 const USABLE_BLOCKS = 40;
 /** The shortest time between requests, which keeps them within the player's budget, and the wait after a refusal. */
 const INTERVAL_MS = 2_000;
@@ -47,7 +47,7 @@ void main() {
   gl_Position = (projectionMatrix * modelViewMatrix * vec4(position, 1.0)).xyww;
 }`;
 
-// The pixels are sRGB already, as the screen wants them.
+// The pixels are sRGB already, which the screen expects.
 const FRAGMENT = /* glsl */ `
 uniform sampler2D faces;
 uniform vec3 tint;
@@ -84,8 +84,8 @@ export class DistantView {
   }
 
   /**
-   * Once a frame. `distance` is the view distance in chunks, or 0 if no help is wanted. Returns the distance that the
-   * panorama covers, or 0 if there is none to show.
+   * Call it once per frame. `distance` is the view distance in chunks, or 0 if no help is wanted. Returns the distance
+   * that the panorama covers, or 0 if there is none to show.
    */
   update(eye: Vector3, eyeHeight: number, distance: number, nowMs: number): number {
     this.nowMs = nowMs;

@@ -1,16 +1,16 @@
-/** A place, in blocks. */
+/** A position, in blocks. */
 export interface Point {
   readonly x: number;
   readonly y: number;
   readonly z: number;
 }
 
-/** From one angle to another, the short way around. */
+/** The shortest signed angle from one direction to another. */
 export function turnBetween(from: number, to: number): number {
   return Math.atan2(Math.sin(to - from), Math.cos(to - from));
 }
 
-/** The yaw that looks from one place at another. 0 looks towards -z, and it grows to the left. */
+/** The yaw that looks from one point towards another. 0 looks towards -z, and it grows to the left. */
 export function yawTowards(from: Point, to: Point): number {
   return Math.atan2(from.x - to.x, from.z - to.z);
 }
@@ -19,7 +19,9 @@ export function distanceBetween(a: Point, b: Point): number {
   return Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
 }
 
-/** Of the candidates within a reach, and within an angle of the view, the one nearest to the crosshair. */
+/**
+ * Returns the candidate nearest to the crosshair, among those within reach and within an angle of the view direction.
+ */
 export function faced<T extends Point>(
   me: Point,
   yaw: number,
@@ -30,19 +32,21 @@ export function faced<T extends Point>(
   let found: T | null = null;
   for (const candidate of candidates) {
     const distance = distanceBetween(me, candidate);
-    // What stands in the player's own place has no direction.
+    // A candidate at the player's own position has no direction.
     const aside = distance < 0.5 ? radians : Math.abs(turnBetween(yaw, yawTowards(me, candidate)));
     if (distance <= reach && aside <= radians) [found, radians] = [candidate, aside];
   }
   return found;
 }
 
-/** The point that lies so many blocks away in the direction of a yaw, at the same height. */
+/** The point at a given distance in the direction of a yaw, at the same height. */
 export function ahead({ x, y, z }: Point, yaw: number, blocks: number): Point {
   return { x: x - blocks * Math.sin(yaw), y, z: z - blocks * Math.cos(yaw) };
 }
 
-/** The candidates within reach, without each that has a nearer one within an angle of it, as seen from `from`. */
+/**
+ * Returns the candidates within reach, except those that have a nearer one within a given angle, as seen from `from`.
+ */
 export function apart<T extends Point>(from: Point, candidates: readonly T[], blocks: number, radians: number): T[] {
   const near = candidates.filter((at) => distanceBetween(from, at) <= blocks);
   const kept: T[] = [];

@@ -17,11 +17,11 @@ import { figureMaterial } from './material';
 import { outfitOf, type Box } from './outfits';
 import { disposeTag, nameTag, scaleTag } from './tags';
 
-/** Movement has speeds in 1/4096 block a tick, of which there are 20 a second. */
+/** Converts a movement speed, in 1/4096 block per tick at 20 ticks per second, to blocks per second. */
 const SPEED = 20 / 4096;
-/** How fast a head follows where its player looks, a second: states come 20 times in it. */
+/** The rate per second at which a head turns towards its player's view direction. States arrive 20 times per second. */
 const TURN_RATE = 14;
-/** Within so many blocks, a standing NPC looks at the player. */
+/** Within this many blocks, a standing NPC looks at the player. */
 const NOTICE_BLOCKS = 4.5;
 const GESTURE_S = 0.3;
 const BAR_BLOCKS = 0.9;
@@ -42,12 +42,12 @@ export function geometryOf(boxes: readonly Box[]): BufferGeometry {
   );
 }
 
-/** A player or an NPC in the picture. */
+/** The 3D model of a player or an NPC. */
 export class Figure {
   readonly group = new Group();
   /** The kind of NPC, or `player`. */
   readonly kind: string;
-  /** Where a sign stands: just over the name. */
+  /** The anchor for a sign, just above the name tag. */
   readonly top = new Group();
   showsName = true;
   private readonly material = figureMaterial();
@@ -95,7 +95,7 @@ export class Figure {
     if (name === this.name && charge === this.charge) return;
     [this.name, this.charge] = [name, charge];
     if (this.tag) disposeTag(this.tag);
-    // The colour shows from where the words cannot be read.
+    // The colour is visible even when the text is too far away to read.
     this.tag = charge ? nameTag(`${name} · ${charge}`, '#c01818') : name ? nameTag(name) : null;
     if (!this.tag) return;
     this.tag.center.y = 0;
@@ -103,13 +103,13 @@ export class Figure {
     this.group.add(this.tag);
   }
 
-  /** From 0 to 1. The bar shows only while some is missing. */
+  /** From 0 to 1. The bar shows only while health is below 1. */
   set health(share: number) {
     this.bar.visible = share < 1;
     this.bar.scale.set(BAR_BLOCKS * share, 0.09, 1);
   }
 
-  /** Shows a flat picture in place of the body. */
+  /** Shows a flat image instead of the body. */
   wear(picture: Object3D | undefined): void {
     if (picture === this.picture) return;
     this.picture?.removeFromParent();
@@ -142,7 +142,7 @@ export class Figure {
     this.blow = Math.max(0, this.blow - deltaS / GESTURE_S);
     this.pain = Math.max(0, this.pain - deltaS / GESTURE_S);
 
-    // The body turns after the head, as people do.
+    // The body follows the head's rotation, as people do.
     const difference = turnBetween(this.bodyYaw, this.yaw);
     const turnRate = speed > 0.3 ? 10 : notices || Math.abs(difference) > 0.7 ? 6 : 0;
     this.bodyYaw += difference * Math.min(1, deltaS * turnRate);

@@ -19,23 +19,23 @@ import type { Things } from './things';
 import { Village } from './village';
 
 const HUD_MS = 200;
-/** The first seconds belong to the ground around the player. */
+/** The first seconds are reserved for loading the terrain around the player. */
 const JUDGES_AFTER_MS = 10_000;
 const HOTBAR_SLOTS = 12;
-/** How many of the last frames' times are kept for {@link VoxelArena.takeStepTimes}: twenty seconds of 60 frames. */
+/** The number of frame times stored for {@link VoxelArena.takeStepTimes}: twenty seconds at 60 frames per second. */
 const STEP_TIMES_MAX = 1200;
 /** How far away a blast may be: `VoxelArenaGame.BlastReachBlocks`. */
 const BLAST_BLOCKS = 24;
 const BLAST_RADIUS = 3;
 const WIDE_BLAST_RADIUS = 4;
-/** So far beside the crosshair is a player that counts as looked at. */
+/** The largest angle from the crosshair at which a player can be selected for a report. */
 const REPORT_RADIANS = 0.3;
 
-/** What the browser lacks, as a sentence; null when nothing. */
+/** Returns a sentence about a feature that the browser lacks, or null. */
 function missingFeature(): string | null {
-  if (typeof WebAssembly === 'undefined') return 'This browser has no WebAssembly, in which the game runs.';
+  if (typeof WebAssembly === 'undefined') return 'This browser does not support WebAssembly.';
   if (!probeGraphics().webgl2)
-    return 'This browser shows no WebGL 2. Turn on hardware acceleration, or try another browser.';
+    return 'WebGL 2 is not available. Turn on hardware acceleration, or try another browser.';
   if (!globalThis.crypto?.subtle)
     return 'From another device this needs HTTPS: serve with --lan, and open the address shown.';
   return null;
@@ -55,7 +55,7 @@ export async function startGame(): Promise<void> {
   // .NET loads while the player types a name.
   const loaded = load({ onProgress: (share) => screens.downloading(share) });
   loaded.catch(() => {});
-  // If the server is away, the links to the account's page remain.
+  // If the server is unreachable, the links to the account's page remain.
   showAccount().catch(() => {});
   const name = await screens.untilWalkIn(loaded, new URLSearchParams(location.search).get('walk'));
   const input = new Input(element('world'), settings);
@@ -63,7 +63,7 @@ export async function startGame(): Promise<void> {
   screens.attach(input);
   screens.loading('Walking in…');
   element('world').focus();
-  // While the browser still remembers the player's click.
+  // Request the lock now, while the player's click still counts as a user gesture.
   input.lock();
   let isIn = false;
   const onStatus = ({ status, text, end }: StatusChange) => {
@@ -73,7 +73,7 @@ export async function startGame(): Promise<void> {
     screens.loading(null);
     screens.fatal(end.title, end.text, end.button);
   };
-  // Why it is refused is on the screen already.
+  // The reason for a refusal is already on screen.
   const world = await join({ name, onStatus }).catch(() => null);
   if (!world) return;
   isIn = true;
@@ -83,7 +83,9 @@ export async function startGame(): Promise<void> {
   void offerToHelp(hud);
 }
 
-/** The menu always has the control. The corner has it while the player helps, and to ask at a computer. */
+/**
+ * The menu always shows the control. The corner shows it while the player helps, and to ask desktop users for consent.
+ */
 async function offerToHelp(hud: Hud): Promise<void> {
   try {
     const help = await helping();
@@ -99,7 +101,7 @@ async function offerToHelp(hud: Hud): Promise<void> {
   }
 }
 
-/** The world on the screen, from the moment in which the player is in it. */
+/** The running game, from the moment the player has joined. */
 export class VoxelArena {
   readonly world: World;
   readonly input: Input;
@@ -118,14 +120,14 @@ export class VoxelArena {
   private readonly kinds = KINDS.filter((kind) => kind.placeable).slice(0, HOTBAR_SLOTS);
   private readonly quality: AutoQuality;
   private readonly bodies: BodyRows;
-  /** Shows what players made; loaded when there is something. */
+  /** Draws player-made assets. It is loaded on demand. */
   private things: Promise<Things | null> | null = null;
   private isThingOpen = () => false;
   private stepTimes: number[] = [];
   private slot = 0;
   private lastDrawMs = 0;
   private hudAtMs = 0;
-  /** Why the server is out of reach; empty while it is not. */
+  /** Why the server is unreachable; empty while it is reachable. */
   private away = '';
 
   constructor(world: World, screens: Screens, hud: Hud, input: Input, settings: Settings) {
@@ -150,7 +152,7 @@ export class VoxelArena {
     window.egregore = debugHandle(this);
   }
 
-  /** The kind that the hotbar holds. */
+  /** The block kind selected in the hotbar. */
   get selected(): BlockKind {
     return this.kinds[this.slot]!;
   }
@@ -203,7 +205,7 @@ export class VoxelArena {
     return world.things.size > 0 || !!world.belongings.find(({ owner }) => owner === world.self);
   }
 
-  /** Players judge each other when the server is gone, and then it is too late to load the code for it. */
+  /** Players validate each other while the server is down, and by then it is too late to download the code for that. */
   private beginJudging(now: number): void {
     const { world, walkingAfterMs } = this;
     if (this.isJudging || walkingAfterMs === 0 || now - walkingAfterMs < JUDGES_AFTER_MS) return;
@@ -224,7 +226,7 @@ export class VoxelArena {
     return this.things;
   }
 
-  /** What the player holds down. Nobody walks about in a picture that is not here yet. */
+  /** The current input. The player cannot move until the terrain is drawn. */
   private held(): Held {
     const { input } = this;
     return {
@@ -254,7 +256,7 @@ export class VoxelArena {
     const deltaS = Math.min(elapsed, 250) / 1000;
     const before = performance.now();
     this.village.frame(now, deltaS);
-    // In photo mode the view stands still: what it costs to draw is left to the rays.
+    // Photo mode freezes the view, which leaves the processor free for ray tracing.
     if (!this.photo.isOpen) this.scene.draw(this.world.players, this.input.yaw, this.input.pitch, now, deltaS);
     this.drawMs += (performance.now() - before - this.drawMs) * 0.05;
     if (elapsed > 0) this.framesPerSecond += (1000 / elapsed - this.framesPerSecond) * 0.06;
@@ -287,10 +289,10 @@ export class VoxelArena {
     } else if (target && action === Action.Dig) this.call(world.digBlock(target.x, target.y, target.z));
     else if (target && action === Action.Place) this.call(world.placeBlock(...besideFace(target), this.selected.name));
     else if (target && action === Action.Crate) this.call(world.placeCrate(...besideFace(target)));
-    else if (action === Action.Crate) this.hud.toast('info', 'Look at the place where the crate is to stand.');
+    else if (action === Action.Crate) this.hud.toast('info', 'Aim at the spot where you want the crate.');
   }
 
-  /** Shows why the server refuses a call. What is lost with the world itself is on the screen already. */
+  /** Shows why the server rejects a call. A lost connection is already reported on screen. */
   private call(asked: Promise<void>): void {
     asked.catch((error: Error) => {
       if (this.world.status !== 'refused') this.hud.toast('warning', error.message);
@@ -303,8 +305,8 @@ export class VoxelArena {
     const player = faced(world.me, input.yaw, this.others, Infinity, REPORT_RADIANS);
     if (!player) hud.toast('info', 'Look at the player you want to report, and press K.');
     else if (world.report(player.id, 'breaks the rules'))
-      hud.toast('good', `You have reported ${player.name}. Others who see ${player.name} are asked.`);
-    else hud.toast('warning', 'Nobody can be reported while the server is away.');
+      hud.toast('good', `You have reported ${player.name}. Nearby players will check the report.`);
+    else hud.toast('warning', 'You cannot report players while the server is unreachable.');
   }
 
   private openPhoto(): void {

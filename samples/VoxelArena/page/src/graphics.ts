@@ -1,12 +1,12 @@
 export interface Graphics {
   webgl2: boolean;
-  /** The browser draws on the processor: everything is kept light. */
+  /** Whether the browser uses software rendering, which calls for the cheapest settings. */
   software: boolean;
 }
 
 let probed: Graphics | undefined;
 
-/** Asks a throw-away context, once (a context costs up to 200 ms where the processor draws). */
+/** Queries a temporary context, only once: with software rendering, creating one takes up to 200 ms. */
 export function probeGraphics(): Graphics {
   if (probed) return probed;
   const context = document.createElement('canvas').getContext('webgl2');

@@ -4,7 +4,7 @@ import { figureMaterial } from './material';
 import { TOOLS } from './outfits';
 
 const SWING_S = 0.25;
-/** So near to the eye that it never reaches into a wall, and small enough for that. */
+/** The tool is drawn so close to the eye that it never clips into a wall, and is scaled down to match. */
 const DISTANCE = 0.22;
 const SCALE = 0.105;
 

@@ -9,19 +9,19 @@ const TOAST_MS = 4500;
 /** What is printed on the keys of the number row. */
 const SLOT_LABELS = '1234567890-=';
 
-/** What the banner says while the server is away. It is short, so that it leaves a phone's crosshair free. */
+/** The banner's text while the server is unreachable. It is short, so that it leaves a phone's crosshair free. */
 export function bannerText(away: string, waiting: number): string {
   const changes = waiting === 0 ? '' : waiting === 1 ? ' 1 change is waiting.' : ` ${waiting} changes are waiting.`;
   return `${away} You can still walk.${changes}`;
 }
 
-/** A latency for reading: no false precision. */
+/** Formats a latency without false precision. */
 export function formatMs(ms: number | null): string {
   if (ms === null) return '–';
   return ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`;
 }
 
-/** The lines over the picture. Text changes a few times a second, not each frame. */
+/** The heads-up display. Its text is updated a few times per second, not in every frame. */
 export class Hud {
   onPick: (slot: number) => void = () => {};
   private readonly fields: Record<string, HTMLElement>;
@@ -35,7 +35,7 @@ export class Hud {
     );
   }
 
-  /** `away`: why the server is out of reach; empty while it is not. */
+  /** `away` says why the server is unreachable; it is empty while the server is reachable. */
   update(world: World, framesPerSecond: number, away: string): void {
     const { direct, relayed, directMs, viaServerMs, serverMs } = world.figures();
     const { x, y, z } = world.me;
@@ -45,7 +45,7 @@ export class Hud {
     const via = away ? 'gone' : formatMs(viaServerMs);
     this.set('via', via);
     this.set('server', away ? 'unreachable' : formatMs(serverMs));
-    this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · by the server ${via}`);
+    this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · via server ${via}`);
     this.set('position', `${x.toFixed(1)}  ${y.toFixed(1)}  ${z.toFixed(1)}`);
     this.banner.hidden = !away;
     if (away) setText(this.banner, bannerText(away, world.waiting));
@@ -120,7 +120,7 @@ function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLImageEl
   return Object.assign(new Image(), { src: canvas.toDataURL(), alt: '', draggable: false });
 }
 
-/** Writes only what differs, and returns whether it did. */
+/** Sets the text only if it differs, and returns whether it changed. */
 export function setText(target: Element, text: string): boolean {
   if (target.textContent === text) return false;
   target.textContent = text;

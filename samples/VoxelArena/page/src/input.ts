@@ -1,6 +1,6 @@
 import type { Settings } from './settings';
 
-/** As `MoveButtons` of the engine has them. */
+/** Matches the engine's `MoveButtons`. */
 export const Button = { Forward: 1, Back: 2, Left: 4, Right: 8, Jump: 16, Run: 32, Sneak: 64 } as const;
 export const Action = { None: 0, Dig: 1, Place: 2, Throw: 3, Blast: 4, Crate: 5 } as const;
 
@@ -18,7 +18,7 @@ const KEYS: Readonly<Record<string, number>> = {
   ShiftRight: Button.Run,
   KeyZ: Button.Sneak,
 };
-/** Held for itself, and part of what other keys' events say. */
+/** Shift is both a key of its own and a modifier in other keys' events. */
 const SHIFT_KEYS = ['ShiftLeft', 'ShiftRight'];
 /** One action for each press. */
 const ACTION_KEYS: Readonly<Record<string, number>> = {
@@ -53,7 +53,7 @@ const STICK_RADIUS = 52;
 
 /**
  * Everything the player does, gathered between frames: keys, mouse with pointer lock (or dragging where the lock is
- * refused), touch, and injected presses of tests.
+ * refused), touch, and presses injected by tests.
  */
 export class Input {
   yaw = 0;
@@ -61,10 +61,12 @@ export class Input {
   onSlot: (slot: number) => void = () => {};
   onWheel: (by: number) => void = () => {};
   onKey: (key: 'help' | 'menu' | 'photo' | 'library' | 'report') => void = () => {};
-  /** The pointer lock was taken or lost. */
+  /** Called when the pointer lock is acquired or lost. */
   onLock: (locked: boolean) => void = () => {};
 
-  /** `KeyboardEvent.code` of the keys of movement that are down: two of one meaning are two. */
+  /**
+   * The `KeyboardEvent.code` of each movement key that is down. Two keys for the same button are tracked separately.
+   */
   private readonly down = new Set<string>();
   private menuOpen = false;
   private touch = 0;
@@ -105,7 +107,10 @@ export class Input {
     );
   }
 
-  /** No movement is meant while a menu is open. What was held is let go: its release may be told to the menu alone. */
+  /**
+   * Movement is disabled while a menu is open. Held keys are released, because only the menu may get their key-up
+   * events.
+   */
   get menu(): boolean {
     return this.menuOpen;
   }
@@ -119,13 +124,13 @@ export class Input {
     return document.pointerLockElement === this.canvas;
   }
 
-  /** Asks for the pointer; where the browser refuses, dragging turns the view. */
+  /** Requests the pointer lock. If the browser refuses, dragging turns the view. */
   lock(): void {
     if (matchMedia('(pointer: coarse)').matches && !matchMedia('(any-pointer: fine)').matches) return;
     try {
       void Promise.resolve(this.canvas.requestPointerLock() as unknown).catch(() => {});
     } catch {
-      // Refused: dragging it is.
+      // The lock was refused, so fall back to dragging.
     }
   }
 
@@ -152,7 +157,7 @@ export class Input {
     if (this.queued.length < 8) this.queued.push(action);
   }
 
-  /** A press acts once, however soon it ends: a tap may be over before the next frame. */
+  /** A press triggers its action once, however short it is: a tap can end before the next frame. */
   hold(action: number): void {
     this.held = action;
     if (action !== Action.None) this.act(action);
@@ -257,11 +262,11 @@ export class Input {
   }
 
   private key(event: KeyboardEvent, down: boolean): void {
-    // A key that was let go is up, whatever else is held and whoever has the focus.
+    // Always record a release, regardless of modifier keys and of which element has the focus.
     if (!down) this.down.delete(event.code);
-    // While a Mac's command key is held, no release of another key is told.
+    // macOS sends no key-up events for other keys while the Command key is held.
     if (!down && event.key === 'Meta' && navigator.platform.startsWith('Mac')) this.down.clear();
-    // Windows does not tell of the first of two shift keys that is let go.
+    // If both Shift keys are down, Windows sends no key-up event for the one released first.
     if (!event.shiftKey && !SHIFT_KEYS.includes(event.code)) for (const code of SHIFT_KEYS) this.down.delete(code);
     if (!down) return;
     if (event.target instanceof HTMLInputElement || event.target instanceof HTMLSelectElement) return;
@@ -299,12 +304,14 @@ export class Input {
   }
 }
 
-/** What a button of the mouse does. */
+/** The action of a mouse button. */
 function actionOf(button: number): number {
   return button === 0 ? Action.Dig : button === 2 ? Action.Place : Action.None;
 }
 
-/** The stick's eight directions as buttons; the outer rim runs. Screen axes: y grows downwards. */
+/**
+ * The stick's eight directions as buttons; pushing it to the rim makes the player run. Screen axes: y grows downwards.
+ */
 export function stickButtons(dx: number, dy: number): number {
   const length = Math.hypot(dx, dy);
   if (length < 12) return 0;

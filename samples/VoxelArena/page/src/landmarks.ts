@@ -22,7 +22,7 @@ const POINTER = 'M10 8h44L32 57z';
 const DIAMOND = 'M32 6l20 26-20 26-20-26z';
 const EXCLAMATION = 'M24 5h16l-3 33H27zM26 48h12v11H26z';
 
-/** Light that stands on a circle and fades upwards. */
+/** A cylinder of light that fades towards the top. */
 function halo(radius: number, height: number, color: number, opacity: number) {
   const geometry = new CylinderGeometry(radius, radius, height, 64, 1, true).translate(0, height / 2, 0);
   const position = geometry.getAttribute('position');
@@ -38,7 +38,7 @@ function halo(radius: number, height: number, color: number, opacity: number) {
   return mesh;
 }
 
-/** Copies of one sign, which stand on top of figures. */
+/** Copies of one sign, shown above figures. */
 class Signs {
   private readonly copies: Sprite[] = [];
   private readonly original: Sprite;
@@ -47,14 +47,14 @@ class Signs {
     this.original = original;
   }
 
-  /** Puts a sign on each of these tops of figures, and takes all others away. */
+  /** Attaches a sign to each of these anchors, and removes all other signs. */
   putOn(tops: readonly Object3D[]): void {
     tops.forEach((top, i) => top.add((this.copies[i] ??= this.original.clone())));
     for (const spare of this.copies.slice(tops.length)) spare.removeFromParent();
   }
 }
 
-/** What shows the way: the light and the pointer at the goal, signs over figures, and the safe ring at night. */
+/** Navigation aids: the beam and the marker at the goal, signs above figures, and the safe ring at night. */
 export class Landmarks {
   readonly group = new Group();
   readonly givers = new Signs(sign(EXCLAMATION, 0.07));
@@ -72,7 +72,7 @@ export class Landmarks {
     this.group.add(this.safe, this.site, this.beam);
   }
 
-  /** Points at a place, or at the top of a figure that stands there. A site gets a ring, in which deeds count. */
+  /** Marks a position, or the figure that stands there. A quest site gets a ring, inside which actions count. */
   point(goal: Point | null, top: Object3D | undefined, isSite: boolean): void {
     this.goal = goal;
     this.pointer.visible = goal !== null;

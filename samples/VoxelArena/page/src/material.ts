@@ -73,7 +73,7 @@ varying vec3 vBlock;
 flat varying vec3 vFace;
 `;
 
-// Every block a little different, and plants tinted in broad patches.
+// Varies each block's colour slightly, and tints plants in broad patches.
 const FRAGMENT_COLOUR = /* glsl */ `
 vec4 texel = texture(tiles, vTile);
 vec3 block = floor(vBlock + abs(vFace) * 0.001);
@@ -82,7 +82,8 @@ if (any(equal(vec3(vTile.z), tinted))) texel.rgb *= vTint;
 diffuseColor *= texel;
 `;
 
-// Sky light dims ambient light indoors; the sun is dimmed by the shadow map and never reaches where no sky light does.
+// Sky light dims ambient light indoors; the sun is dimmed by the shadow map and does not reach blocks without sky
+// light.
 const FRAGMENT_LIGHT = /* glsl */ `
 float occlusion = 0.38 + 0.62 * vLight.x;
 reflectedLight.indirectDiffuse *= occlusion * (0.06 + 0.94 * vLight.y * vLight.y);
@@ -150,7 +151,7 @@ if (texel.a < 0.3) discard;
 diffuseColor.rgb *= texel.rgb;
 `;
 
-// As the terrain's, without occlusion; never quite dark, as no light of lamps is known here.
+// Like the terrain's lighting, but without occlusion. It is never fully dark, because bodies receive no lamp light.
 const BODY_FRAGMENT_LIGHT = /* glsl */ `
 reflectedLight.indirectDiffuse *= 0.16 + 0.84 * vLight.x * vLight.x;
 reflectedLight.directDiffuse *= smoothstep(0.5, 0.95, vLight.x);
@@ -176,7 +177,7 @@ export function bodyMaterial(texture: DataArrayTexture): MeshLambertMaterial {
   return material;
 }
 
-// Figures know nothing of lamps, so they keep a little light of their own at night.
+// Figures receive no lamp light, so they have a minimum brightness at night.
 const FIGURE_FRAGMENT_LIGHT = /* glsl */ `
 totalEmissiveRadiance += diffuseColor.rgb * (vGlow + vec3(0.2, 0.16, 0.12) * night);
 `;

@@ -1,16 +1,16 @@
 import type { LookTable } from './blocks';
 
 /**
- * Turns one chunk into quads: faces between a block and what does not hide it, each vertex with ambient occlusion and
- * the light around it. No merging of faces: merged quads leave pinholes where they meet finer ones, and a column's
- * surface is some five hundred faces, which any GPU takes.
+ * Turns one chunk into quads: one for each block face that is not hidden, each vertex with ambient occlusion and
+ * the light around it. Faces are not merged: merged quads leave pinholes where they meet finer ones, and a column's
+ * surface is some five hundred faces, which any GPU can handle.
  *
- * It reads a region: the chunk and {@link MARGIN} blocks of its neighbours on each side, so that light from next door
- * arrives.
+ * It reads a region: the chunk and {@link MARGIN} blocks of its neighbours on each side, so that their light
+ * is included.
  */
 export const SIZE = 16;
 export const HEIGHT = 64;
-/** Light fades by {@link FADE} a block from at most 15, so this is as far as it reaches. */
+/** The maximum range of light, which starts at no more than 15 and fades by {@link FADE} per block. */
 export const MARGIN = 8;
 export const REGION = SIZE + 2 * MARGIN;
 export const REGION_BYTES = REGION * REGION * HEIGHT;
@@ -26,10 +26,10 @@ export const VERTEX_BYTES = 8;
 export const SURFACE_BIT = 8;
 
 export interface ChunkMesh {
-  /** Four vertices a quad, in the order of the shared index pattern 0 1 2, 0 2 3. */
+  /** Four vertices per quad, in the order of the shared index pattern 0 1 2, 0 2 3. */
   opaque: Uint8Array<ArrayBuffer>;
   translucent: Uint8Array<ArrayBuffer>;
-  /** Lowest and highest block of either, for the bounding box. */
+  /** The lowest and highest block of both meshes, for the bounding box. */
   minY: number;
   maxY: number;
 }
@@ -40,8 +40,8 @@ export function regionIndex(x: number, y: number, z: number): number {
 }
 
 /**
- * Copies the chunk and its neighbours into `region`. `chunk(dx, dz)` gives the neighbour's blocks in the wire's order,
- * or undefined (taken as air).
+ * Copies the chunk and its neighbours into `region`. `chunk(dx, dz)` gives the neighbour's blocks in wire order, or
+ * undefined (treated as air).
  */
 export function fillRegion(region: Uint8Array, chunk: (dx: number, dz: number) => Uint8Array | undefined): void {
   for (let dz = -1; dz <= 1; dz++) {
@@ -211,7 +211,7 @@ export function meshFaces(chunk: Uint8Array, faces: Uint8Array, looks: LookTable
 /** Writes a face whose vertices have {@link occlusion}, {@link skyAt} and {@link lampAt}. */
 function addQuad(x: number, y: number, z: number, face: number, kind: number, surface: number, looks: LookTable): void {
   const tile = looks.tiles[kind * 3 + (face === 2 ? 0 : face === 3 ? 2 : 1)]!;
-  // The diagonal goes where it joins the brighter pair, or occlusion shows as a crease.
+  // Split the quad along its brighter diagonal; otherwise the occlusion shows as a crease.
   const first = occlusion[0]! + occlusion[2]! < occlusion[1]! + occlusion[3]! ? 1 : 0;
   const output = looks.opaque[kind] ? opaqueOut : translucentOut;
   if (output.used + 4 * VERTEX_BYTES > output.bytes.length) output.bytes = grown(output.bytes);
@@ -245,7 +245,7 @@ function takeMesh(): ChunkMesh {
   return mesh;
 }
 
-/** Below the world is solid, above it is sky. */
+/** Cells below the world are solid, and cells above it are open sky. */
 function blocks(region: Uint8Array, opaque: Uint8Array, at: number): number {
   return at < 0 ? 1 : at >= REGION_BYTES ? 0 : opaque[region[at]!]!;
 }
@@ -256,7 +256,7 @@ function addLight(at: number): void {
   lampSum += at >= REGION_BYTES ? 0 : lamp[at]!;
 }
 
-/** Sky light falls straight down and then spreads; lamps spread. Both fade by {@link FADE} a block. */
+/** Sky light falls straight down and then spreads; lamps spread. Both fade by {@link FADE} per block. */
 function light(region: Uint8Array, { opaque, liquid, light: glow }: LookTable): void {
   sky.fill(0);
   lamp.fill(0);
@@ -270,7 +270,7 @@ function light(region: Uint8Array, { opaque, liquid, light: glow }: LookTable): 
       sky[at] = level;
     }
   }
-  // Only cells beside a darker open one have anything to spread.
+  // Light spreads only from cells that have a darker, open neighbour.
   for (let at = 0; at < REGION_BYTES; at++) {
     const level = sky[at]!;
     if (level <= FADE) continue;

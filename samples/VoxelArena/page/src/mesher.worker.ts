@@ -1,7 +1,10 @@
 import type { LookTable } from './blocks';
 import { meshChunk, type ChunkMesh } from './mesher';
 
-/** To the worker: the looks once, then regions. Back: the mesh, and the region's buffer for reuse. */
+/**
+ * The worker receives the appearance table once, and then regions. It returns each mesh, and the region's buffer for
+ * reuse.
+ */
 export type MeshRequest = { looks: LookTable } | { id: number; region: Uint8Array<ArrayBuffer> };
 export interface MeshReply {
   id: number;

@@ -1,7 +1,7 @@
 import { BufferAttribute, BufferGeometry, Color, Points, PointsMaterial } from 'three';
 import type { Point } from './facing';
 
-/** `height` is above the given point, in blocks; `speed` and `rise` are in blocks a second. */
+/** `height` is above the given point, in blocks; `speed` and `rise` are in blocks per second. */
 interface Burst {
   colour: number;
   count: number;
@@ -29,7 +29,7 @@ const PARTICLES_MAX = 192;
 const FADE_S = 0.3;
 const COLOUR = new Color();
 
-/** Small squares that fly, fall and fade. They are one draw call, and none while there are none. */
+/** Small squares that fly, fall and fade. They need one draw call, or none if no particle is alive. */
 export class Particles {
   readonly points: Points;
   private readonly positions = new BufferAttribute(new Float32Array(3 * PARTICLES_MAX), 3);

@@ -6,15 +6,15 @@ import { Figure } from './figure';
 /** What the rules say about an NPC. */
 export interface Role {
   kind: string;
-  /** Over its head; may be empty. */
+  /** The label above its head; may be empty. */
   label: string;
 }
 
-/** The other players and the NPCs in the picture. The maps and the set are by id; their owners update them. */
+/** The other players and the NPCs in the scene. The maps and the set are keyed by id; their owners update them. */
 export class People {
   readonly group = new Group();
   readonly roles = new Map<string, Role>();
-  /** From 0 to 1. */
+  /** Each figure's health, from 0 to 1. */
   readonly healths = new Map<string, number>();
   /** The drawings of characters from the studio. */
   readonly pictures = new Map<string, Object3D>();
@@ -32,7 +32,7 @@ export class People {
       const { id } = player;
       const role = this.roles.get(id);
       let figure = this.figures.get(id);
-      // An NPC's row can come after its first position, and go before its last.
+      // An NPC's row can arrive after its first position, and be deleted before its last one.
       if (!figure || (role && role.kind !== figure.kind)) {
         figure?.dispose();
         // An NPC looks the same in every world.

@@ -1,39 +1,39 @@
 import type { PhotoPart, PhotoProgress, Photos, PhotoView } from '/modules/photos.js';
 import { element } from './hud';
 
-/** Rays a pixel, and pixels of a picture at most: some ten seconds of one good core. */
+/** The rays per pixel, and the maximum pixels per image: about ten seconds of work for one fast core. */
 const SAMPLES = 16;
 const PIXELS_MAX = 960 * 540;
-/** Light above which the picture is bent towards white, as film is. */
+/** The brightness above which highlights roll off towards white, as on film. */
 const KNEE = 0.72;
 
-/** Where the eye is and how it looks. */
+/** The camera's position and direction. */
 export type PhotoCamera = Pick<PhotoView, 'x' | 'y' | 'z' | 'yaw' | 'pitch' | 'halfHeight'>;
 
-/** What the bar under the picture says. */
+/** The text of the status bar below the image. */
 export function photoText(state: PhotoProgress, drawn: number, seconds: number): string {
   const helpers = `${state.helpers} ${state.helpers === 1 ? 'helper' : 'helpers'}`;
   switch (state.end) {
     case 'Whole':
       return `${state.tiles} tiles, traced by ${helpers} in ${seconds.toFixed(0)} s.`;
     case 'Refused':
-      return `No picture: ${state.text}.`;
+      return `No photo: ${state.text}.`;
     case 'Unfinished':
       return (
         `${drawn} of ${state.tiles} tiles; ${state.text}. ` +
-        `Somebody who opens /lend, or runs "egregore lend", can help.`
+        `To help, open /lend or run "egregore lend".`
       );
     case 'Cancelled':
-      return 'The picture was given up.';
+      return 'The photo was cancelled.';
     default:
-      if (state.tiles === 0) return 'Asking for a picture…';
+      if (state.tiles === 0) return 'Requesting a photo…';
       return state.helpers === 0
         ? `${drawn} of ${state.tiles} tiles. No helper is here yet: open /lend in another tab, or run "egregore lend".`
         : `${drawn} of ${state.tiles} tiles, ${helpers}`;
   }
 }
 
-/** A pixel's light as a screen shows it: sRGB, with highlights bent towards white. Writes red, green, blue and 255. */
+/** Tone-maps a pixel to sRGB, rolling highlights off towards white. Writes red, green, blue and 255. */
 export function develop(pixels: Uint8Array, at: number, into: Uint8ClampedArray, to: number): void {
   const scale = 2 ** (pixels[at + 3]! - 136);
   for (let i = 0; i < 3; i++) {
@@ -44,11 +44,11 @@ export function develop(pixels: Uint8Array, at: number, into: Uint8ClampedArray,
   into[to + 3] = 255;
 }
 
-/** Photo mode: the view stands still, and a traced picture of it appears tile by tile. */
+/** Photo mode: the view freezes, and a ray-traced image of it appears tile by tile. */
 export class PhotoMode {
   onClose: () => void = () => {};
   state: PhotoProgress = nothing();
-  /** Tiles that are drawn. */
+  /** The tiles drawn so far. */
   readonly drawn = new Set<string>();
   private readonly photos: Photos;
   private readonly host = element('photo');
@@ -67,7 +67,7 @@ export class PhotoMode {
     this.saveButton.addEventListener('click', () => this.save());
     this.againButton.addEventListener('click', () => this.ask());
     element('photo-close').addEventListener('click', () => this.close());
-    // Before the game's own keys: Escape is the menu there, and S walks.
+    // Runs before the game's key handler, in which Escape opens the menu and S walks.
     window.addEventListener(
       'keydown',
       (event) => {
@@ -86,7 +86,7 @@ export class PhotoMode {
     return !this.host.hidden;
   }
 
-  /** Whether there is anything to be saved: a whole picture, or what there is of one that nobody finishes. */
+  /** Whether there is an image to save: a complete one, or the finished part of an abandoned one. */
   get canSave(): boolean {
     return this.drawn.size > 0 && (this.state.end === 'Whole' || this.state.end === 'Unfinished');
   }
@@ -107,7 +107,7 @@ export class PhotoMode {
     this.onClose();
   }
 
-  /** The server is out of reach, and with it the rest of the picture. */
+  /** Marks the image as unfinished because the server is unreachable. */
   lose(): void {
     if (this.isOpen && this.state.end === 'None')
       this.progress({ ...this.state, end: 'Unfinished', text: 'the server is out of reach' });
@@ -122,7 +122,7 @@ export class PhotoMode {
   private ask(): void {
     if (!this.camera) return;
     const { clientWidth, clientHeight } = this.host;
-    // At least as many pixels as the screen has, unless those are too many.
+    // Use the screen's resolution, up to the pixel limit.
     const scale = Math.min(devicePixelRatio, Math.sqrt(PIXELS_MAX / Math.max(1, clientWidth * clientHeight)));
     const [width, height] = [
       Math.max(16, Math.round(clientWidth * scale)),
@@ -144,7 +144,7 @@ export class PhotoMode {
     for (let i = 0; i < image.data.length; i += 4) develop(tile.pixels, i, image.data, i);
     this.picture.getContext('2d')!.putImageData(image, tile.left, tile.top);
     this.drawn.add(`${tile.left},${tile.top}`);
-    // A tile that is put right comes behind the end of the picture.
+    // A corrected tile can arrive after the image has ended.
     if (this.state.end === 'None') this.show();
   }
 

@@ -2,9 +2,9 @@ import type { Settings } from './settings';
 
 export interface QualityLevel {
   name: 'Lowest' | 'Low' | 'Medium' | 'High';
-  /** Pixels drawn for a CSS pixel, at most. */
+  /** The maximum number of rendered pixels per CSS pixel. */
   pixelRatioMax: number;
-  /** Side of the sun's shadow map; 0: no shadows. */
+  /** The side length of the sun's shadow map; 0 disables shadows. */
   shadowMap: number;
   viewDistance: number;
   cloudOctaves: number;
@@ -17,13 +17,13 @@ export const LEVELS: readonly QualityLevel[] = [
   { name: 'High', pixelRatioMax: 2, shadowMap: 2048, viewDistance: 8, cloudOctaves: 4 },
 ];
 
-/** Where a browser begins: a processor that draws gets half of the pixels, and 'Low' at most. */
+/** The initial quality level. Software rendering starts with half of the pixels, and never goes above 'Low'. */
 export const FIRST = { software: 0, graphics: 2 } as const;
 export const SOFTWARE_MAX = 1;
 
 /**
  * The view distance with help, in chunks, or 0 for no help. By default, a device gets help at the two lowest levels,
- * and then sees as far as the best one.
+ * and then has the view distance of the highest level.
  */
 export function helpedDistance(level: QualityLevel, settings: Pick<Settings, 'drawingHelp' | 'viewDistance'>): number {
   const isWeak = level.name === 'Lowest' || level.name === 'Low';
@@ -51,7 +51,7 @@ export class AutoQuality {
     this.levelMax = levelMax;
   }
 
-  /** One frame took `frameMs`. Returns true when {@link level} changed. */
+  /** Records a frame that took `frameMs`. Returns true when {@link level} changed. */
   frame(frameMs: number, nowMs: number): boolean {
     // A pause (hidden tab, a dialog) says nothing about speed.
     if (frameMs > 1000) return false;

@@ -31,27 +31,28 @@ import type { QualityLevel } from './quality';
 import { Sky } from './sky';
 
 const FIELD_OF_VIEW = 72;
-/** Above the feet, in blocks: `MovementLimits.EyeHeight`. */
+/** The eye's height above the feet, in blocks: `MovementLimits.EyeHeight`. */
 const EYE_HEIGHT = 1.62;
-/** As `MoveFlags` of the engine has them. */
+/** Matches the engine's `MoveFlags`. */
 const GROUNDED = 1;
 const SWIMMING = 2;
 /** Half the side of the square around the player in which the sun casts shadows, in blocks. */
 const SHADOW_BLOCKS = 44;
-/** A blast shakes the view of who stands this near, in blocks; next to it by so much of a block, for so long. */
+/** Camera shake from a blast: its range in blocks, its amplitude at the centre in blocks, and its duration. */
 const SHAKE_BLOCKS_MAX = 28;
 const SHAKE_BLOCKS = 0.16;
 const SHAKE_FADE_S = 0.14;
 const SHAKE_MIN = 0.002;
 /**
- * The mark on a block, and on a body, whose textures have dark edges; it stands so far off a body's sides, in blocks.
+ * The outline colours for a block and for a body, whose textures have dark edges, and the outline's distance from a
+ * body, in blocks.
  */
 const MARK_BLOCK = new Color(0x0b0f14);
 const MARK_BODY = new Color(0xfff3cf);
 const MARK_OFF = 0.015;
 const WATER_FOG = new Color(0x1d4f78);
 
-/** The whole picture: terrain, sky, sun, people, the mark on what is aimed at. */
+/** The 3D scene: terrain, sky, sun, figures, and the outline of the targeted object. */
 export class WorldScene {
   readonly camera = new PerspectiveCamera(FIELD_OF_VIEW, 1, 0.08, 400);
   readonly daylight = new Daylight();
@@ -61,9 +62,9 @@ export class WorldScene {
   /** The view distance in chunks while helpers trace the distant view; 0: the device wants no help. */
   helpedDistance = 0;
   readonly bodies: BodyMesh;
-  /** What the bodies cost in the last frames, ms. */
+  /** The time spent on bodies in recent frames, in milliseconds. */
   bodiesMs = 0;
-  /** The body under the crosshair, as it was drawn last; null where a block is nearer, or none is in reach. */
+  /** The body under the crosshair, as last drawn; null if a block is nearer, or none is in reach. */
   aimed: BodyTrack | null = null;
   /** The block under the crosshair, within reach. */
   target: AimedBlock | null = null;
@@ -85,12 +86,12 @@ export class WorldScene {
   private lastY = NaN;
   private readonly eye = new Vector3();
   private readonly ray: Ray = { x: 0, y: 0, z: 0, dx: 0, dy: 0, dz: 0 };
-  /** Kinds that tint the view of an eye inside them. */
+  /** The block kinds that tint the view while the camera is inside them. */
   private readonly liquids: ReadonlySet<number>;
 
   /**
-   * Throws where WebGL 2 is missing. Not `drawn`: everything but the drawing itself is done, for measuring where the
-   * processor draws.
+   * Throws if WebGL 2 is missing. If `drawn` is false, everything runs except the rendering itself, which allows
+   * benchmarks on machines without a GPU.
    */
   constructor(
     canvas: HTMLCanvasElement,
@@ -113,7 +114,7 @@ export class WorldScene {
     this.still = matchMedia('(prefers-reduced-motion: reduce)').matches;
     this.renderer.shadowMap.type = PCFShadowMap;
     const texture = tileTexture();
-    // On a processor, filtering eight texels costs a quarter of the frame.
+    // With software rendering, filtering eight texels costs a quarter of the frame.
     if (this.software) texture.minFilter = NearestMipmapNearestFilter;
     else texture.anisotropy = 4;
     this.chunks = new ChunkField(
@@ -153,7 +154,9 @@ export class WorldScene {
     this.camera.rotation.order = 'YXZ';
   }
 
-  /** Takes the bodies that changed; also while the tab is hidden, so that nothing jumps when it is seen again. */
+  /**
+   * Applies the changed bodies. It also runs while the tab is hidden, so that nothing jumps when it becomes visible.
+   */
   receive(bodies: readonly Body[], nowMs: number): void {
     const blast = this.bodies.receive(bodies, nowMs);
     if (!blast || this.still) return;
@@ -173,7 +176,7 @@ export class WorldScene {
       this.sun.shadow.map = null;
     }
     this.renderer.setPixelRatio(Math.min(devicePixelRatio, level.pixelRatioMax));
-    // Repeating pixels is cheaper than filtering them, but looks even only at a whole factor.
+    // Repeating pixels is cheaper than filtering them, but looks even only at an integer scale.
     const isRepeated = this.software && Number.isInteger(devicePixelRatio / this.renderer.getPixelRatio());
     this.renderer.domElement.style.imageRendering = isRepeated ? 'pixelated' : '';
     this.resize();
@@ -183,20 +186,20 @@ export class WorldScene {
     const { clientWidth, clientHeight } = this.renderer.domElement;
     this.renderer.setSize(clientWidth, clientHeight, false);
     this.camera.aspect = clientWidth / Math.max(1, clientHeight);
-    // A tall, narrow screen sees sideways what a wide one sees.
+    // Give a tall, narrow screen enough horizontal field of view.
     this.camera.fov =
       this.camera.aspect < 1 ? Math.min(90, FIELD_OF_VIEW + (1 - this.camera.aspect) * 24) : FIELD_OF_VIEW;
     this.camera.updateProjectionMatrix();
   }
 
   /**
-   * Draws the world as the first of the players sees it with this yaw and pitch: the own view turns at once, whatever
-   * the tick.
+   * Draws the world from the first player's position. The yaw and pitch are passed separately, so that the camera turns
+   * without waiting for a tick.
    */
   draw(players: readonly Player[], yaw: number, pitch: number, nowMs: number, deltaS: number): void {
     const me = players[0]!;
     const feetY = me.y;
-    // A step up is climbed in a moment, not in an instant.
+    // Smooth the camera's rise when the player steps up.
     if (me.flags & GROUNDED && feetY - this.lastY > 0.2 && feetY - this.lastY < 1.1) this.stepUp += feetY - this.lastY;
     this.lastY = feetY;
     this.stepUp *= Math.exp(-deltaS * 14);
@@ -235,7 +238,7 @@ export class WorldScene {
     if (this.drawn) this.renderer.render(this.scene, this.camera);
   }
 
-  /** The eye as it was drawn last, and the tangent of half the angle that the picture is high. */
+  /** The camera position of the last frame, and the tangent of half the vertical field of view. */
   get view(): { x: number; y: number; z: number; halfHeight: number } {
     return { x: this.eye.x, y: this.eye.y, z: this.eye.z, halfHeight: Math.tan((this.camera.fov * Math.PI) / 360) };
   }
@@ -244,7 +247,7 @@ export class WorldScene {
     return this.renderer.info.render.triangles;
   }
 
-  /** The first block that a player meets who looks there, within so many blocks. */
+  /** The first block in a player's view direction, within `within` blocks. */
   aim(me: Player, yaw: number, pitch: number, within = AIM_BLOCKS): AimedBlock | null {
     const { ray } = this;
     ray.x = me.x;
@@ -256,7 +259,7 @@ export class WorldScene {
     return aimedBlock(ray, this.chunks.solid, within);
   }
 
-  // After the bodies have moved: the mark stays on what is drawn.
+  // Runs after the bodies have moved, so that the outline matches their drawn pose.
   private markAimed(me: Player, yaw: number, pitch: number): void {
     const { mark } = this;
     const target = (this.target = this.aim(me, yaw, pitch));

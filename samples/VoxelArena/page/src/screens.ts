@@ -5,15 +5,13 @@ import { cutName, parseDrawingHelp, saveSettings, type Settings } from './settin
 
 const VIEW_DISTANCES = [3, 4, 5, 6, 8, 10, 12];
 
-/**
- * The panels before and over the world: start, loading, menu with settings, help, and the page for what ends the game.
- */
+/** The panels shown before and over the game: start, loading, menu with settings, help, and the fatal error screen. */
 export class Screens {
   onSettings: () => void = () => {};
   onPhoto: () => void = () => {};
   onLibrary: () => void = () => {};
   onReport: () => void = () => {};
-  /** Whether something else is over the world, which no panel is to cover. */
+  /** Whether another overlay is open, which no panel may cover. */
   isCovered: () => boolean = () => false;
   private readonly menu = element('menu') as HTMLDialogElement;
   private readonly help = element('help') as HTMLDialogElement;
@@ -23,7 +21,7 @@ export class Screens {
   constructor(settings: Settings) {
     this.settings = settings;
     const name = element('name') as HTMLInputElement;
-    // Somebody may have typed before this script came.
+    // The player may have typed a name before this script loaded.
     name.value ||= settings.name;
     if (settings.name) element('lead').textContent = `Welcome back, ${settings.name}. Walk in to continue.`;
     element('fatal-reload').addEventListener('click', () => location.reload());
@@ -35,7 +33,7 @@ export class Screens {
       this.onLibrary();
     });
     element('menu-photo').addEventListener('click', () => {
-      // After the menu has given the input back.
+      // Wait until the menu has released the input.
       this.menu.addEventListener('close', () => this.onPhoto(), { once: true });
       this.menu.close();
     });
@@ -58,7 +56,7 @@ export class Screens {
     return this.menu.open || this.help.open;
   }
 
-  /** Resolves to the player's name once they walk in. */
+  /** Resolves to the player's name once they enter the game. */
   untilWalkIn(ready: Promise<unknown>, straightIn: string | null): Promise<string> {
     const form = element('start-form') as HTMLFormElement;
     const name = element('name') as HTMLInputElement;
@@ -88,7 +86,7 @@ export class Screens {
         e.preventDefault();
         void enter();
       });
-      // Until here, the browser would have sent the form itself, and loaded the page again.
+      // The button was disabled until now, because the browser would have submitted the form and reloaded the page.
       button.disabled = false;
       if (straightIn !== null) {
         name.value = cutName(straightIn);
@@ -109,7 +107,7 @@ export class Screens {
     if (text !== null) element('loading-text').textContent = text;
   }
 
-  /** From here on the dialogs pause the player's input and give the pointer back. */
+  /** From here on the dialogs pause the player's input and release the pointer lock. */
   attach(input: Input): void {
     this.input = input;
     input.onKey = (key) => {
@@ -119,7 +117,7 @@ export class Screens {
       else if (key === 'report') this.onReport();
       else this.open(key === 'help' ? this.help : this.menu);
     };
-    // Escape releases the pointer before the page sees the key: losing the lock is how the menu is asked for.
+    // Escape releases the pointer before the page sees the key: so losing the lock opens the menu.
     input.onLock = (locked) => {
       if (!locked && !this.isOpen && document.hasFocus()) this.open(this.menu);
       // A lock that was requested just before the menu opened would make it unusable.
@@ -127,7 +125,7 @@ export class Screens {
     };
   }
 
-  /** The button reloads the page, whatever it is called. */
+  /** The button reloads the page, whatever its label. */
   fatal(title: string, text: string, button = 'Reload'): void {
     element('fatal-title').textContent = title;
     element('fatal-text').textContent = text;
@@ -135,7 +133,7 @@ export class Screens {
     element('fatal-appeal').hidden = !text.includes('/appeal');
     element('fatal-appeal').onclick = () => location.assign(`appeal${location.search}`);
     element('fatal').hidden = false;
-    // Giving the pointer back does not ask for the menu any more.
+    // Releasing the pointer lock must no longer open the menu.
     if (this.input) this.input.onLock = (locked) => locked && document.exitPointerLock();
     this.input = null;
     if (this.menu.open) this.menu.close();
@@ -148,7 +146,7 @@ export class Screens {
     if (this.isOpen || this.isCovered() || !this.input) return;
     this.input.menu = true;
     dialog.showModal();
-    // The focus is on the last button, and has scrolled there.
+    // The browser has scrolled to the last button, which has the focus.
     dialog.scrollTop = 0;
     document.exitPointerLock?.();
   }
@@ -157,7 +155,7 @@ export class Screens {
     if (this.isOpen || !this.input) return;
     this.input.menu = false;
     this.input.lock();
-    // Enter opens the chat, and not the menu again.
+    // Move the focus, so that Enter opens the chat instead of reopening the menu.
     element('world').focus();
   }
 
@@ -183,7 +181,7 @@ export class Screens {
     const drawingHelp = element('set-drawing-help') as HTMLSelectElement;
     const invert = element('set-invert') as HTMLInputElement;
     view.append(
-      new Option('As the quality says', '0'),
+      new Option('Based on quality', '0'),
       ...VIEW_DISTANCES.map((d) => new Option(`${d * 16} blocks`, String(d))),
     );
     sensitivity.value = String(settings.sensitivity);

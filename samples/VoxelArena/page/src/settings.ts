@@ -1,9 +1,9 @@
 import { LEVELS, type QualityLevel } from './quality';
 
 export interface Settings {
-  /** 1 is the middle; turns of the view for a movement of the mouse. */
+  /** A multiplier for how far mouse movement turns the view; 1 is the default. */
   sensitivity: number;
-  /** In chunks; 0: as the quality says. */
+  /** In chunks; 0 uses the quality level's distance. */
   viewDistance: number;
   quality: 'auto' | QualityLevel['name'];
   /** Whether helpers build chunks and trace the distant view; `auto`: at low quality. */
@@ -16,7 +16,7 @@ export interface Settings {
 }
 
 const KEY = 'egregore.settings';
-/** Characters of a name, as `maxlength` counts them and the server (PlayerName.LengthMax). */
+/** The maximum length of a name, counted as `maxlength` and the server do (PlayerName.LengthMax). */
 export const NAME_LENGTH_MAX = 32;
 
 export const DEFAULTS: Readonly<Settings> = {
@@ -30,13 +30,13 @@ export const DEFAULTS: Readonly<Settings> = {
   isMuted: false,
 };
 
-/** Reads what was kept; anything missing or out of range is the default. */
+/** Parses the stored settings. Missing and out-of-range values get their defaults. */
 export function parseSettings(text: string | null): Settings {
   let kept: Partial<Record<keyof Settings, unknown>> = {};
   try {
     kept = (JSON.parse(text ?? '{}') as typeof kept | null) ?? {};
   } catch {
-    // Damaged: defaults.
+    // The stored text is damaged, so use the defaults.
   }
   const number = (value: unknown, min: number, max: number, otherwise: number) =>
     typeof value === 'number' && value >= min && value <= max ? value : otherwise;
@@ -56,7 +56,7 @@ export function parseDrawingHelp(value: unknown): Settings['drawingHelp'] {
   return value === 'on' || value === 'off' ? value : 'auto';
 }
 
-/** A name that the server takes by its length; no character is cut in two. */
+/** Truncates a name to the server's limit, without splitting a character. */
 export function cutName(name: string): string {
   return name.slice(0, NAME_LENGTH_MAX).replace(/[\uD800-\uDBFF]$/, '');
 }
@@ -73,6 +73,6 @@ export function saveSettings(settings: Settings): void {
   try {
     localStorage.setItem(KEY, JSON.stringify(settings));
   } catch {
-    // A browser that keeps nothing: the settings last as long as the page.
+    // Storage is unavailable, so the settings last only for this visit.
   }
 }

@@ -4,7 +4,7 @@ import { ahead, distanceBetween, yawTowards, type Point } from './facing';
 
 /** As in `VoxelArenaGame.RequireReach`. */
 const HEAD_BLOCKS = 1.5;
-/** The houses and fences stand within so many blocks of the well, on level ground. */
+/** The houses and fences stand within this many blocks of the well, on level ground. */
 const VILLAGE_BLOCKS = 20;
 const LOOK_AHEAD_BLOCKS = 12;
 /** A wall this near to the goal may be the goal's own house or fence. */

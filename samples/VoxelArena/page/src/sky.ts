@@ -93,7 +93,7 @@ export class Sky {
     });
     this.mesh = new Mesh(new SphereGeometry(1, 32, 10, 0, 2 * Math.PI, 0, Math.PI / 2), this.material);
     this.mesh.frustumCulled = false;
-    // After what is opaque, so that only the visible sky is computed; before what is translucent.
+    // Drawn after opaque objects, so that only the visible sky is shaded, and before translucent ones.
     this.mesh.renderOrder = 1;
   }
 

@@ -55,14 +55,14 @@ const SOUNDS = {
 
 export type SoundName = keyof typeof SOUNDS;
 
-/** Nothing is heard from farther away, in blocks. */
+/** The maximum distance at which a sound is audible, in blocks. */
 const HEARD_BLOCKS = 36;
 const NOTES_MAX = 32;
 /** A blast changes hundreds of blocks at once, and each of them asks for the same sound. */
 const REPEAT_S = 0.06;
 const SILENT = 0.0001;
 
-/** How loud a sound is, from 0 to 1, and its side, from -1 (left) to 1. */
+/** How loud a sound is, from 0 to 1, and its stereo position, from -1 (left) to 1. */
 export function hear(ear: Point, yaw: number, at: Point): { gain: number; pan: number } {
   const [dx, dz] = [at.x - ear.x, at.z - ear.z];
   const distance = Math.hypot(dx, at.y - ear.y, dz);
@@ -92,7 +92,7 @@ export class Sound {
     if (navigator.userActivation?.hasBeenActive) this.wake();
   }
 
-  /** Plays a sound at a place, or else in the player's head. */
+  /** Plays a sound at a position, or without spatial effects if there is none. */
   play(name: SoundName, at?: Point): void {
     const { context, settings } = this;
     if (context?.state !== 'running' || settings.isMuted || document.hidden || this.notes >= NOTES_MAX) return;
@@ -103,7 +103,7 @@ export class Sound {
     this.played++;
     const side = new StereoPannerNode(context, { pan });
     side.connect(context.destination);
-    // What repeats in the world never sounds quite the same.
+    // Vary the pitch, so that repeated sounds are not identical.
     const pitch = at ? 0.92 + Math.random() * 0.16 : 1;
     for (const note of SOUNDS[name]) this.start(context, note, pitch, volume).connect(side);
   }

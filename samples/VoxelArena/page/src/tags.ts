@@ -1,9 +1,9 @@
 import { CanvasTexture, Sprite, SpriteMaterial, SRGBColorSpace } from 'three';
 
-/** Name tags are legible to here, in blocks. */
+/** The maximum distance at which name tags are shown, in blocks. */
 const NAME_BLOCKS_MAX = 48;
 
-/** A name that stands over somebody or something. */
+/** A name tag above a figure or an item. */
 export function nameTag(label: string, background = 'rgba(12, 18, 26, 0.62)'): Sprite {
   const canvas = document.createElement('canvas');
   const context = canvas.getContext('2d')!;
@@ -23,12 +23,12 @@ export function nameTag(label: string, background = 'rgba(12, 18, 26, 0.62)'): S
   return spriteOf(canvas);
 }
 
-/** How much larger tags are on a low screen, where they would have too few pixels. */
+/** How much larger tags are on a short screen, where they would have too few pixels. */
 export function tagZoom(): number {
   return Math.min(1.7, Math.max(1, 620 / innerHeight));
 }
 
-/** The same size on the screen from 2 to 24 blocks: readable without filling it. */
+/** Keeps a tag the same size on screen from 2 to 24 blocks away, so that it is readable but does not fill the view. */
 export function scaleTag(tag: Sprite, distance: number, blocksMax = NAME_BLOCKS_MAX): void {
   tag.visible = distance < blocksMax;
   const scale = 0.042 * tagZoom() * Math.max(2, Math.min(distance, 24));
@@ -36,7 +36,7 @@ export function scaleTag(tag: Sprite, distance: number, blocksMax = NAME_BLOCKS_
   tag.scale.set((scale * width) / height, scale, 1);
 }
 
-/** A sign from an SVG path in a square of 64. It stands on its position, and has a fixed size on the screen. */
+/** A sign from an SVG path in a square of 64. It is anchored at its bottom edge, and has a fixed size on the screen. */
 export function sign(path: string, size: number, fillStyle = '#ffd166'): Sprite {
   const canvas = Object.assign(document.createElement('canvas'), { width: 64, height: 64 });
   const context = canvas.getContext('2d')!;

@@ -15,14 +15,14 @@ import { disposeTag, nameTag, scaleTag } from './tags';
 
 const UNIT = 4096;
 const ITEM_BLOCKS = 0.9;
-/** An item floats so far over the ground, and up and down by so much. */
+/** The height at which an item floats above the ground, and the amplitude of its bobbing. */
 const FLOAT_BLOCKS = 0.15;
 const BOB_BLOCKS = 0.07;
 const GROUND_MAX = 24;
 
 type Solid = (x: number, y: number, z: number) => boolean;
 
-/** The drawing of a creation, on a square of so many blocks that stands on its position. */
+/** An asset's image on a square of a given size in blocks, anchored at its bottom edge. */
 export class Picture extends Mesh<PlaneGeometry, MeshBasicMaterial> {
   constructor(creation: Uint8Array, blocks: number) {
     const canvas = document.createElement('canvas');
@@ -63,7 +63,7 @@ export class ThingMesh {
     this.group.position.set(thing.at.x / UNIT, thing.at.y / UNIT, thing.at.z / UNIT);
   }
 
-  /** Where the ground was dug away, it stands on what is left. */
+  /** Lowers the item onto the remaining ground if the blocks below it were dug away. */
   settle(solid: Solid): void {
     const { x, z } = this.group.position;
     let y = Math.round(this.thing.at.y / UNIT);

@@ -1,12 +1,12 @@
 import { drawAsset } from '/content.js';
 import type { Input } from './input';
 
-/** What one can do in the panel. */
+/** An action that the panel offers. */
 export interface Choice {
   text: string;
-  /** Drawn before the text. */
+  /** An asset whose image is drawn before the text. */
   creation?: Uint8Array;
-  /** Set apart from what is said. */
+  /** Whether to style it as a secondary action. */
   aside?: boolean;
   choose(): void;
 }
@@ -14,12 +14,12 @@ export interface Choice {
 export interface Page {
   title: string;
   creation?: Uint8Array;
-  /** What is to be read. People write it: it becomes text, never markup. */
+  /** The panel's text. Players write it, so it is inserted as text, never as markup. */
   lines: readonly string[];
   choices: readonly Choice[];
 }
 
-/** A panel over the world, for the library and the bag: by mouse, touch, or the numbers of its choices. */
+/** A panel over the world, for the library and the bag. Choices are made by mouse, touch or number key. */
 export class ThingPanel {
   private readonly dialog = document.createElement('dialog');
   private readonly input: Input;
@@ -40,7 +40,7 @@ export class ThingPanel {
       const button = /^[1-9]$/.test(event.key) && this.dialog.querySelectorAll('button')[Number(event.key) - 1];
       if (button) button.click();
     });
-    // The menu before it may have asked for the pointer, and gets it late.
+    // A pointer lock that the previous menu requested may be granted late.
     document.addEventListener('pointerlockchange', () => {
       if (this.isOpen) document.exitPointerLock();
     });

@@ -9,14 +9,14 @@ import { ThingPanel, withText, type Choice } from './thingPanel';
 import type { Offer, Village } from './village';
 import './things.css';
 
-/** As far as the server lets players take things: `VoxelArenaGame.NearBlocks`. */
+/** The distance within which the server lets players take items: `VoxelArenaGame.NearBlocks`. */
 const NEAR_BLOCKS = 4;
 const SETTLE_MS = 200;
-/** Things of the library that the panel offers; the studio shows all. */
+/** The maximum number of library assets in the panel. The studio shows all of them. */
 const LIBRARY_MAX = 8;
 const CHARACTER_BLOCKS = 2.1;
 
-/** What players made: the drawings of their characters, items on the ground, and the player's bag. */
+/** Player-made assets: the images of characters, items on the ground, and the player's bag. */
 export class Things {
   private readonly world: World;
   private readonly scene: WorldScene;
@@ -27,7 +27,7 @@ export class Things {
   private readonly bag = withText('button', 'Bag');
   private settledMs = 0;
 
-  /** Loads the code that reads creations, and shows what is there. */
+  /** Loads the code that reads assets, and shows the existing ones. */
   static async begin(world: World, scene: WorldScene, input: Input, hud: Hud, village: Village): Promise<Things> {
     await world.module('content').load();
     const things = new Things(world, scene, input, hud);
@@ -103,7 +103,7 @@ export class Things {
     return { text: `Take ${item.name}`, use };
   }
 
-  /** What players have let in, to be put where the player stands. */
+  /** Lists the accepted assets, which the player can place at its position. */
   openLibrary(): void {
     const { world, panel } = this;
     const things = newestAssets(world.module('content'), LIBRARY_MAX);
@@ -127,7 +127,7 @@ export class Things {
     choices.push({ text: 'To the studio', aside: true, choose: () => location.assign('studio') });
     panel.show({
       title: 'Library',
-      lines: [things.length ? 'What is to be here?' : 'It is empty. Make something, and share it with others.'],
+      lines: [things.length ? 'Choose what to place.' : 'It is empty. Make something, and share it with others.'],
       choices,
     });
   }

@@ -5,7 +5,7 @@ type Rgb = readonly [number, number, number];
 type Paint = (x: number, y: number, random: Noise) => Rgb | readonly [number, number, number, number];
 
 interface Noise {
-  /** Per pixel, 0 to 1, the same for the same salt. */
+  /** Per-pixel noise, 0 to 1, which is deterministic for a given salt. */
   dot(x: number, y: number, salt?: number): number;
   /** Soft blobs of `cell` pixels, 0 to 1; tiles seamlessly. */
   blob(x: number, y: number, cell: number, salt?: number): number;
@@ -33,7 +33,7 @@ const mix = (a: number, b: number, t: number) => a + (b - a) * t;
 const smooth = (t: number) => t * t * (3 - 2 * t);
 const shade = (c: Rgb, by: number): Rgb => [c[0] * by, c[1] * by, c[2] * by];
 const blend = (a: Rgb, b: Rgb, t: number): Rgb => [mix(a[0], b[0], t), mix(a[1], b[1], t), mix(a[2], b[2], t)];
-/** Grain in pixels of two, so that a tile reads as drawn, not as static. */
+/** Noise in cells of 2 by 2 pixels, so that a tile looks drawn rather than like static. */
 const grain = (x: number, y: number, n: Noise, salt: number) => n.dot(x >> 1, y >> 1, salt);
 
 const GRASS: Rgb = [104, 160, 66];
@@ -105,7 +105,7 @@ const PAINTS: Readonly<Record<string, Paint>> = {
       number,
     ],
   cobble: (x, y, n) => {
-    // Stones around points of a crooked grid; dark where two are equally near.
+    // Stones around the points of a jittered grid, with dark joints where two points are equally near.
     let [near, next, stoneAt] = [99, 99, 0];
     for (let i = -1; i <= 1; i++) {
       for (let j = -1; j <= 1; j++) {
@@ -186,7 +186,7 @@ export function tileNumber(name: string): number {
 
 let painted: Uint8Array<ArrayBuffer> | undefined;
 
-/** All tiles, one behind the other, rows from the bottom. Painted once; not to be written to. */
+/** All tiles in sequence, with rows from bottom to top. They are painted once; do not modify the result. */
 export function paintTiles(): Uint8Array<ArrayBuffer> {
   if (painted) return painted;
   const bytes = new Uint8Array(TILE_NAMES.length * TILE * TILE * 4);

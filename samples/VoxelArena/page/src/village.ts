@@ -18,11 +18,11 @@ import { tagZoom } from './tags';
 import { CROPS_MAX, VillageHud } from './villageHud';
 
 const LOOK_MS = 100;
-/** A little less than the rules allow, because the server has both parties in slightly other places. */
+/** A little less than the rules allow, because the server may have slightly different positions for both parties. */
 const TALK_BLOCKS = 3.7;
 const STRIKE_BLOCKS = 3.2;
 const STRIKE_MS = 450;
-/** An NPC's name shows within so many blocks, unless a nearer NPC is within this angle of it. */
+/** An NPC's name shows within this many blocks, unless a nearer NPC is within this angle of it. */
 const NAME_BLOCKS = 18;
 const NAME_RADIANS = 0.22;
 const GOBLIN_HEALTH = 6;
@@ -34,16 +34,19 @@ const FIGHT_BLOCKS = 6;
 /** A block snaps to the marked gap of a fence within reach, unless the player stands in that gap. */
 const GAP_BLOCKS = { min: 1.6, max: 4.5 };
 const DUSK_WARNING_HOUR = 19;
-/** How far beside the crosshair an NPC may be for the prompt and for a blow, and for a click that talks. */
+/**
+ * The largest angle between the crosshair and an NPC: for the prompt and for a strike, and for a click that starts a
+ * conversation.
+ */
 const FACING_RADIANS = 1;
 const AIMING_RADIANS = 0.16;
 /** The view turns to the NPC for this long when a conversation begins. It looks down, so that the box hides no face. */
 const TURN_MS = 700;
 const TALK_PITCH = -0.28;
-/** What flies about the player begins this far ahead, because it would otherwise fill the view. */
+/** Particles around the player start this far ahead, because they would otherwise fill the view. */
 const BURST_BLOCKS = 2.5;
 
-/** Each cue's sound, whether that comes from the cue's place, how its text is shown, and what flies about. */
+/** For each cue: its sound, whether that is positional, how its text is shown, and its particles. */
 const CUES: Record<Game.CueKind, readonly [sound: SoundName, isPlaced: boolean, level: ToastLevel, burst?: BurstName]> =
   {
     Bought: ['coins', false, 'good'],
@@ -67,13 +70,13 @@ function labelOf({ kind, name }: { kind: string; name: string }): string {
   return kind === 'goblin' ? '' : name.toLowerCase() === kind ? name : `${name} · ${kind}`;
 }
 
-/** What the prompt offers. */
+/** An action that the prompt offers. */
 export interface Offer {
   text: string;
   use(): void;
 }
 
-/** The village as the player meets it: its time, its people, the goal, fights, chat and sound. */
+/** The village on the page: its clock, NPCs, objective, combat, chat and sound. */
 export class Village {
   readonly sound: Sound;
   /** What the prompt offers if there is nobody to talk to. */
@@ -139,7 +142,7 @@ export class Village {
     return this.world.players.filter(({ id }) => roles.has(id) && test(roles.get(id)!.kind));
   }
 
-  /** Before the scene is drawn. */
+  /** Call it before the scene is drawn. */
   frame(nowMs: number, deltaS: number): void {
     const { world, input, turn } = this;
     this.hour = hourOf(daysAt(this.calendar, world.timeMs));
@@ -257,7 +260,7 @@ export class Village {
     this.hud.toast('warning', `A goblin! Get close and face it: ${how}.`, LESSON_MS);
   }
 
-  /** What need not be found anew in each frame. */
+  /** Updates the state that need not be recomputed in every frame. */
   private look(nowMs: number): void {
     const { world, input, display, scene } = this;
     const { me } = world;

@@ -6,7 +6,7 @@ const HEALTH_MAX = 10;
 export const CROPS_MAX = 16;
 const TINTS = { hurt: 'rgb(200 20 10 / 0.6)', fainted: 'rgb(0 0 0)', healed: 'rgb(110 220 110 / 0.4)' };
 
-/** The village's part of the HUD: the goal, health, gold, items, the time, and the prompt for what is near. */
+/** The village's part of the HUD: the goal, health, gold, items, the time, and the interaction prompt. */
 export class VillageHud {
   readonly prompt = element('near');
   private readonly arrow = element('goal-arrow');
@@ -39,11 +39,11 @@ export class VillageHud {
     element('goal').style.setProperty('--progress', String(count > 0 ? progress / count : 0));
   }
 
-  /** `turn` is how far the player must turn left to face the goal, in radians; null if the goal has no place. */
+  /** `turn` is how far the player must turn left to face the goal, in radians; null if the goal has no position. */
   showWay(turn: number | null, blocks: number): void {
     element('goal-way').hidden = turn === null;
     if (turn === null) return;
-    // It goes the short way round.
+    // Rotate the arrow in the shorter direction.
     this.arrowRadians = -turn + 2 * Math.PI * Math.round((this.arrowRadians + turn) / (2 * Math.PI));
     this.arrow.style.rotate = `${this.arrowRadians}rad`;
     setText(element('goal-distance'), `${Math.round(blocks)} m`);
@@ -56,7 +56,7 @@ export class VillageHud {
     setText(element('time'), clockText(days));
   }
 
-  /** What is at stake in the night, and by day what has not grown back; otherwise null. */
+  /** Shows the number of crops at night, and by day until they have grown back. Null hides it. */
   showCrops(crops: number | null): void {
     if (setText(element('crops'), crops === null ? '' : `Crops ${crops} / ${CROPS_MAX}`)) pulse(element('crops'), 1.15);
   }

@@ -23,32 +23,33 @@ const body = (x: number, y: number, z: number, half = 0.45) => ({
 });
 
 describe('wayToBox', () => {
-  it('meets a box that stands straight at its near side', () => {
+  it('hits an axis-aligned box on its near face', () => {
     expect(wayToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
     expect(wayToBox(ray([0.99, 0, 0], [0.99, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBeCloseTo(4.5, 12);
     expect(wayToBox(ray([1.01, 0, 0], [1.01, 0, -1]), placed(0, 0, -5), 1, 1, 0.5)).toBe(Infinity);
   });
 
-  it('meets nothing behind, and is there from inside', () => {
+  it('misses a box behind the ray, and returns 0 from inside', () => {
     expect(wayToBox(ray([0, 0, 0], [0, 0, 1]), placed(0, 0, -5), 1, 1, 1)).toBe(Infinity);
     expect(wayToBox(ray([0.2, 0.1, -5], [1, 2, 3]), placed(0, 0, -5), 1, 1, 1)).toBe(0);
   });
 
-  it('turns with the box', () => {
-    // A cube on its edge is wider by the square root of two, and meets the ray earlier.
+  it('accounts for the rotation of the box', () => {
+    // A cube on its edge is wider by the square root of two, so the ray hits it earlier.
     const edge = about(0, 1, 0, 45);
     expect(wayToBox(ray([0, 0, 0], [0, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(5 - Math.SQRT2, 12);
     expect(wayToBox(ray([1.3, 0, 0], [1.3, 0, -1]), placed(0, 0, -5, edge), 1, 1, 1)).toBeCloseTo(
       5 - (Math.SQRT2 - 1.3),
       12,
     );
-    // A long plank: only its quaternion, and not the reverse of it, lies along the diagonal that rises to the right.
+    // A long plank lies along the diagonal that rises to the right. The inverse quaternion would give the other
+    // diagonal.
     const plank = about(0, 0, 1, 45);
     expect(wayToBox(ray([1, 1, 0], [1, 1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBeCloseTo(4.9, 12);
     expect(wayToBox(ray([1, -1, 0], [1, -1, -1]), placed(0, 0, -5, plank), 2, 0.1, 0.1)).toBe(Infinity);
   });
 
-  it('agrees with points that are taken along the ray, however box and ray are turned', () => {
+  it('agrees with points sampled along the ray, for any rotation of box and ray', () => {
     let state = 1;
     const random = () => ((state = (state * 48271) % 0x7fffffff) / 0x7fffffff) * 2 - 1;
     let met = 0;
@@ -94,7 +95,7 @@ describe('aimedBody', () => {
     expect(aimedBody(forward, [], AIM_BLOCKS)).toBeNull();
   });
 
-  it('is none behind the block that is looked at, and one before it', () => {
+  it('is ignored behind the targeted block, and found in front of it', () => {
     const wall = aimedBlock(forward, (_x, _y, z) => z === -4, AIM_BLOCKS)!.way;
     expect(wall).toBeCloseTo(3, 12);
     expect(aimedBody(forward, [body(0, 0, -4.2)], wall)).toBeNull();
@@ -106,7 +107,7 @@ describe('aimedBody', () => {
 describe('aimedBlock', () => {
   const ground = (_x: number, y: number) => y < 20;
 
-  it('is the first solid one, with the face that is met', () => {
+  it('is the first solid one, with the face that was hit', () => {
     const down = aimedBlock(ray([0.5, 21.62, 0.5], [0.5, 20, -1.5]), ground, AIM_BLOCKS)!;
     expect(down).toMatchObject({ y: 19, face: 2 });
     expect(besideFace(down)).toEqual([down.x, 20, down.z]);
@@ -118,7 +119,7 @@ describe('aimedBlock', () => {
     expect(aimedBlock(ray([0.5, 21.62, 0.5], [0.5, 40, 0.5]), ground, 64)).toBeNull();
   });
 
-  it('agrees with points that are taken along the ray', () => {
+  it('agrees with points sampled along the ray', () => {
     let state = 7;
     const random = () => (state = (state * 48271) % 0x7fffffff) / 0x7fffffff;
     const solid = (x: number, y: number, z: number) => (x * 7 + y * 13 + z * 29) % 11 === 0;

@@ -29,7 +29,7 @@ describe('BodyTrack', () => {
     expect(at(track, 2000).still).toBe(true);
   });
 
-  it('flies ahead of the server at once, stops at walls, and after a while', () => {
+  it('is extrapolated at once, and stops at walls or after a time limit', () => {
     const thrown = body({ y: 10, vx: 12, vy: 2, flags: BodyFlag.Awake | BodyFlag.Ahead, wy: 1 });
     const track = new BodyTrack(thrown, 1000);
     expect(at(track, 1200).x).toBeCloseTo(2.4, 5);
@@ -39,7 +39,7 @@ describe('BodyTrack', () => {
     expect(at(track, 1000 + AHEAD_MS_MAX + 4000).x).toBeCloseTo((12 * AHEAD_MS_MAX) / 1000, 5);
   });
 
-  it('does not fall through what it was put on, before the server has said so', () => {
+  it('does not fall through its support before the server confirms it', () => {
     const track = new BodyTrack(body({ y: 21.45, flags: BodyFlag.Awake | BodyFlag.Ahead }), 1000);
     expect(at(track, 1500).y).toBe(21.45);
     const thrown = new BodyTrack(body({ y: 21.6, vx: 5, vy: -1, flags: BodyFlag.Awake | BodyFlag.Ahead }), 1000);
@@ -64,7 +64,7 @@ describe('BodyTrack', () => {
         before = x;
       }
     }
-    // Two time constants and more: what is shown is what is true.
+    // After more than two time constants, the drawn position matches the true one.
     expect(track.x).toBeCloseTo(1.2 * 11.9, 0);
   });
 });
@@ -72,14 +72,14 @@ describe('BodyTrack', () => {
 describe('BodyTracks', () => {
   const frame = (...bodies: Body[]) => bodies;
 
-  it('keeps what came, forgets what went', () => {
+  it('stores added bodies, and drops removed ones', () => {
     const tracks = new BodyTracks();
     tracks.receive(frame(body({ handle: 1 }), body({ handle: 2 })), 1000);
     tracks.receive(frame({ ...emptyBody(), handle: 1, flags: BodyFlag.Gone }), 1100);
     expect([...tracks.tracks.keys()]).toEqual([2]);
   });
 
-  it('names the middle of a blast, once, and not of rubble that has long been lying there', () => {
+  it('reports the centre of a blast once, and ignores old rubble', () => {
     const tracks = new BodyTracks();
     const rubble = (handle: number, x: number, more: Partial<Body> = {}) =>
       body({ handle, kind: BodyKind.Rubble, x, ...more });
@@ -93,7 +93,7 @@ describe('BodyTracks', () => {
     expect(tracks.receive(frame(rubble(4, 2, { flags: 0 }), rubble(5, 2, { movedAtMs: 9 })), 1200)).toBeNull();
   });
 
-  it('plays two hundred bodies in well under a millisecond a frame', () => {
+  it('updates two hundred bodies in well under a millisecond per frame', () => {
     const tracks = new BodyTracks();
     for (let f = 1; f <= 3; f++)
       tracks.receive(
@@ -101,7 +101,7 @@ describe('BodyTracks', () => {
         900 + f * 100,
       );
     const rounds = 300;
-    // The processor's time, not the clock's: what else the machine does is none of it.
+    // Measure CPU time, not wall time, so that other processes do not affect the result.
     const before = process.cpuUsage();
     for (let n = 0; n < rounds; n++) for (const track of tracks.tracks.values()) track.play(1200 + n, air);
     const { user, system } = process.cpuUsage(before);
@@ -134,7 +134,7 @@ describe('BodyRows', () => {
   });
   const AHEAD = 1n << 63n;
 
-  it('are in blocks, each once, and gone once', () => {
+  it('are converted to blocks, and each change and removal is reported once', () => {
     const rows = new BodyRows('me');
     rows.changed(crate(1n, 2), undefined);
     rows.changed(crate(1n, 3), crate(1n, 2));
@@ -145,7 +145,7 @@ describe('BodyRows', () => {
     expect(rows.take()).toEqual([{ ...emptyBody(), handle: 1, flags: BodyFlag.Gone }]);
   });
 
-  it("keep the handle of what was shown ahead when the server's own takes its place", () => {
+  it("keep a predicted body's handle when the server's row replaces it", () => {
     const rows = new BodyRows('me');
     rows.changed(crate(AHEAD, 1), undefined);
     rows.changed(crate(AHEAD | 1n, 2), undefined);

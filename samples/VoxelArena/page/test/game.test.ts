@@ -14,7 +14,7 @@ describe('AutoQuality', () => {
     for (let i = 0; i < frames; i++) quality.frame(frameMs, fromMs + i * frameMs);
   };
 
-  it('goes down when slow, up when fast for a while, and does not flutter', () => {
+  it('drops when slow, rises after a fast period, and does not oscillate', () => {
     const quality = new AutoQuality(1);
     run(quality, 40, 90);
     expect(quality.level).toBe(0);
@@ -34,7 +34,7 @@ describe('AutoQuality', () => {
   });
 });
 
-describe('what the player reads', () => {
+describe('HUD texts', () => {
   it('says what works and what does not while the server is gone', () => {
     expect(bannerText('Server unreachable.', 1)).toBe('Server unreachable. You can still walk. 1 change is waiting.');
     expect(bannerText('Server unreachable.', 0)).toBe('Server unreachable. You can still walk.');
@@ -53,7 +53,7 @@ describe('small things', () => {
     expect(stickButtons(-90, 0)).toBe(Button.Left | Button.Run);
   });
 
-  it('gives a name the room that the server gives it', () => {
+  it('limits a name to the length that the server allows', () => {
     expect(read('../index.html')).toContain(`maxlength="${NAME_LENGTH_MAX}"`);
     expect(read('../../../../src/Simulation/Egregore.World/PlayerName.cs')).toContain(
       `int LengthMax = ${NAME_LENGTH_MAX};`,
@@ -71,13 +71,13 @@ describe('small things', () => {
     });
   });
 
-  it('has the kinds of blocks that C# has', () => {
+  it('has the same block kinds as C#', () => {
     const [, values] = read('../../BlockKind.cs').match(/enum BlockKind : byte\s*\{([^}]*)\}/)!;
     const kinds = [...values!.matchAll(/(\w+) = (\d+)/g)].map(([, name, id]) => [name, Number(id)]);
     expect([['Air', 0], ...KINDS.map(({ name, id }) => [name, id])]).toEqual(kinds);
   });
 
-  it('paints every tile that a look names', () => {
+  it('paints every tile that a block appearance refers to', () => {
     const bytes = paintTiles();
     expect(bytes.length).toBe(TILE_NAMES.length * TILE * TILE * 4);
     for (const look of Object.values(LOOKS))

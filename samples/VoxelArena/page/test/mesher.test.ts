@@ -58,7 +58,7 @@ const floor = (kind = STONE) => {
 };
 
 describe('faces', () => {
-  it('draws six of a lone block, with its tiles', () => {
+  it('draws six faces for a single block, with its tiles', () => {
     const mesh = meshChunk(region([5, 10, 5, GRASS]), looks);
     expect(faces(mesh.opaque)).toBe(6);
     const by = (face: number) => vertices(mesh.opaque).find((v) => v.face === face)!.tile;
@@ -66,7 +66,7 @@ describe('faces', () => {
     expect([mesh.minY, mesh.maxY]).toEqual([10, 11]);
   });
 
-  it('hides what touches: ten of two blocks, none of a buried one', () => {
+  it('culls touching faces: ten for two blocks, none for a buried one', () => {
     expect(faces(meshChunk(region([5, 10, 5, STONE], [6, 10, 5, GRASS]), looks).opaque)).toBe(10);
     const cube: [number, number, number, number][] = [];
     for (let x = 4; x < 7; x++) for (let y = 9; y < 12; y++) for (let z = 4; z < 7; z++) cube.push([x, y, z, STONE]);
@@ -83,7 +83,7 @@ describe('faces', () => {
     expect(faces(meshChunk(region([5, HEIGHT - 1, 5, STONE]), looks).opaque)).toBe(6);
   });
 
-  it('keeps a flat floor at one face a column', () => {
+  it('draws a flat floor with one face per column', () => {
     expect(faces(meshChunk(floor(), looks).opaque)).toBe(SIZE * SIZE);
   });
 
@@ -182,7 +182,7 @@ describe('light', () => {
     expect(at(0)).toBe(0);
   });
 
-  it('comes from a lamp next door', () => {
+  it('comes from a lamp in a neighbouring chunk', () => {
     const world = roofed();
     world[regionIndex(-3, 1, 8)] = LAMP;
     const ground = vertices(meshChunk(world, looks).opaque).filter((v) => v.face === 2 && v.y === 1 && v.z === 8);
@@ -210,7 +210,7 @@ describe('regions and changes', () => {
     expect(made[regionIndex(-1, 10, 0)]).toBe(0);
   });
 
-  it('knows which neighbours see a change', () => {
+  it('finds the neighbours that a change affects', () => {
     const before = new Uint8Array(SIZE * SIZE * HEIGHT);
     const after = before.slice();
     expect(changedReach(before, after).any).toBe(false);

@@ -33,7 +33,7 @@ describe('a chunk from helpers', () => {
     expect([helped.minY, helped.maxY]).toEqual([own.minY, own.maxY]);
   });
 
-  it('is ordered beyond the view, and built by the device if it fails, is out of date or comes too late', async () => {
+  it('is requested beyond the view, and built locally if it fails, is outdated or arrives late', async () => {
     vi.stubGlobal(
       'Worker',
       class {
@@ -65,7 +65,7 @@ describe('a chunk from helpers', () => {
 });
 
 describe('the distant view', () => {
-  it('is renewed as the player walks, and given up when helpers no longer deliver', async () => {
+  it('is renewed as the player walks, and dropped when helpers no longer deliver', async () => {
     const eye = new Vector3();
     let [requests, hasHelpers] = [0, true];
     const view = new DistantView({

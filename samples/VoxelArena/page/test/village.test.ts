@@ -52,7 +52,7 @@ describe('the time of day', () => {
 });
 
 describe('what the player faces', () => {
-  it('turns the short way', () => {
+  it('turns in the shorter direction', () => {
     expect(yawTowards(HERE, at(-1, 0))).toBeCloseTo(Math.PI / 2);
     expect(turnBetween(3, -3)).toBeCloseTo(2 * Math.PI - 6);
   });
@@ -64,7 +64,7 @@ describe('what the player faces', () => {
     expect(faced(HERE, Math.PI, [front, behind], 4, 1)).toBe(behind);
   });
 
-  it("includes what stands in the player's own place", () => {
+  it("includes a candidate at the player's own position", () => {
     expect(faced(HERE, 0, [at(0, 0.2)], 4, 1)).not.toBeNull();
   });
 });

@@ -5,7 +5,9 @@ namespace Egregore.Tab.Interop;
 /// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
 internal static partial class Crypto
 {
-    /// <summary>The uncompressed point, with a certificate on a further device of an account.</summary>
+    /// <summary>
+    /// The public key as an uncompressed point. On an account's additional device, it includes a certificate.
+    /// </summary>
     [JSImport("cryptoPublicKey", Program.ImportModule)]
     public static partial byte[] PublicKey();
 

@@ -15,8 +15,8 @@ internal static partial class Rtc
     public const byte StateClosed = 4;
 
     /// <summary>
-    /// ICE servers for links made from now on, separated by line feeds, and the user of the TURN servers among them.
-    /// A STUN port other than 0 adds the host of the WebSocket. Once links are relay-only, they stay so.
+    /// Sets the ICE servers for new links, separated by line feeds, and the login for the TURN servers among them. A
+    /// STUN port other than 0 adds the host of the WebSocket. Relay-only mode cannot be turned off again.
     /// </summary>
     [JSImport("rtcConfigure", Program.ImportModule)]
     public static partial void Configure(
@@ -27,7 +27,9 @@ internal static partial class Rtc
         bool relayOnly
     );
 
-    /// <summary>Dials, and returns the link's index; -1 if there are too many links or no WebRTC.</summary>
+    /// <summary>
+    /// Starts a connection, and returns the link's index; -1 if there are too many links or no WebRTC.
+    /// </summary>
     [JSImport("rtcOffer", Program.ImportModule)]
     public static partial int Offer(string peer, double connection);
 

@@ -11,7 +11,7 @@ internal static partial class Socket
     public const byte Opened = 1;
     public const byte Closed = 2;
 
-    /// <summary>Drops the message if the socket is not open or too much waits.</summary>
+    /// <summary>Drops the message if the socket is not open or its send buffer is full.</summary>
     [JSImport("socketSend", Program.ImportModule)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);
 

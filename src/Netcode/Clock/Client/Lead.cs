@@ -30,7 +30,7 @@ internal sealed class Lead
     private const double FallRate = 0.02;
     private const int SlewMsMax = 150;
 
-    // The welcome's sample is rough, so the first pings replace it at once.
+    // The sample from the welcome message is imprecise, so the first pings replace it at once.
     private const int SettleMs = 2_000;
 
     private readonly long[] _samples = new long[12];
@@ -40,13 +40,13 @@ internal sealed class Lead
     private long _slowestMs;
     private double _settledMs;
 
-    /// <summary>This clock minus the host's, in milliseconds.</summary>
+    /// <summary>The offset of this clock from the host's clock, in milliseconds.</summary>
     public double OffsetMs { get; private set; }
 
     /// <summary>The usual time between two frames. An input waits up to that long before it is sampled.</summary>
     public double FrameMs { get; private set; } = 17;
 
-    /// <summary>How much sooner than necessary an input leaves on the fastest route, in milliseconds.</summary>
+    /// <summary>How much earlier than necessary an input is sent on the fastest route, in milliseconds.</summary>
     public double MarginMs => OffsetMs - FrameMs - _fastestMs;
 
     public void AddSample(long arrivedMinusSentMs)
@@ -60,7 +60,9 @@ internal sealed class Lead
             _slowestMs = sample <= _fastestMs + JitterMsMax ? Math.Max(_slowestMs, sample) : _slowestMs;
     }
 
-    /// <summary>Forgets the samples, which were of another clock or none, and starts with a rough one.</summary>
+    /// <summary>
+    /// Discards all samples, which may come from another server clock, and starts from a rough estimate.
+    /// </summary>
     public void Restart(long arrivedMinusSentMs, long serverOffsetMs, double nowMs)
     {
         (_count, _fastestMs, _slowestMs, _settledMs) = (0, arrivedMinusSentMs, arrivedMinusSentMs, nowMs + SettleMs);
@@ -75,7 +77,7 @@ internal sealed class Lead
     }
 
     /// <summary>Call it once per frame.</summary>
-    /// <param name="passedMs">Since the last frame.</param>
+    /// <param name="passedMs">The time since the last frame.</param>
     /// <param name="serverOffsetMs">The estimate of the server's clock, minus the host's.</param>
     /// <param name="nowMs">The host's clock.</param>
     public void Advance(double passedMs, long serverOffsetMs, double nowMs)

@@ -12,7 +12,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class Accusations(ReputationTable reputations, PenaltyTable penalties)
 {
     /// <summary>
-    /// The votes of one player in an hour. Votes against a player who is then convicted do not count.
+    /// The hourly limit of one player's votes. Votes against a player who is then convicted do not count.
     /// </summary>
     public const int PerHourMax = 20;
 
@@ -47,7 +47,7 @@ internal sealed class Accusations(ReputationTable reputations, PenaltyTable pena
         bool MayVote(PeerId peer) => peer != accused && !(penalties.Find(peer, nowMs)?.Step >= PenaltyStep.NoVote);
     }
 
-    /// <summary>Ends the rounds against a convicted player, and gives their voters the votes back.</summary>
+    /// <summary>Ends the rounds against a convicted player, and refunds their votes.</summary>
     public void OnConvicted(PeerId player)
     {
         foreach (var offence in Enum.GetValues<Offence>())

@@ -7,7 +7,7 @@ namespace Egregore.Authority.Sessions;
 public interface IReputationLog
 {
     /// <summary>The changes since the last call, or null if there are none. The first call starts collecting.</summary>
-    /// <param name="all">False: null unless a sanction has changed, since reputation can wait.</param>
+    /// <param name="all">If false, returns null unless a sanction has changed, since reputation can wait.</param>
     byte[]? ExportChanges(bool all);
 
     /// <summary>The whole state as one record.</summary>

@@ -42,8 +42,8 @@ internal sealed class Incident(int id, PeerId peer, string name)
     public bool Has(IncidentType type) => _steps.Exists(step => step.Type == type);
 
     /// <summary>
-    /// Adds a step, unless it repeats a recent one. At the bound, the first half stays, and the oldest vote or report
-    /// of the second half makes room.
+    /// Adds a step, unless it repeats a recent one. A full timeline keeps its first half, and evicts the oldest vote or
+    /// report in the second half.
     /// </summary>
     public void Add(IncidentType type, string text, long nowMs)
     {

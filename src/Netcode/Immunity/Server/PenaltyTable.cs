@@ -9,13 +9,13 @@ internal enum PenaltyStep : byte
     /// <summary>Others draw the player from the server's snapshots, and exchange no inputs with it.</summary>
     SoftCorrection = 0,
 
-    /// <summary>The same, as a second warning.</summary>
+    /// <summary>Like <see cref="SoftCorrection"/>, but recorded as a second warning.</summary>
     SecondWarning,
 
     /// <summary>The player's votes do not count.</summary>
     NoVote,
 
-    /// <summary>The player has to leave.</summary>
+    /// <summary>The player is removed from the game.</summary>
     Removal,
 }
 
@@ -26,18 +26,20 @@ internal sealed record Penalty(PenaltyStep Step, Offence Offence, string Reason,
 }
 
 /// <summary>
-/// Each player's last penalty. Every further offence takes a player one step up, and every penalty expires.
+/// Each player's last penalty. Every further offence escalates it by one step, and every penalty expires.
 /// </summary>
-/// <param name="removalMinutes">The length of the last two steps.</param>
+/// <param name="removalMinutes">The duration of the last two steps.</param>
 internal sealed class PenaltyTable(int removalMinutes)
 {
-    /// <summary>The length of the first two steps. An expired penalty also counts as a prior for this long.</summary>
+    /// <summary>
+    /// The duration of the first two steps. An expired penalty also counts as a prior offence for this long.
+    /// </summary>
     private const int WarningMs = 600_000;
 
     /// <summary>Convictions within this time are for the same offence.</summary>
     private const int SameOffenceMs = 2_000;
 
-    /// <summary>Above it, the penalty that ends first is forgotten.</summary>
+    /// <summary>Above this number of players, the penalty that ends first is evicted.</summary>
     private const int PlayersMax = 10_000;
 
     /// <summary>The stored <see cref="Penalty.UntilMs"/> of a penalty that the operator has lifted.</summary>
@@ -75,7 +77,7 @@ internal sealed class PenaltyTable(int removalMinutes)
         _penalties[player] = penalty with { UntilMs = Pardoned, SinceMs = Math.Max(nowMs, penalty.SinceMs + 1) };
     }
 
-    /// <summary>Adds a stored penalty, or another node's. Of two that overlap in time, the harder one stays.</summary>
+    /// <summary>Adds a stored penalty, or another node's. If two overlap in time, the more severe one wins.</summary>
     public void Merge(PeerId player, Penalty penalty)
     {
         if (!_penalties.TryGetValue(player, out var known) || Outranks(penalty, known))

@@ -18,7 +18,7 @@ internal sealed partial class ReputationService
             var appeal = _appeals.GetValueOrDefault(player);
             if (_penalties.Find(player, nowMs) is not { } penalty)
                 return new PenaltyInfo(null, 0, appeal?.State == AppealState.Granted ? appeal.State : null);
-            // An appeal that made room for newer ones can be made again.
+            // An appeal that was evicted by newer ones can be filed again.
             var state = penalty.IsAppealed ? appeal?.State : null;
             return new PenaltyInfo($"{TextOf(penalty.Step)}: {penalty.Reason}", MinutesOf(penalty, nowMs), state);
         }
@@ -38,7 +38,7 @@ internal sealed partial class ReputationService
         }
     }
 
-    /// <summary>The appeals that wait, the oldest first.</summary>
+    /// <summary>The open appeals, oldest first.</summary>
     public AppealInfo[] OpenAppeals(long nowMs)
     {
         lock (_lock)
@@ -87,7 +87,7 @@ internal sealed partial class ReputationService
             return;
         }
         _appeals[player] = appeal;
-        // Appeals of keys that never played go first, since anybody can create such a key and convict it.
+        // Evicts appeals of keys that never played first, since anybody can create such a key and get it convicted.
         if (_appeals.Count > AppealsMax)
             _appeals.Remove(_appeals.MinBy(entry => (entry.Value.Name.Length > 0, entry.Value.AtMs)).Key);
     }

@@ -4,12 +4,12 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-// What outlives the server and reaches other nodes: penalties, reputations, the times of proofs, and appeals.
+// The state that is persisted and shared with other nodes: penalties, reputations, the times of proofs, and appeals.
 internal sealed partial class ReputationService
 {
     private const string Format = "egregore-conduct-1";
 
-    // Some reputation grows all the time, so that growth is stored only this often.
+    // Reputations grow constantly, so growth is stored only at this interval.
     private const int StoreCreditMs = 60_000;
 
     private ulong _version;
@@ -20,7 +20,7 @@ internal sealed partial class ReputationService
     private HashSet<PeerId>? _changed;
     private bool _isChangeUrgent;
 
-    /// <summary>Rises with each change that should be stored soon.</summary>
+    /// <summary>Increases with each change that should be stored soon.</summary>
     public ulong Version
     {
         get
@@ -40,7 +40,7 @@ internal sealed partial class ReputationService
     /// The records that have changed since the last call, for another node's <see cref="Import"/>; null if there are
     /// none. The first call starts collecting them.
     /// </summary>
-    /// <param name="all">If false, growing reputations wait until a conviction or an appeal has to go out.</param>
+    /// <param name="all">If false, growing reputations wait until a conviction or an appeal has to be sent.</param>
     public byte[]? ExportChanges(bool all)
     {
         lock (_lock)
@@ -65,7 +65,7 @@ internal sealed partial class ReputationService
         try
         {
             if (reader.ReadString() != Format)
-                return "it is of another version";
+                return "it is from a different version";
             lock (_lock)
             {
                 Read(peer =>
@@ -169,7 +169,7 @@ internal sealed partial class ReputationService
         }
     }
 
-    /// <summary>Other nodes hear of a credit only once it tells the player from a new key.</summary>
+    /// <summary>A credit is sent to other nodes only once it distinguishes the player from a new key.</summary>
     private void OnCredited(PeerId player, long nowMs)
     {
         _hasNewCredit = true;

@@ -107,7 +107,9 @@ internal sealed partial class ReputationService : IReputationLog
         }
     }
 
-    /// <summary>The server has told the neighbours of an accused or sanctioned player to distrust its inputs.</summary>
+    /// <summary>
+    /// Records that the server has told the neighbours of an accused or sanctioned player to distrust its inputs.
+    /// </summary>
     public void Corrected(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -129,7 +131,7 @@ internal sealed partial class ReputationService : IReputationLog
         }
     }
 
-    /// <summary>The player has moved for another minute without a sanction.</summary>
+    /// <summary>Records that the player has moved for another minute without a sanction.</summary>
     public void RecordPlay(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -139,7 +141,7 @@ internal sealed partial class ReputationService : IReputationLog
         }
     }
 
-    /// <summary>A witness reports a direct link to the player, and has no complaint.</summary>
+    /// <summary>Records that a witness has a direct link to the player and reports no fault.</summary>
     public void RecordWitness(PeerId witness, PeerId player, long nowMs)
     {
         lock (_lock)

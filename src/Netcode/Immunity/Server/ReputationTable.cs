@@ -6,12 +6,12 @@ namespace Egregore.Authority.Sessions;
 internal readonly record struct Reputation(double GoodHours, double WrongHours, long AtMs);
 
 /// <summary>
-/// The weight of each player's vote. It grows with hours of fair play, and a conviction takes it away at once.
+/// The weight of each player's vote. It grows with hours of fair play, and a conviction removes it immediately.
 /// </summary>
 /// <remarks>
 /// With g good hours and w wrong ones, the weight is ((g - w) / (2 + g + w))³: 0.04 after one hour, 0.6 after ten, and
-/// never above 1. The base follows from a Beta distribution (<see cref="TrustPosterior"/>), and the cube keeps a crowd
-/// of new keys light. Hours count half after 30 days.
+/// never above 1. The base follows from a Beta distribution (<see cref="TrustPosterior"/>), and the cube keeps the
+/// total weight of many new keys low. Hours decay with a half-life of 30 days.
 /// </remarks>
 internal sealed class ReputationTable
 {
@@ -20,7 +20,7 @@ internal sealed class ReputationTable
 
     public const int NewcomerWeight = 200;
 
-    /// <summary>Above it, the players with the least weight are forgotten.</summary>
+    /// <summary>Above this number of players, those with the least weight are evicted.</summary>
     public const int PlayersMax = 20_000;
 
     /// <summary>A period of fair play is credited once, however many witnesses report it.</summary>
@@ -77,13 +77,13 @@ internal sealed class ReputationTable
             Credit(player, WeightOf(witness, nowMs) / (double)WeightMax, nowMs);
     }
 
-    /// <summary>Charges a player for an offence that outweighs so many hours of fair play.</summary>
+    /// <summary>Charges a player for an offence that outweighs the given number of hours of fair play.</summary>
     public void Charge(PeerId player, double hours, long nowMs) =>
         EntryOf(player, nowMs).Trust.Add(0, hours, nowMs * 1_000, HalfLifeUs);
 
     /// <summary>
-    /// Adds a stored reputation, or another node's. The larger number of good hours and of wrong hours stays, so the
-    /// order of merges does not matter, and nothing counts twice.
+    /// Adds a stored reputation, or another node's. It takes the maximum of the good hours and of the wrong hours, so
+    /// the order of merges does not matter, and nothing counts twice.
     /// </summary>
     public void Merge(PeerId player, Reputation reputation)
     {
@@ -114,7 +114,8 @@ internal sealed class ReputationTable
         if (_entries.TryGetValue(player, out var entry))
             return entry;
 
-        // An eighth goes at a time, so that a flood of new keys does not sort the table for each of them.
+        // Evicts an eighth of the entries at a time, so that a flood of new keys does not sort the table for each of
+        // them.
         if (_entries.Count >= PlayersMax)
         {
             foreach (var peer in _entries.Keys.OrderBy(peer => (WeightOf(peer, nowMs), peer)).Take(PlayersMax / 8))

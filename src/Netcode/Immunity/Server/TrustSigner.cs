@@ -6,8 +6,8 @@ using Egregore.Wire;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Signs with the server's key: one snapshot of trust for all players, every ten minutes if somebody asks, and the
-/// certificates of devices. Any thread.
+/// Signs device certificates and trust snapshots with the server's key. All players share one snapshot, which is
+/// renewed on demand every ten minutes. Thread-safe.
 /// </summary>
 internal sealed class TrustSigner(EcdsaP256 key, ReputationService reputation) : IDisposable
 {

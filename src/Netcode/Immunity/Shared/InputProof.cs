@@ -9,16 +9,16 @@ namespace Egregore.Immunity;
 public delegate bool SignsFor(PeerId device, PeerId player);
 
 /// <summary>
-/// A player signs the inputs that it sends to its peers. They prove an offence if the player sent the server other
-/// inputs for the same ticks. It does not matter who brings the proof.
+/// A player signs the inputs that it sends to its peers. They prove an offence if the player sent the server different
+/// inputs for the same ticks. It does not matter who submits the proof.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InputProof
 {
-    /// <summary>The longest <see cref="SignedInputs"/>, in bytes.</summary>
+    /// <summary>The maximum size of a <see cref="SignedInputs"/> message, in bytes.</summary>
     public const int BytesMax = 16 * 1024;
 
-    /// <summary>What the signature covers.</summary>
+    /// <summary>Returns the bytes that the signature covers.</summary>
     public static byte[] SigningBytes(SignedInputs inputs)
     {
         Span<byte> numbers = stackalloc byte[sizeof(uint) + (2 * sizeof(long))];

@@ -9,27 +9,27 @@ public enum Offence : byte
     /// <summary>Moves that the rules forbid. Only sanctions stored by earlier versions have it.</summary>
     Movement = 0,
 
-    /// <summary>More ticks than time.</summary>
+    /// <summary>Sending inputs faster than the tick rate.</summary>
     Pace,
 
     /// <summary>Too many calls. Only sanctions stored by earlier versions have it.</summary>
     Flood,
 
-    /// <summary>Sending its peers other inputs than the server.</summary>
+    /// <summary>Sending different inputs to peers and to the server.</summary>
     Equivocation,
 
-    /// <summary>Signing other inputs than it has sent to its peers.</summary>
+    /// <summary>Signing inputs that differ from those sent to peers.</summary>
     Withholding,
 
-    /// <summary>Sending its peers inputs late, or not at all. A bad link looks the same.</summary>
+    /// <summary>Sending inputs to peers late, or not at all. A bad link looks the same.</summary>
     Delay,
 
-    /// <summary>Acting on what it was never sent.</summary>
+    /// <summary>Acting on information that the server never sent to the player.</summary>
     Clairvoyance,
 
     /// <summary>Aim beyond human ability: always a suspicion, never a proof.</summary>
     Aim,
 
-    /// <summary>Another player says so, in words of its own.</summary>
+    /// <summary>A free-text report from another player.</summary>
     Reported,
 }

@@ -3,26 +3,27 @@ using Egregore.Wire;
 
 namespace Egregore.Immunity.Votes;
 
-/// <summary>How a round stands.</summary>
+/// <summary>The outcome of a round.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RoundOutcome : byte
 {
     /// <summary>Votes are still awaited.</summary>
     Open = 0,
 
-    /// <summary>Two thirds of the weight say yes.</summary>
+    /// <summary>Two thirds of the voting weight voted yes.</summary>
     Yes,
 
-    /// <summary>Two thirds of the weight say no.</summary>
+    /// <summary>Two thirds of the voting weight voted no.</summary>
     No,
 
-    /// <summary>Neither can be reached any more.</summary>
+    /// <summary>Neither majority can still be reached.</summary>
     Undecided,
 }
 
 /// <summary>
 /// One vote among several players: whether another player broke the rules, or whether an asset is accepted. Weights are
-/// fixed when it begins, and silent voters count as well: less than a third of the weight decides nothing.
+/// fixed when it begins, and abstentions count towards the total, so less than a third of the weight cannot decide the
+/// outcome.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VoteRound
@@ -33,10 +34,10 @@ public sealed class VoteRound
     private long _no;
 
     /// <summary>Begins a round.</summary>
-    /// <param name="voters">Who may vote, and what each one weighs.</param>
+    /// <param name="voters">The eligible voters and their weights.</param>
     public VoteRound(IEnumerable<(PeerId Peer, int Weight)> voters) => Add(voters);
 
-    /// <summary>Lets others vote as well.</summary>
+    /// <summary>Adds eligible voters.</summary>
     public void Add(IEnumerable<(PeerId Peer, int Weight)> voters)
     {
         foreach ((var peer, var weight) in voters)
@@ -46,19 +47,19 @@ public sealed class VoteRound
         }
     }
 
-    /// <summary>All weight together.</summary>
+    /// <summary>The total voting weight.</summary>
     public long Weight => _all;
 
-    /// <summary>Weight that says yes.</summary>
+    /// <summary>The total weight of the yes votes.</summary>
     public long YesWeight => _yes;
 
-    /// <summary>Voters.</summary>
+    /// <summary>The number of eligible voters.</summary>
     public int Count => _ballots.Count;
 
-    /// <summary>Whether a third of the weight says yes.</summary>
+    /// <summary>Whether at least a third of the weight voted yes.</summary>
     public bool IsSeconded => _yes > 0 && 3 * _yes >= _all;
 
-    /// <summary>Known as soon as the votes that are missing cannot change it.</summary>
+    /// <summary>The outcome, which is decided as soon as the missing votes cannot change it.</summary>
     public RoundOutcome Outcome
     {
         get
@@ -72,14 +73,14 @@ public sealed class VoteRound
         }
     }
 
-    /// <summary>All who may vote, in the order of their ids.</summary>
+    /// <summary>The eligible voters, ordered by id.</summary>
     public IEnumerable<PeerId> Voters => _ballots.Keys.Order();
 
     /// <summary>The voters who cast this vote, ordered by id.</summary>
     public IEnumerable<PeerId> Voted(bool yes) =>
         _ballots.Where(ballot => ballot.Value.Yes == yes).Select(ballot => ballot.Key).Order();
 
-    /// <summary>Takes a vote; false: not a voter, or has voted.</summary>
+    /// <summary>Records a vote. Returns false if the voter is not eligible or has already voted.</summary>
     public bool TryVote(PeerId voter, bool yes)
     {
         if (!_ballots.TryGetValue(voter, out var ballot) || ballot.Yes is not null)

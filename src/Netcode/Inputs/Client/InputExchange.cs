@@ -8,26 +8,30 @@ namespace Egregore.Peer;
 /// <summary>The state of the exchange of inputs with one peer.</summary>
 public enum ExchangeState : byte
 {
-    /// <summary>This client offers it whenever a direct link is open, and waits for the peer's offer.</summary>
+    /// <summary>
+    /// This client offers an exchange whenever a direct link is open, and waits for the peer's offer.
+    /// </summary>
     Offering,
 
-    /// <summary>Both send their inputs.</summary>
+    /// <summary>Both peers send their inputs.</summary>
     Streaming,
 
     /// <summary>The peer's stream had a fault. For a while, this client neither sends nor uses inputs.</summary>
     Paused,
 
-    /// <summary>The same for the rest of the match.</summary>
+    /// <summary>This client neither sends nor uses inputs for the rest of the match.</summary>
     Closed,
 }
 
-/// <summary>Checks one peer's direct stream: it must be what the server ran, and on time.</summary>
+/// <summary>
+/// Checks one peer's direct stream: it must match the inputs that the server ran, and arrive on time.
+/// </summary>
 /// <remarks>
 /// <para>
-/// A link is an exchange. A cheater could listen to its rival's inputs and withhold or forge its own, and so see first.
-/// So every fault stops the inputs in both directions, and both players use the server's copies, as on a central
-/// server. Nobody has to decide whose fault it was. Each fault adds points; the pause doubles with each point, and six
-/// close the exchange.
+/// A link is an exchange. A cheater could listen to its rival's inputs and withhold or forge its own, and so gain a
+/// head start. So every fault stops the inputs in both directions, and both players use the server's copies, as on a
+/// central server. Nobody has to decide whose fault it was. Each fault adds points; the pause doubles with each point,
+/// and six close the exchange.
 /// </para>
 /// <para>
 /// The peer cannot know which ticks are compared: the server's audits come at random times. See
@@ -42,15 +46,15 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     // An input is due when the server's copy would arrive. Close to the server, frames alone take this long.
     private const int DueMsMin = 20;
 
-    // Changes of input that come later than that add up, so that a lost packet passes and a habit does not.
+    // The lateness of input changes accumulates, so that one lost packet is tolerated but habitual delay is not.
     private const int LateMsMax = 250;
     private const double LateMsForgivenPerMs = 0.005;
 
-    // An audit that differs from the stream as a late input would make it differ counts as this much lateness.
+    // An audit mismatch that a late input could explain counts as this much lateness.
     private const int MismatchMs = 100;
     private const double DriftUnitsMax = 1;
 
-    // For the peer's answer to the first inputs, and after this client has stalled.
+    // The grace period for the peer's response to the first inputs, and after this client has stalled.
     private const int GraceMs = 600;
 
     // An audit follows each change of input.
@@ -95,7 +99,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     /// </summary>
     public bool IsUsed { get; private set; }
 
-    /// <summary>Whether the server may spare its snapshots of the peer. That ends when one input is overdue.</summary>
+    /// <summary>Whether the server may skip its snapshots of the peer. That ends when one input is overdue.</summary>
     public bool IsSpared => IsUsed && context.NowMs - _overdueMs > OverdueMs;
 
     /// <summary>How long after their tick its inputs usually arrive, in milliseconds; negative if before.</summary>
@@ -115,7 +119,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     /// <summary>The time of the tick whose direct input is due now.</summary>
     private long DueMs => Math.Min(CopyMs, ServerMs - DueMsMin);
 
-    /// <summary>The peer's offer or its inputs have arrived while this client is offering.</summary>
+    /// <summary>Starts streaming when the peer's offer or inputs arrive while this client is offering.</summary>
     public void Start()
     {
         (State, Stream, _untilMs) = (ExchangeState.Streaming, new InputStream(context.Motion), context.NowMs + GraceMs);
@@ -123,14 +127,16 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         _confirmedTick = context.Clock.TickAt(ServerMs) - ProtocolLimits.InputTicksMax;
     }
 
-    /// <summary>Ends the stream without a fault, as when the peer has left sight.</summary>
+    /// <summary>Ends the stream without a fault, for example when the peer is out of range.</summary>
     public void Stop()
     {
         if (State == ExchangeState.Streaming)
             (State, Stream, IsUsed) = (ExchangeState.Offering, null, false);
     }
 
-    /// <summary>This client has stalled, so what it receives now says nothing about the peer's timing.</summary>
+    /// <summary>
+    /// Call it after this client has stalled. What it receives next says nothing about the peer's timing.
+    /// </summary>
     public void Excuse()
     {
         if (State == ExchangeState.Streaming)
@@ -138,7 +144,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     }
 
     /// <summary>
-    /// The neighbours have voted against the peer. That counts only if this client has found a fault too.
+    /// Handles the neighbours' vote against the peer. That counts only if this client has found a fault too.
     /// </summary>
     public void OnSuspected()
     {
@@ -155,7 +161,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         return false;
     }
 
-    /// <param name="message">Its pace has been checked.</param>
+    /// <param name="message">Inputs that have passed <see cref="CheckPace"/>.</param>
     /// <param name="neighbour">The peer.</param>
     /// <param name="hasServerCopy">Whether the server sends the peer's states, too.</param>
     public void Receive(InputReader message, Neighbour neighbour, bool hasServerCopy)
@@ -174,8 +180,8 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     }
 
     /// <summary>
-    /// The server's state of the peer has arrived, and is not yet the base of its track. The input in it is compared
-    /// once the stream has reached its tick.
+    /// Handles the server's state of the peer, before it becomes the base of the peer's track. The input in it is
+    /// compared once the stream has reached its tick.
     /// </summary>
     /// <param name="neighbour">The peer.</param>
     /// <param name="tick">The tick of the state.</param>
@@ -278,7 +284,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     /// <summary>
     /// The first tick with an input that the server's newest state lacks, although an audit would have brought it by
-    /// now. A player who rests on the server causes no audits, so this is all that finds its decoys.
+    /// now. A player who rests on the server causes no audits, so only this check detects its decoy inputs.
     /// </summary>
     private long? FindUnconfirmed(InputStream stream, Neighbour shown)
     {
@@ -299,7 +305,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         (var tick, _auditedTick) = (_auditedTick, 0);
         if (stream.HeldAt(tick).IsEmpty || Matches(tick))
             return;
-        // An honest player's input may have reached the server late. Its signature tells.
+        // An honest player's input may have reached the server late. Its signature shows whether it was.
         for (var earlier = tick - context.Clock.TickAt(OverdueMs); earlier < tick; earlier++)
         {
             if (!Matches(earlier))
@@ -368,7 +374,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         var inputs = new InputReader(signed.Inputs.Span, context.Motion.InputSizeBytes, signed.LastTick);
         if (inputs.Tick == signed.LastTick)
             return;
-        // Written anew, so that the peer cannot pad what this client may forward.
+        // Serialized again, so that the peer cannot pad what this client may forward.
         _signed = (signed.LastTick, signed.ToArray());
         if (Stream?.Contradicts(inputs) == true)
             Fault(Offence.Withholding, ClosingPoints);
@@ -376,7 +382,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
 
     private bool IsOlder(long tick, int ms) => CopyMs - context.Clock.TimeOf(tick) > ms;
 
-    /// <summary>The server has run another input in a tick than the stream had.</summary>
+    /// <summary>Records that the server ran a different input in a tick than the stream contained.</summary>
     private void FaultAt(long tick, Offence offence)
     {
         _suspectTick = tick;
@@ -388,7 +394,7 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
         Points = Math.Min(Points + points, ClosingPoints);
         State = Points < ClosingPoints ? ExchangeState.Paused : ExchangeState.Closed;
         (Stream, IsUsed, _late, _untilMs) = (null, false, default, context.NowMs + (1_000L << Points));
-        // A bad link looks like delay, so that is nothing to tell others. Any other offence closes the exchange.
+        // A bad link looks like delay, so delay is not reported to others. Any other offence closes the exchange.
         var votes = offence != Offence.Delay && context.NowMs - _votedMs >= VoteAgainMs;
         if (votes)
         {

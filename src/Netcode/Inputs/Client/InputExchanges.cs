@@ -7,8 +7,9 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>
-/// Sends the player's inputs to its linked neighbours, and hands theirs to an <see cref="InputExchange"/> each. These
-/// are the same inputs that the server gets, so the mesh changes how soon a move is seen, and never what happens.
+/// Sends the player's inputs to its linked neighbours, and passes each neighbour's inputs to its
+/// <see cref="InputExchange"/>. These are the same inputs that the server gets, so the mesh changes how soon a move is
+/// seen, and never what happens.
 /// </summary>
 internal sealed class InputExchanges(
     ClientContext context,
@@ -23,7 +24,7 @@ internal sealed class InputExchanges(
     private const int OfferIntervalMs = 500;
     private const int SignedSeconds = 2;
 
-    // A message repeats the inputs of this long, so a shorter burst of loss leaves no gap.
+    // Each message repeats the inputs of this period, so a shorter burst of loss leaves no gap.
     private const int RepeatedMs = InputExchange.OverdueMs + 50;
 
     // After a welcome, the neighbours have this long to reconnect and come into sight again.
@@ -90,7 +91,7 @@ internal sealed class InputExchanges(
 
         _sentTick = tick;
         var first = tick - context.Clock.TickAt(RepeatedMs);
-        // Silence never means "unchanged". A resting player says so, for a second at most.
+        // Silence never means "unchanged". An idle player declares that its input holds, for up to a second.
         var isResting = prediction.ActiveTick < first;
         if (!isResting || _promisedTick - tick < rateHz * 2 / 3)
         {
@@ -132,7 +133,7 @@ internal sealed class InputExchanges(
         if (neighbour is null || !MayExchange(neighbour))
             return;
         neighbour.HeardAtMs = context.NowMs;
-        // Without the server, a player's own word is all there is. It decides only what is drawn.
+        // Without the server, a player's own report is the only source. It affects only what is drawn.
         if (kind == Kind.Motion && !neighbour.IsInSight && payload.Length == context.Motion.StateSizeBytes)
             neighbour.Track.SetBase(tick, payload, isTeleport: false);
         if (exchange.State == ExchangeState.Offering && context.Motion is not Still)
@@ -153,10 +154,10 @@ internal sealed class InputExchanges(
     }
 
     /// <summary>
-    /// Runs the checks, escalates what they have found, and tells the server which players it may spare.
+    /// Runs the checks, escalates what they have found, and tells the server which players' snapshots it may skip.
     /// </summary>
     /// <param name="isLoading">
-    /// Whether a rollback client waits for a keyframe, and so has no copy of the server's to compare with.
+    /// Whether a rollback client waits for a keyframe, and so has no server state to compare with.
     /// </param>
     public void Update(bool isLoading)
     {
@@ -167,7 +168,7 @@ internal sealed class InputExchanges(
         foreach (var exchange in _all)
         {
             var neighbour = neighbours.Find(exchange.Peer);
-            // A rollback room keeps all its links, so hanging up counts as silence, and escapes no audit.
+            // A rollback room keeps all its links, so closing one counts as silence and does not avoid an audit.
             if (neighbour is null || !(!context.IsRollback ? MayExchange(neighbour) : IsAdmitted(neighbour)))
                 exchange.Stop();
             exchange.Update(
@@ -186,7 +187,7 @@ internal sealed class InputExchanges(
 
         if (
             !server.IsLive
-            // A rollback client says it with each input.
+            // A rollback client reports this with each input.
             || context.IsRollback
             || (!_mustReport && CollectionsMarshal.AsSpan(_used).SequenceEqual(CollectionsMarshal.AsSpan(_reported)))
         )
@@ -218,7 +219,9 @@ internal sealed class InputExchanges(
         Report(Kind.SignedInputs, evidence);
     }
 
-    /// <summary>Sends what a neighbour can provoke, within a rate that leaves the player's allowance alone.</summary>
+    /// <summary>
+    /// Sends a report. Neighbours can provoke reports, so they are throttled to protect the player's rate limit.
+    /// </summary>
     private void Report(Kind kind, byte[] message)
     {
         if (network.Guard.MayReport(message.Length, context.NowMs))

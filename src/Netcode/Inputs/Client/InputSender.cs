@@ -9,7 +9,7 @@ namespace Egregore.Peer;
 /// nothing down and does not move are left out, since the server computes them the same way.
 /// </summary>
 /// <remarks>
-/// Each datagram has all inputs that the server has not acknowledged, and one leaves in every frame, whatever the tick
+/// Each datagram has all inputs that the server has not acknowledged, and one is sent in every frame, whatever the tick
 /// rate. So a lost packet delays an input by one frame. The WebSocket sends each input once.
 /// </remarks>
 internal sealed class InputSender(
@@ -29,11 +29,11 @@ internal sealed class InputSender(
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
     private readonly (long Tick, long AtMs)[] _sampled = new (long, long)[TimedSeconds * context.Motion.TickRateHz];
 
-    // The server has or does not need the ticks up to the first. It needs none after the second.
+    // The server has, or does not need, the ticks up to _doneTick. It needs none after _neededTick.
     private long _doneTick;
     private long _neededTick;
 
-    // The newest tick that the server has acknowledged, and the newest that has taken the socket.
+    // The newest tick that the server has acknowledged, and the newest that was sent over the WebSocket.
     private long _ackedTick;
     private long _socketTick;
 
@@ -58,7 +58,7 @@ internal sealed class InputSender(
             _doneTick = tick;
     }
 
-    /// <summary>The server says which inputs it has, and how early one of them has arrived.</summary>
+    /// <summary>Handles the server's report of which inputs it has, and how early one of them arrived.</summary>
     public void OnReport(long snapshotTick, SnapshotHeader header)
     {
         (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
@@ -76,7 +76,7 @@ internal sealed class InputSender(
         }
     }
 
-    /// <summary>Sends the inputs that wait, with the checksum of the predicted state.</summary>
+    /// <summary>Sends the pending inputs, with the checksum of the predicted state.</summary>
     public void Flush()
     {
         if (!server.IsLive || context.Options.IsSpectator || context.Motion is Still || _doneTick >= prediction.Tick)
@@ -103,7 +103,7 @@ internal sealed class InputSender(
         return rollback is not null ? rollback.WithDigest(inputs) : inputs;
     }
 
-    /// <summary>Returns false if the inputs do not fit into one.</summary>
+    /// <summary>Returns false if the inputs do not fit into one datagram.</summary>
     private bool TrySendDatagram()
     {
         var nowMs = context.NowMs;

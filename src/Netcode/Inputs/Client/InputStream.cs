@@ -13,13 +13,13 @@ internal sealed class InputStream(IMotion motion)
 
     public long NewestTick { get; private set; }
 
-    /// <summary>The last tick for which the peer has said what it holds: sent, or promised to be unchanged.</summary>
+    /// <summary>The last tick for which the peer's input is known: either sent, or promised to be unchanged.</summary>
     public long CoveredTick { get; private set; }
 
     /// <summary>The input that the peer has sent for a tick; empty if it has not.</summary>
     public ReadOnlySpan<byte> At(long tick) => tick > 0 && _ticks[tick % _ticks.Length] == tick ? Slot(tick) : [];
 
-    /// <summary>The same, or else the last input before that tick, which holds for a resting peer.</summary>
+    /// <summary>The input for a tick, or else the last one before it, which still applies to an idle peer.</summary>
     public ReadOnlySpan<byte> HeldAt(long tick)
     {
         for (var earlier = Math.Min(tick, NewestTick); earlier > NewestTick - _ticks.Length; earlier--)
@@ -31,7 +31,7 @@ internal sealed class InputStream(IMotion motion)
         return [];
     }
 
-    /// <summary>Adds the ticks of a message that are newer than all before.</summary>
+    /// <summary>Adds the ticks of a message that are newer than all earlier ticks.</summary>
     /// <returns>The first of them whose input differs from the one before it; null if none does.</returns>
     public long? Add(InputReader message)
     {
@@ -50,7 +50,7 @@ internal sealed class InputStream(IMotion motion)
         return changedTick;
     }
 
-    /// <summary>Whether the peer has sent another input for one of these ticks.</summary>
+    /// <summary>Whether the peer has sent a different input for one of these ticks.</summary>
     public bool Contradicts(InputReader signed)
     {
         while (signed.MoveNext())

@@ -18,7 +18,7 @@ internal sealed class PlayerInputs : IInputSource
     /// </summary>
     private const int RepeatMs = 250;
 
-    // Ticks that have not run yet, and the past ones that a neighbour's evidence can cover.
+    // The buffer holds the ticks that have not run yet, and the past ones that a neighbour's evidence can cover.
     private const int KeptSeconds = 8;
 
     private readonly Session _session;
@@ -52,16 +52,18 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>Set while the avatar waits for the inputs of an outage or a handoff, and takes no steps.</summary>
     public CatchUp? CatchUp { get; set; }
 
-    /// <summary>The input that was least early since the client was last told; negative if it was late.</summary>
+    /// <summary>
+    /// The input with the smallest arrival margin since the last timing report. The margin is negative if it was late.
+    /// </summary>
     public (long Tick, long EarlyMs)? Closest { get; set; }
 
-    /// <summary>When the client was last told of <see cref="Closest"/>.</summary>
+    /// <summary>When <see cref="Closest"/> was last reported to the client.</summary>
     public long TimingSentMs { get; set; }
 
-    /// <summary>Whether the client repeats inputs until it hears that they have arrived.</summary>
+    /// <summary>Whether the client repeats inputs until they are acknowledged.</summary>
     public bool IsOwedAck { get; set; }
 
-    /// <summary>When the client was last told of <see cref="NewestTick"/>.</summary>
+    /// <summary>When <see cref="NewestTick"/> was last acknowledged to the client.</summary>
     public long AckSentMs { get; set; }
 
     /// <summary>Whether the client's prediction differs from the avatar's state.</summary>
@@ -81,12 +83,14 @@ internal sealed class PlayerInputs : IInputSource
     /// <summary>In a rollback room, what the connection has been sent; null until it simulates.</summary>
     public RollbackViewer? Viewer { get; set; }
 
-    /// <summary>Whether inputs wait for their tick.</summary>
+    /// <summary>Whether any inputs are waiting for their tick.</summary>
     public bool IsWaiting => _latchedTick < NewestTick;
 
     /// <param name="tick">Later than <see cref="NewestTick"/>.</param>
     /// <param name="input">The input.</param>
-    /// <param name="checksum">Of the state that the client predicts after the tick; 0 if it does not say.</param>
+    /// <param name="checksum">
+    /// The checksum of the state that the client predicts after the tick; 0 if it sent none.
+    /// </param>
     /// <param name="runTick">The first tick in which it counts.</param>
     public void Add(long tick, ReadOnlySpan<byte> input, uint checksum, long runTick)
     {
@@ -128,7 +132,7 @@ internal sealed class PlayerInputs : IInputSource
                 // A client leaves out only the ticks in which it predicts no change.
                 : hasChanged;
 
-    /// <summary>Whether the client has sent another input for one of these ticks.</summary>
+    /// <summary>Whether the client has sent a different input for one of these ticks.</summary>
     public bool Contradicts(InputReader signed)
     {
         while (signed.MoveNext())
@@ -141,7 +145,7 @@ internal sealed class PlayerInputs : IInputSource
         return false;
     }
 
-    /// <summary>Ticks up to this one have been stepped by <see cref="CatchUp"/>, with this input last.</summary>
+    /// <summary>Records that <see cref="CatchUp"/> has stepped up to a tick, ending with this input.</summary>
     public void SkipTo(long tick, ReadOnlySpan<byte> input)
     {
         NewestTick = _latchedTick = _latchedInTick = tick;

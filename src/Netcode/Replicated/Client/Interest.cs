@@ -89,7 +89,7 @@ internal sealed class Interest(
         return records.IsEmpty;
     }
 
-    /// <summary>The server no longer reports who is in sight, so silent neighbours now time out.</summary>
+    /// <summary>Call it when the server stops reporting relevant players. Silent neighbours now time out.</summary>
     public void LoseSight()
     {
         _snapshotReader.Clear();

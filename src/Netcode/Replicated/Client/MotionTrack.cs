@@ -8,9 +8,9 @@ namespace Egregore.Peer;
 /// </summary>
 /// <remarks>
 /// The server's newest state is the base. Later ticks are simulated from it: with the neighbour's own inputs as far as
-/// a direct link has brought them, and then with the last input (dead reckoning). A peer therefore cannot show a move
-/// that the rules forbid. When a drawn tick turns out otherwise, the error is smoothed out. No allocation after
-/// construction.
+/// they have arrived over a direct link, and then with the last input (dead reckoning). A peer therefore cannot show a
+/// move that the rules forbid. When a drawn tick proves to be mispredicted, the error is smoothed out. No allocation
+/// after construction.
 /// </remarks>
 public sealed class MotionTrack
 {
@@ -65,7 +65,7 @@ public sealed class MotionTrack
             if (field == value)
                 return;
             field = value;
-            // A decoy may have run for longer than the track is.
+            // A decoy may have run for more ticks than the track holds.
             _base.CopyTo(Slot(_baseTick));
             (_oldestTick, _computedTick) = (Math.Min(_oldestTick, _baseTick), _baseTick);
         }
@@ -78,7 +78,7 @@ public sealed class MotionTrack
     internal Position PositionAt(long tick) => _motion.Position(StateAt(tick));
 
     /// <summary>
-    /// Makes a state the base. An older one than the last means that the server's clock was set back.
+    /// Makes a state the base. A state older than the previous base means that the server's clock was set back.
     /// </summary>
     internal void SetBase(long tick, ReadOnlySpan<byte> state, bool isTeleport)
     {
@@ -93,7 +93,7 @@ public sealed class MotionTrack
             _teleportTick = tick;
     }
 
-    /// <summary>The inputs from a tick on are not those that were assumed.</summary>
+    /// <summary>Invalidates the states from a tick on, because their inputs were mispredicted.</summary>
     internal void Resimulate(long tick) =>
         _computedTick = Math.Min(_computedTick, Math.Max(tick - 1, Math.Max(_baseTick, _oldestTick)));
 
@@ -110,7 +110,7 @@ public sealed class MotionTrack
         _offsetMs += Math.Clamp(offsetMs - _offsetMs, -stepMs, stepMs);
         var tick = (nowMs + _offsetMs) * _motion.TickRateHz / 1_000;
 
-        // What the last frame should have shown, by what is known now, gives the error to glide over.
+        // The error to smooth is the difference between the last frame and what it should have shown.
         if (_drawn is { } drawn && passedMs < SlewMsMax && _teleportTick == 0)
             _error = ShownPosition.Smoothed(_error + drawn.Position - Interpolated(drawn.Tick));
         else

@@ -24,19 +24,19 @@ public sealed class Neighbour
         ServerState = new byte[context.Motion.StateSizeBytes];
     }
 
-    /// <summary>Its id.</summary>
+    /// <summary>The neighbour's id.</summary>
     public PeerId Peer { get; }
 
-    /// <summary>As the server or the mesh says; empty until known.</summary>
+    /// <summary>The name that the server or the mesh reports; empty until known.</summary>
     public string Name { get; internal set; } = "";
 
-    /// <summary>Whether it is a bot. Only the server says where a bot is, and nobody links to one.</summary>
+    /// <summary>Whether it is a bot. Bot positions come only from the server, and bots have no direct links.</summary>
     public bool IsBot { get; internal set; }
 
     /// <summary>Its short id in the server's snapshots; 0 while unknown.</summary>
     public ushort Handle { get; internal set; }
 
-    /// <summary>Its recent states.</summary>
+    /// <summary>The neighbour's recent motion states.</summary>
     public MotionTrack Track { get; }
 
     /// <summary>Where its drawn position comes from.</summary>
@@ -48,16 +48,16 @@ public sealed class Neighbour
     /// <summary>How often its direct stream was late, forged or too fast.</summary>
     public long Faults { get; private set; }
 
-    /// <summary>When it was last forged or too fast, on the host's clock; null if it never was.</summary>
+    /// <summary>When its stream was last forged or too fast, on the host's clock; null if it never was.</summary>
     public long? CheatedAtMs { get; private set; }
 
     /// <summary>
-    /// Whether the server has it in sight, and would say if it moved or left. It is then where it was last seen,
-    /// however long ago that was.
+    /// Whether the neighbour is in this client's relevant set. The server then reports every move, so the last known
+    /// position is valid regardless of its age.
     /// </summary>
     public bool IsInSight { get; internal set; }
 
-    /// <summary>When anything of it last arrived, on the host's clock.</summary>
+    /// <summary>When the last update about it arrived, on the host's clock.</summary>
     public long HeardAtMs { get; internal set; }
 
     /// <summary>The state in the server's newest snapshot of it.</summary>

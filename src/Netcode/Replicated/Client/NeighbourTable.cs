@@ -7,13 +7,13 @@ internal sealed class NeighbourTable(ClientContext context)
 {
     private const int NeighboursMax = 256;
 
-    /// <summary>A neighbour that the server does not have in sight is forgotten after this much silence.</summary>
+    /// <summary>A neighbour outside the relevant set is removed after this much silence.</summary>
     private const int ForgetMs = 10_000;
 
     private readonly Dictionary<PeerId, Neighbour> _neighbours = [];
     private readonly HashSet<PeerId> _removed = [];
 
-    /// <summary>In the order in which they were met. Only this class changes the list.</summary>
+    /// <summary>The neighbours, in the order in which they were added. Only this class changes the list.</summary>
     public List<Neighbour> All { get; } = [];
 
     public Neighbour? Find(PeerId peer) => _neighbours.GetValueOrDefault(peer);
@@ -42,7 +42,9 @@ internal sealed class NeighbourTable(ClientContext context)
         context.Cache.States.Remove(neighbour.Peer);
     }
 
-    /// <summary>Neighbours in sight stay: the server sends nothing about players who stand still.</summary>
+    /// <summary>
+    /// Removes silent neighbours, except relevant ones: the server sends nothing about players who stand still.
+    /// </summary>
     public void ForgetSilent()
     {
         for (var i = All.Count - 1; i >= 0; i--)

@@ -17,7 +17,7 @@ internal sealed class NeighbourView(
     // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
     private const int ExtrapolatedMsMax = 150;
 
-    // Drawn players wait this much longer than their next state usually takes, in milliseconds.
+    // The jitter margin that is added to the usual delay of a player's states, in milliseconds.
     private const int JitterMs = 10;
 
     /// <inheritdoc cref="ClientCore.TryShow"/>
@@ -34,8 +34,9 @@ internal sealed class NeighbourView(
 
     /// <summary>How far behind the server's clock a neighbour is drawn, in milliseconds.</summary>
     /// <remarks>
-    /// A shot is tested against the server's history. So with lag compensation, a neighbour is drawn as late as its
-    /// true states take to arrive, as far as the server rewinds. Other games extrapolate players to the present.
+    /// A shot is tested against the server's history. So with lag compensation, a neighbour is drawn with the delay at
+    /// which its authoritative states arrive, up to the server's rewind limit. Other games extrapolate players to the
+    /// present.
     /// </remarks>
     private double DrawDelayMs(Neighbour neighbour)
     {

@@ -16,7 +16,7 @@ public sealed class OwnMotion
     // After the program has slept, older ticks are not predicted at all.
     private const int PredictedMsMax = 2_000;
 
-    // Players in sight are many units away, so the server's idea of a spectator's camera may be rough.
+    // Players in sight are many units away, so the server needs only an approximate position of a spectator's camera.
     private const int CameraIntervalMs = 250;
     private const double CameraErrorUnits = 1;
 
@@ -54,7 +54,7 @@ public sealed class OwnMotion
         _shown = new byte[_motion.StateSizeBytes];
     }
 
-    /// <summary>Whether the server has said where the player is.</summary>
+    /// <summary>Whether the server has sent the player's initial state.</summary>
     public bool HasBegun => _prediction.HasBegun;
 
     /// <summary>The newest predicted state.</summary>
@@ -128,7 +128,7 @@ public sealed class OwnMotion
 
         _context.Cache.States.Set(_context.Self, _prediction.Now);
         _inputs.Flush();
-        // No look into the future: peers get an input no sooner than the server would on a good connection.
+        // Prevents lookahead: peers get an input no sooner than the server would on a good connection.
         var heldMs = Math.Max(0, Lead.MarginMs - Lead.MarginMsMin);
         _exchanges.Send(_clock.TickAt((long)(nowMs + Lead.OffsetMs - heldMs)));
         _rollback?.Advance(nowMs, passedMs);
@@ -141,7 +141,7 @@ public sealed class OwnMotion
             ? position
             : throw new InvalidOperationException("Only a spectator has a camera. A player sees what is around it.");
 
-    /// <summary>Where to draw the player: between its last two states, gliding over a small correction.</summary>
+    /// <summary>Where to draw the player: between its last two states, with small corrections smoothed.</summary>
     public ShownPosition ShownAt(double nowMs) =>
         _rollback is { OwnTrack.IsEmpty: false } rollback
             ? rollback.OwnTrack.Show(nowMs, rollback.DrawnOffsetMs(nowMs), out _)
@@ -251,7 +251,7 @@ public sealed class OwnMotion
         _context.Simulation.Move(_context.Self, tick, _prediction.Before, InputAt(tick), next);
     }
 
-    /// <summary>Makes a tick the newest one, without steps and without sending the ticks on the way.</summary>
+    /// <summary>Makes a tick the newest one, without steps and without sending the skipped ticks.</summary>
     private void Skip(long last)
     {
         for (var tick = Math.Max(HasBegun ? Tick : last, last - _prediction.InputTicks) + 1; tick <= last; tick++)

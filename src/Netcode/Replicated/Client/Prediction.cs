@@ -13,10 +13,10 @@ internal sealed class Prediction(IMotion motion)
         ProtocolLimits.OutageSecondsMax * motion.TickRateHz * motion.InputSizeBytes
     ];
 
-    /// <summary>The clock by which ticks are due.</summary>
+    /// <summary>The clock that determines when ticks are due.</summary>
     public Lead Lead { get; } = new();
 
-    /// <summary>Whether the server has said where the player is.</summary>
+    /// <summary>Whether the server has sent the player's initial state.</summary>
     public bool HasBegun { get; set; }
 
     /// <summary>The tick of <see cref="Now"/>.</summary>
@@ -33,7 +33,7 @@ internal sealed class Prediction(IMotion motion)
     /// <summary>The number of ticks whose inputs are kept, for reconciliation and outages.</summary>
     public int InputTicks { get; } = ProtocolLimits.OutageSecondsMax * motion.TickRateHz;
 
-    /// <summary>Makes the newest state the one before, and returns the buffer for the next.</summary>
+    /// <summary>Moves the newest state to <see cref="Before"/>, and returns the buffer for the next state.</summary>
     public byte[] NextState()
     {
         (Before, Now) = (Now, Before);

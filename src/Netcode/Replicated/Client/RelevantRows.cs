@@ -10,7 +10,7 @@ public sealed class RelevantRows
     /// <summary>The default radius of the area, in cells around the player's own.</summary>
     public const int RadiusDefault = 6;
 
-    // The player moves this far before the area follows. The area is larger by as much.
+    // The player moves this far before the area follows. The area is enlarged by the same distance.
     private const int SlackCells = 2;
 
     private readonly ClientCore _core;

@@ -8,7 +8,7 @@ public readonly record struct ShownPosition(double X, double Y, double Z)
     /// <summary>After this long, about a third of a smoothed error is left.</summary>
     internal const double GlideMs = 50;
 
-    // Gliding over more than four units would look worse than a jump.
+    // Smoothing an error of more than four units would look worse than a jump.
     private const double GlideMax = 1_024;
 
     /// <summary>Only the type's name, since the generated text would add to every page's download.</summary>
@@ -37,6 +37,6 @@ public readonly record struct ShownPosition(double X, double Y, double Z)
     /// <summary>The part of a smoothed error that is left after a time.</summary>
     internal static double ErrorLeftAfter(double passedMs) => GlideMs / (GlideMs + passedMs);
 
-    /// <summary>An error, or none if it is too large to glide over.</summary>
+    /// <summary>Returns the error, or zero if it is too large to smooth.</summary>
     internal static ShownPosition Smoothed(ShownPosition error) => error.Length > GlideMax ? default : error;
 }

@@ -8,7 +8,7 @@ namespace Egregore.Peer;
 /// Interpolates the smoothed fields of a client's rows. Pages do the same in <c>web/src/client/smooth.ts</c>.
 /// </summary>
 /// <param name="cache">The rows.</param>
-/// <param name="clock">Says at which time they are drawn.</param>
+/// <param name="clock">Provides the time at which the rows are drawn.</param>
 public sealed class SmoothRows(ClientCache cache, ServerClock clock)
 {
     private readonly Dictionary<Table, object> _tables = [];

@@ -56,7 +56,7 @@ internal sealed class InterestManager
     private int _leftCount;
 
     /// <param name="options">The radius and the budgets.</param>
-    /// <param name="capacity">The limit of bodies.</param>
+    /// <param name="capacity">The maximum number of bodies.</param>
     /// <param name="rateHz">Snapshots per second.</param>
     /// <param name="lookBytes">The size of a packed state, without its position.</param>
     public InterestManager(InterestOptions options, int capacity, int rateHz, int lookBytes)
@@ -79,7 +79,7 @@ internal sealed class InterestManager
         _due = new long[options.RelevantMax];
     }
 
-    /// <summary>Says whether a viewer may see a body that is in sight. Null: it may.</summary>
+    /// <summary>Decides whether a viewer may see a body in range. If null, all bodies in range are visible.</summary>
     public Func<ushort, ushort, bool>? IsVisible { get; init; }
 
     /// <summary>Whether bodies are relevant at any distance, as in a room whose clients simulate all of it.</summary>
@@ -137,7 +137,8 @@ internal sealed class InterestManager
         _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.Radius)));
 
     /// <summary>
-    /// The viewer has a new connection: the next update of its relevant set lists all bodies again. Its body stays.
+    /// Resets a viewer that has a new connection: the next update of its relevant set lists all bodies again. Its body
+    /// stays.
     /// </summary>
     public void ClearView(ushort handle) => ViewerOf(handle).Count = 0;
 
@@ -179,7 +180,7 @@ internal sealed class InterestManager
     }
 
     /// <summary>
-    /// Replaces the bodies of a viewer's relevant set that it is sent in audits only. The handles may have any value.
+    /// Sets which of a viewer's relevant bodies are sent only in audits. The handles may have any value.
     /// </summary>
     public void SetLinked(ushort viewer, ReadOnlySpan<ushort> others)
     {
@@ -204,7 +205,7 @@ internal sealed class InterestManager
         );
     }
 
-    /// <summary>Bytes a second that a viewer with this many others in sight may be sent.</summary>
+    /// <summary>The budget, in bytes per second, of a viewer with this many relevant bodies.</summary>
     public int AllowedBytesPerSecond(int bodies)
     {
         var over = Math.Clamp(bodies, FewBodies, ManyBodies) - FewBodies;
@@ -214,7 +215,9 @@ internal sealed class InterestManager
     /// <summary>The size of a viewer's relevant set.</summary>
     public int RelevantCount(ushort viewer) => ViewerOf(viewer).Count;
 
-    /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="RelevantCount"/>.</summary>
+    /// <summary>
+    /// The handle of one relevant body; <paramref name="index"/> is below <see cref="RelevantCount"/>.
+    /// </summary>
     public ushort Relevant(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
 
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
@@ -255,7 +258,7 @@ internal sealed class InterestManager
         return _enteredCount + _leftCount > 0;
     }
 
-    /// <summary>All viewers have got their snapshot. Call it before any body is placed again.</summary>
+    /// <summary>Call it after all viewers have received their snapshot, and before any body is moved again.</summary>
     public void EndSnapshots() => Number++;
 
     /// <summary>Writes the states that are due for this viewer at this tick; called once a tick.</summary>
@@ -265,7 +268,7 @@ internal sealed class InterestManager
     /// <param name="isAudit">Whether it includes the bodies of <see cref="SetLinked"/>.</param>
     /// <param name="acked">The snapshots that the viewer has acknowledged; null if this one cannot be lost.</param>
     /// <param name="ackTicks">A snapshot that is unacknowledged after this many ticks counts as lost.</param>
-    /// <returns>Bytes written; 0: nothing is due, send nothing.</returns>
+    /// <returns>Bytes written; 0 if nothing is due.</returns>
     public int Compose(
         ushort viewer,
         int overheadBytes,
@@ -311,9 +314,9 @@ internal sealed class InterestManager
     /// Chooses among more due bodies than fit. The highest credit wins: the longest wait relative to its priority.
     /// </summary>
     /// <param name="interest">The viewer.</param>
-    /// <param name="due">How many are due.</param>
-    /// <param name="room">Bytes.</param>
-    /// <param name="scratch">At least as long; written over.</param>
+    /// <param name="due">The number of due bodies.</param>
+    /// <param name="room">The available space, in bytes.</param>
+    /// <param name="scratch">A buffer of at least that size, which is overwritten.</param>
     /// <returns>How many fit. They are moved to the front, in the order of their handles.</returns>
     private int ChooseDue(InterestViewer interest, int due, int room, Span<byte> scratch)
     {

@@ -9,7 +9,7 @@ public sealed record InterestOptions
     [Range(1, 96)]
     public int Radius { get; init; } = 64;
 
-    /// <summary>The limit of players that are relevant to one player. The nearest are chosen.</summary>
+    /// <summary>The maximum number of players that are relevant to one player. The nearest are chosen.</summary>
     [Range(1, 1_024)]
     public int RelevantMax { get; init; } = 128;
 

@@ -17,7 +17,10 @@ internal sealed class InterestViewer
     /// <summary>The remaining bytes, multiplied by the snapshot rate so that each tick adds a whole number.</summary>
     public long Tokens;
 
-    /// <summary>The same for the quarter of the budget that other messages cannot take from snapshots.</summary>
+    /// <summary>
+    /// The remaining bytes, in the same unit, of the quarter of the budget that other messages cannot take from
+    /// snapshots.
+    /// </summary>
     public long Reserve;
 
     public bool Active;

@@ -21,7 +21,7 @@ internal sealed class LagCompensation(IMotion motion, WorldAuthority world, Simu
     public PositionHistory? NewHistory() =>
         motion.RewindMs == 0 ? null : new PositionHistory(motion, (int)_clock.TickAt(motion.RewindMs) + 2);
 
-    /// <summary>Takes the claims of the call that runs next.</summary>
+    /// <summary>Reads the claimed view times of the call that runs next.</summary>
     public void Begin(Session caller, ReadOnlySpan<byte> request)
     {
         if (motion.RewindMs == 0 || CallRequestView.TryRead(request, out var call) != VerifyError.None)

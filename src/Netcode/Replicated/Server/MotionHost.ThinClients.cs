@@ -6,7 +6,9 @@ namespace Egregore.Authority.Movement;
 // A thin client has no game rules, so it draws the server's positions, also that of its own player.
 internal sealed partial class MotionHost
 {
-    /// <summary>A thin client has loaded the game's rules: it predicts from now on, and joins the mesh.</summary>
+    /// <summary>
+    /// Upgrades a thin client that has loaded the game's rules: it predicts from now on, and joins the mesh.
+    /// </summary>
     public void Upgrade(Session session)
     {
         if (!session.IsThin)
@@ -18,7 +20,9 @@ internal sealed partial class MotionHost
             Reintroduce(session);
     }
 
-    /// <summary>A player has another client. Tells its viewers of its name, and whether they can link to it.</summary>
+    /// <summary>
+    /// After a player's client has changed, sends its viewers its name and whether they can link to it.
+    /// </summary>
     public void Reintroduce(Session session)
     {
         foreach (var viewer in _byHandle)

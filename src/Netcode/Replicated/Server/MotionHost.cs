@@ -22,10 +22,10 @@ internal sealed partial class MotionHost
     // The interval between updates of a relevant set.
     private const int RelevanceIntervalMs = 1_000;
 
-    // A viewer hears at once that a player has come or gone, but not more often than this.
+    // The minimum interval between early updates of a relevant set, which follow a join or a leave.
     private const int StaleRelevanceIntervalMs = 200;
 
-    // In a game with lag compensation, every moment of a forged input costs shots.
+    // In a game with lag compensation, a forged input makes shots miss for as long as it is undetected.
     private const int FightAuditMsMax = 300;
 
     // A change has reached every viewer after this long.
@@ -33,7 +33,7 @@ internal sealed partial class MotionHost
 
     private const int VisibilityMs = 100;
 
-    // The most that a player keeps of its movement between two zones.
+    // The maximum duration of movement that is preserved during a handoff between zones.
     private const int HandoffMsMax = 3_000;
 
     // After a restart, returning players keep at most this much of their movement.
@@ -93,7 +93,7 @@ internal sealed partial class MotionHost
         Ticks = new TickRunner(world, rules, OnChanged);
     }
 
-    /// <summary>Tells its handles from those of other zones and of earlier starts.</summary>
+    /// <summary>Distinguishes this host's handles from those of other zones and of earlier runs.</summary>
     public uint Id { get; }
 
     public TickRunner Ticks { get; }
@@ -115,7 +115,7 @@ internal sealed partial class MotionHost
     /// <summary>Makes a connected session visible.</summary>
     /// <param name="session">The player's.</param>
     /// <param name="before">
-    /// The ghost that stood for the player until it crossed a border. Its handle is reused.
+    /// The ghost that represented the player until it crossed a border. Its handle is reused.
     /// </param>
     public void Join(Session session, Session? before = null)
     {
@@ -151,11 +151,11 @@ internal sealed partial class MotionHost
             Join(ghost);
         else
             Place(ghost);
-        // A ghost for which there is no room is not in the world.
+        // A ghost that got no handle is not in the world.
         ghost.Avatar.IsPresent = ghost.Handle != 0;
     }
 
-    /// <summary>The session has lost its connection.</summary>
+    /// <summary>Handles the loss of a session's connection.</summary>
     /// <param name="session">The session.</param>
     /// <param name="lingers">Whether its player stays in the world for a while.</param>
     public void Detach(Session session, bool lingers)
@@ -174,7 +174,9 @@ internal sealed partial class MotionHost
         session.Avatar?.IsPresent = false;
     }
 
-    /// <summary>The session has ended. Its avatar stays only if another session or a ghost has taken it over.</summary>
+    /// <summary>
+    /// Removes a session that has ended. Its avatar stays only if another session or a ghost has taken it over.
+    /// </summary>
     public void Remove(Session session)
     {
         Leave(session);
@@ -183,7 +185,7 @@ internal sealed partial class MotionHost
             _simulation.Avatars.Remove(session.Peer);
     }
 
-    /// <summary>Takes the session out of everybody's sight, while reducers still have its player's state.</summary>
+    /// <summary>Hides the session from all viewers. Reducers can still access its player's state.</summary>
     public void Hide(Session session)
     {
         if (session.Handle == 0)
@@ -239,7 +241,7 @@ internal sealed partial class MotionHost
         return storedMs;
     }
 
-    /// <summary>A session has a connection. Call <see cref="Prepare"/> first.</summary>
+    /// <summary>Attaches a session's new connection. Call <see cref="Prepare"/> first.</summary>
     /// <param name="session">The session.</param>
     /// <param name="opening">How it was opened.</param>
     /// <param name="storedMs">The result of <see cref="Prepare"/>.</param>
@@ -425,7 +427,7 @@ internal sealed partial class MotionHost
         return _motion.UpdateRelevance(session.Handle);
     }
 
-    /// <summary>The players in sight of one who has come or gone update their relevant sets soon.</summary>
+    /// <summary>Schedules an early relevance update for the neighbours of a player who has joined or left.</summary>
     private void InvalidateNeighbours(Session session)
     {
         for (var i = 0; i < _motion.RelevantCount(session.Handle); i++)
@@ -434,7 +436,7 @@ internal sealed partial class MotionHost
     }
 
     /// <summary>
-    /// A newcomer dials its neighbours at once, and they answer only players that they have been told of.
+    /// A new player connects to its neighbours immediately, and they accept only players the server has announced.
     /// </summary>
     private void IntroduceToNeighbours(Session newcomer)
     {
@@ -469,7 +471,7 @@ internal sealed partial class MotionHost
         );
     }
 
-    /// <summary>What a viewer is told of a player; null if the player has no position.</summary>
+    /// <summary>The description of a player that is sent to viewers; null if the player has no position.</summary>
     private Neighbour? Introduce(Session other)
     {
         if (!TryPosition(other, out var x, out var y, out var z))
@@ -503,7 +505,7 @@ internal sealed partial class MotionHost
                 _rules.Position(target.LastState)
             );
         }
-        // A bug of the game must neither stop the world nor reveal a player.
+        // A bug in the game must neither stop the world nor reveal a player.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             _world.Log.RuleFailed("the visibility rule", e);
@@ -515,7 +517,7 @@ internal sealed partial class MotionHost
         }
     }
 
-    /// <param name="session">Whose avatar it is.</param>
+    /// <param name="session">The session that owns the avatar.</param>
     /// <param name="changes">None if the avatar is unchanged, but viewers may have predicted it wrongly.</param>
     private void OnChanged(Session session, AvatarChanges changes)
     {

@@ -15,7 +15,7 @@ internal sealed class SnapshotBody(int lookBytes)
     /// <summary>The first snapshot that has its newest state; 0 while it has no state.</summary>
     public uint ChangedAt { get; private set; }
 
-    /// <summary>The same for the last state that viewers could not have extrapolated.</summary>
+    /// <summary>The first snapshot that has the last state that viewers could not have extrapolated.</summary>
     public uint UrgentAt { get; set; }
 
     /// <summary>x, y and z in 1/256 unit.</summary>

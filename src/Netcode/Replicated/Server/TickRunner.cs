@@ -31,10 +31,10 @@ internal sealed class TickRunner
 
     private const int CorrectionIntervalMs = 100;
 
-    // Corrections that go on for longer than this are not caused by a bad moment of the network.
+    // Corrections that continue for longer than this are not caused by a brief network problem.
     private const int MispredictsMs = 6_000;
 
-    // The timing of inputs rides on other messages. It leaves by itself when one was late, or after the longer time.
+    // Timing reports piggyback on other messages. One is sent alone if an input was late, or after the longer interval.
     private const int TimingIntervalMs = 250;
     private const int TimingIntervalMsMax = 2_000;
 
@@ -89,7 +89,7 @@ internal sealed class TickRunner
         );
 
     /// <summary>Steps a session's avatar from now on, with the inputs of its new connection.</summary>
-    /// <param name="session">It has an avatar.</param>
+    /// <param name="session">A session with an avatar.</param>
     /// <param name="owedSinceMs">
     /// The time of the avatar's state, if the server has kept the player waiting since.
     /// </param>
@@ -193,7 +193,7 @@ internal sealed class TickRunner
     }
 
     /// <summary>
-    /// Takes a player's calls out of the queue: to run them now, because it leaves, or to forget them.
+    /// Dequeues a player's calls, and either runs them now, because the player is leaving, or discards them.
     /// </summary>
     public void DropCalls(Session session, bool runsThem) => TakeCalls(session, runsThem, tick: 0);
 
@@ -354,7 +354,7 @@ internal sealed class TickRunner
         }
     }
 
-    /// <summary>Takes one player's calls out of the queue, or else all that may run in a tick.</summary>
+    /// <summary>Dequeues one player's calls, or else all calls that may run in a tick.</summary>
     private void TakeCalls(Session? only, bool runsThem, long tick)
     {
         var kept = 0;

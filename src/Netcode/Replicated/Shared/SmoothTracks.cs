@@ -17,7 +17,7 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
     /// <summary>How much longer than the delay a row's versions are kept: the largest <c>RewindMs</c>.</summary>
     private const int SlackMs = 1_000;
 
-    /// <summary>A row glides over a rollback's correction for this long.</summary>
+    /// <summary>A rollback's correction of a row is smoothed over this period.</summary>
     private const int GlideMs = 100;
 
     private readonly Dictionary<TKey, (long AtMs, TRow Shown, TRow Corrected)> _errors = [];

@@ -10,7 +10,7 @@ namespace Egregore.World.Interest;
 /// </summary>
 /// <param name="Number">It rises with each snapshot of a connection, with gaps.</param>
 /// <param name="InputTicks">The newest tick for which the server has the viewer's input.</param>
-/// <param name="TimedTicks">The tick of the viewer's input that was least early.</param>
+/// <param name="TimedTicks">The tick of the viewer's input with the smallest arrival margin.</param>
 /// <param name="EarlyMs">How early that arrived; negative if late, or <see cref="NotTimed"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
@@ -70,18 +70,18 @@ public sealed class SnapshotReader(int lookBytes)
     private readonly Dictionary<ushort, byte[]> _bodies = [];
     private readonly byte[] _unknown = new byte[PositionBytes + lookBytes];
 
-    /// <summary>The server has introduced a body. Records of other handles are skipped.</summary>
+    /// <summary>Registers a body that the server has announced. Records of unknown handles are skipped.</summary>
     public void Add(ushort handle) => _bodies.TryAdd(handle, new byte[_unknown.Length]);
 
-    /// <summary>The body has left the viewer's sight.</summary>
+    /// <summary>Removes a body that is no longer relevant to the viewer.</summary>
     public void Remove(ushort handle) => _bodies.Remove(handle);
 
-    /// <summary>A new connection begins.</summary>
+    /// <summary>Removes all bodies, for a new connection.</summary>
     public void Clear() => _bodies.Clear();
 
     /// <summary>Applies the next record. Returns false at the end, or if it is malformed.</summary>
     /// <param name="records">Untrusted bytes. It advances past the record.</param>
-    /// <param name="handle">That of the previous record, or 0; then that of this one.</param>
+    /// <param name="handle">On entry, the previous record's handle, or 0. On return, this record's handle.</param>
     /// <param name="position">The body's position.</param>
     /// <param name="look">The game's part.</param>
     public bool TryRead(

@@ -22,7 +22,7 @@ public sealed class ReplayViewer
     /// <param name="game">Created with the file's options.</param>
     /// <param name="file">The match.</param>
     /// <param name="viewer">Gets the events that were for one player, or for an area.</param>
-    /// <exception cref="InvalidDataException">The replay is of another game, or of another version.</exception>
+    /// <exception cref="InvalidDataException">The replay is from a different game or version.</exception>
     public ReplayViewer(WorldDefinition game, ReplayFile file, PeerId viewer)
     {
         file.Check(game);
@@ -41,10 +41,10 @@ public sealed class ReplayViewer
     /// <summary>The server's time at the start of the replay, in milliseconds since the Unix epoch.</summary>
     public long StartMs => _clock.TimeOf(_parts[0].Tick);
 
-    /// <summary>The same at its end.</summary>
+    /// <summary>The server's time at the end of the replay.</summary>
     public long EndMs => _clock.TimeOf(_parts[^1].Tick);
 
-    /// <summary>The time that it shows.</summary>
+    /// <summary>The current playback time.</summary>
     public double TimeMs { get; private set; }
 
     /// <summary>The time between two ticks, in milliseconds.</summary>
@@ -53,10 +53,10 @@ public sealed class ReplayViewer
     /// <summary>The players in the match at that time.</summary>
     public IReadOnlyList<ReplayedPlayer> Players => _players;
 
-    /// <summary>Moves to a time. One at which the room did not run is skipped.</summary>
+    /// <summary>Moves to a time. Periods in which the room did not run are skipped.</summary>
     /// <param name="timeMs">It is clamped to the replay.</param>
     /// <param name="isSeek">Whether to jump there, without events and interpolation.</param>
-    /// <exception cref="InvalidDataException">These rules give another result than the recorded one.</exception>
+    /// <exception cref="InvalidDataException">These rules do not reproduce the recorded result.</exception>
     public void MoveTo(double timeMs, bool isSeek)
     {
         timeMs = Math.Clamp(timeMs, StartMs, EndMs);
@@ -133,7 +133,7 @@ public sealed class ReplayedPlayer
 {
     internal ReplayedPlayer(PeerId id, int stateBytes) => (Id, Bytes) = (id, new byte[stateBytes]);
 
-    /// <summary>Its id.</summary>
+    /// <summary>The player's id.</summary>
     public PeerId Id { get; }
 
     /// <summary>Its motion state, which ends with its input.</summary>

@@ -16,7 +16,7 @@ namespace Egregore.Peer;
 /// </remarks>
 public sealed class RollbackClient
 {
-    // While rollbacks are deeper than this on average, input delay takes the rest, up to its limit.
+    // While rollbacks are deeper than this on average, input delay absorbs the excess, up to its limit.
     private const int DepthMsMax = 100;
     private const int InputDelayMsMax = 70;
     private const double DelaySlewRate = 0.02;
@@ -137,7 +137,8 @@ public sealed class RollbackClient
         AddInputs();
         if (Replica.StaleTicks is > 0 and var ticks)
         {
-            // No input is honestly later than the server's copy, so a peer cannot impose more delay than that.
+            // An honest peer's input never arrives after the server's copy, so a peer cannot impose more delay than
+            // that.
             var depthMs = Math.Min((ticks * TickMs) + InputDelayMs, _server.RttMs + (2 * TickMs));
             _depthMs += (depthMs - _depthMs) / AveragedRollbacks;
             (Rollbacks, RepeatedTicks, _rolledBackMs) = (Rollbacks + 1, RepeatedTicks + ticks, _context.NowMs);

@@ -12,9 +12,10 @@ namespace Egregore.Authority.Movement;
 /// <summary>Confirms the ticks of a rollback room to its clients, and stores them.</summary>
 /// <remarks>
 /// <para>
-/// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Four
-/// leave each second. One leaves at once if the client cannot know something yet: a changed input that no direct link
-/// brings in time, a call or a patch, or that the inputs in its <see cref="InputDigest"/> are not those that counted.
+/// A confirmation has every tick that its client has not acknowledged, so any one of them repairs all losses. Four are
+/// sent per second. One is sent immediately if the client cannot know something yet: a changed input that no direct
+/// link brings in time, a call or a patch, or that the inputs in its <see cref="InputDigest"/> are not those that
+/// counted.
 /// </para>
 /// <para>Belongs to the world's loop. See docs/concepts/rollback.md.</para>
 /// </remarks>
@@ -23,7 +24,7 @@ internal sealed class RollbackHost
     /// <summary>Each avatar needs a slot, whose number is a byte.</summary>
     public const int BotsMax = 200;
 
-    // An unacknowledged confirmation with news is repeated this long after its round trip.
+    // An unacknowledged confirmation with new information is repeated this long after its round trip.
     private const int ResendMs = 50;
 
     // A keyframe can be large, so a client cannot ask for one more often.
@@ -93,7 +94,7 @@ internal sealed class RollbackHost
     {
         var (digest, size) = (MemoryMarshal.Read<InputDigest>(payload), InputDigest.SizeOf(payload));
         var confirmedTick = MotionClock.Expand(digest.ConfirmedTick, Recorder.Tick);
-        // Digests from before the last keyframe, and those that were overtaken, say nothing new.
+        // Digests from before the last keyframe, and those that were overtaken, contain nothing new.
         if (
             session.Inputs?.Viewer is { } viewer
             && digest.State != ReplicaState.Loading
@@ -113,7 +114,9 @@ internal sealed class RollbackHost
         return payload[size..];
     }
 
-    /// <summary>A player's call has run. Its rows must not arrive after its answer, which takes the socket.</summary>
+    /// <summary>
+    /// Call it after a player's call. Its rows must not arrive after its response, which uses the WebSocket.
+    /// </summary>
     public static void OnCall(Session session) => session.Inputs?.Viewer?.NeedsSocket = true;
 
     /// <summary>
@@ -148,7 +151,7 @@ internal sealed class RollbackHost
             || NewsTick(viewer) > (isResendDue ? safeTick : viewer.SentTick)
             || nowMs - viewer.SentMs >= ProtocolLimits.ConfirmationMs;
         var header = new SnapshotHeader((uint)Recorder.Tick);
-        // With the ticks up to a keyframe, a client can tell what it had wrong.
+        // With the ticks up to a keyframe, a client can tell what it mispredicted.
         if (isCovered && _ticks.Acknowledge(session, ref header, isDue, nowMs))
         {
             // A datagram must not overtake a keyframe.
@@ -261,7 +264,7 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
     /// <summary>The newest tick that the client has acknowledged, or else the keyframe's.</summary>
     public long AckedTick { get; set; } = keyframeTick;
 
-    /// <summary>The newest tick that has taken the socket, and so will arrive.</summary>
+    /// <summary>The newest tick that was sent over the WebSocket, and so will arrive.</summary>
     public long SocketTick { get; set; } = keyframeTick;
 
     public long SentTick { get; set; } = keyframeTick;

@@ -4,18 +4,19 @@ using System.Runtime.InteropServices;
 namespace Egregore.World.Rollback;
 
 /// <summary>
-/// What a client of a rollback room has, at the start of each message with its inputs. A <see cref="HeardInputs"/>
+/// A summary of the inputs that a rollback client knows, sent at the start of each input message. A
+/// <see cref="HeardInputs"/>
 /// follows for each slot whose inputs it has beyond the confirmed tick, and then its own <see cref="InputRuns"/>.
 /// </summary>
 /// <param name="ConfirmedTick">The low bits of the newest tick that the server has confirmed to it.</param>
-/// <param name="Hash">Of the inputs that the slots list, in their order.</param>
+/// <param name="Hash">The hash of the listed slots' inputs, in order.</param>
 /// <param name="Slots">The number of listed slots.</param>
 /// <param name="State">Whether it can use confirmations.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public readonly record struct InputDigest(uint ConfirmedTick, uint Hash, byte Slots, ReplicaState State)
 {
-    /// <summary>The most slots in one digest: all players of a room.</summary>
+    /// <summary>The maximum number of slots in one digest: all players of a room.</summary>
     public const int SlotsMax = 16;
 
     /// <summary>The size of the longest digest with its slots, in bytes.</summary>
@@ -55,6 +56,6 @@ public enum ReplicaState : byte
     /// <summary>Its confirmed ticks had the server's checksums.</summary>
     Synchronized,
 
-    /// <summary>A checksum has differed, and it asks for a keyframe.</summary>
+    /// <summary>A checksum did not match, so the client asks for a keyframe.</summary>
     Desynchronized,
 }

@@ -14,7 +14,7 @@ namespace Egregore.World.Rollback;
 public sealed class InputHistory(int inputBytes)
 {
     /// <summary>
-    /// The most ticks that one confirmation covers. A client that is further behind loads a keyframe.
+    /// The maximum number of ticks that one confirmation covers. A client that is further behind loads a keyframe.
     /// </summary>
     public const int TicksMax = byte.MaxValue;
 

@@ -3,16 +3,16 @@ using Egregore.World.Journal;
 namespace Egregore.World.Rollback;
 
 /// <summary>
-/// Stores a rollback room's match, so that it goes on after a restart although its tables are not durable, and so that
-/// players can watch it again. The journal gets what a client gets, keyframes and confirmations, and recovery runs them
-/// through a <see cref="Replica"/>.
+/// Stores a rollback room's match, so that it continues after a restart although its tables are not durable, and so
+/// that players can watch it again. The journal gets what a client gets, keyframes and confirmations, and recovery runs
+/// them through a <see cref="Replica"/>.
 /// </summary>
 /// <remarks>
 /// The ticks are stored once a second, after a confirmed event, and with every other write to the journal. So a durable
 /// result, such as a prize, is never stored without the tick that has caused it, and is not paid again.
 /// </remarks>
-/// <param name="transactor">The room's.</param>
-/// <param name="recorder">Has the ticks.</param>
+/// <param name="transactor">The room's transactor.</param>
+/// <param name="recorder">Provides the recorded ticks.</param>
 /// <param name="replaySeconds">How much of the past to keep.</param>
 internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder, int replaySeconds)
 {
@@ -21,7 +21,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
     // Recovery and a seek in a replay simulate this much at most.
     private const int KeyframeSeconds = 10;
 
-    // The parts are in memory. Beyond this size, the oldest go.
+    // The parts are in memory. Beyond this size, the oldest are dropped.
     private const int ReplayBytesMax = 1024 * 1024;
     private const int PartOverheadBytes = 64;
 
@@ -65,10 +65,10 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
     }
 
     /// <summary>Writes the file with at least the last seconds, as far as they are kept; nothing if none are.</summary>
-    /// <param name="seconds">How many.</param>
+    /// <param name="seconds">The number of seconds.</param>
     /// <param name="untilMs">For a delayed spectator, the time at which the file ends.</param>
     /// <param name="to">Gets the file.</param>
-    /// <returns>False if no part is old enough yet, but there is room for one to become so.</returns>
+    /// <returns>False if no part is old enough yet, but one can still become old enough within the limits.</returns>
     public bool TryWriteReplay(uint seconds, long? untilMs, PartWriter to)
     {
         if (untilMs is null)
@@ -118,7 +118,9 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
         return replica.Simulation.Avatars;
     }
 
-    /// <summary>The newest keyframe that is so long before the end, or else the oldest within the bounds.</summary>
+    /// <summary>
+    /// The newest keyframe that is at least this long before the end, or else the oldest within the bounds.
+    /// </summary>
     private int FindStart(MatchPart[] parts, long seconds)
     {
         var (start, bytes) = (-1, 0);

@@ -21,8 +21,8 @@ public interface IPredictedEventListener
 
 /// <summary>Plays each event of simulated code once, however often its tick is repeated.</summary>
 /// <remarks>
-/// A rollback leaves the events of the undone ticks in doubt. An equal event of the repeated ticks is the same one,
-/// even if a late input has moved it by a few ticks. The others are cancelled.
+/// A rollback leaves the events of the undone ticks unconfirmed. An equal event in the resimulated ticks counts as the
+/// same event, even if a late input has moved it by a few ticks. The others are cancelled.
 /// </remarks>
 /// <param name="shiftTicks">How far an event may move.</param>
 internal sealed class PredictedEvents(int shiftTicks)
@@ -43,7 +43,7 @@ internal sealed class PredictedEvents(int shiftTicks)
         _entries.Add(new Entry(message) { Tick = tick });
     }
 
-    /// <summary>A tick and all later ones were undone.</summary>
+    /// <summary>Marks the events of a tick and all later ticks as undone.</summary>
     public void Undo(long tick)
     {
         foreach (var entry in _entries)

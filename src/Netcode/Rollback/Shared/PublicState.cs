@@ -68,7 +68,7 @@ internal sealed class PublicState(Simulation simulation)
             to.Advance(ChangeWriter.Write(change, to.Room(ChangeWriter.SizeMax(change))));
     }
 
-    /// <summary>The key counter of a private table would tell how many rows it has had.</summary>
+    /// <summary>The key counter of a private table would reveal how many rows it has had.</summary>
     public static bool IsPublic(in RowChange change) =>
         change.Table.Definition.IsSimulated
         && (

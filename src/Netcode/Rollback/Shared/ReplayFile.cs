@@ -19,7 +19,7 @@ public sealed class ReplayFile
     private readonly string _game;
     private readonly uint _rules;
 
-    /// <exception cref="InvalidDataException">It is no replay, or a damaged one.</exception>
+    /// <exception cref="InvalidDataException">The file is not a replay, or is damaged.</exception>
     public ReplayFile(ReadOnlySpan<byte> file)
     {
         if (!file.StartsWith(Magic))
@@ -44,21 +44,21 @@ public sealed class ReplayFile
                 : throw new InvalidDataException(Damaged);
     }
 
-    /// <summary>Those of the room in which the match was played.</summary>
+    /// <summary>The options of the room in which the match was played.</summary>
     public WorldOptions Options { get; }
 
-    /// <summary>Oldest first. The first has a keyframe.</summary>
+    /// <summary>The parts, oldest first. The first has a keyframe.</summary>
     public IReadOnlyList<Part> Parts { get; }
 
     private static ReadOnlySpan<byte> Magic => "EGR1"u8;
 
-    /// <exception cref="InvalidDataException">The replay is of another game, or of another version.</exception>
+    /// <exception cref="InvalidDataException">The replay is from a different game or version.</exception>
     public void Check(WorldDefinition game)
     {
         if (game.Name != _game)
-            throw new InvalidDataException($"The replay is of the game {_game}, not of {game.Name}.");
+            throw new InvalidDataException($"The replay is for the game {_game}, not {game.Name}.");
         if (RulesOf(game) != _rules)
-            throw new InvalidDataException($"The replay is of another version of {game.Name}.");
+            throw new InvalidDataException($"The replay is from a different version of {game.Name}.");
     }
 
     internal static void Write(WorldDefinition game, ReadOnlySpan<MatchPart> parts, PartWriter to)
@@ -80,7 +80,9 @@ public sealed class ReplayFile
         to.UInt32(JournalFormat.Crc32C(to.Written.Span));
     }
 
-    /// <summary>A hash of what gives the bytes of a match their meaning. They have no migrations.</summary>
+    /// <summary>
+    /// A hash of the definitions that determine a match's encoding. Recorded matches are not migrated.
+    /// </summary>
     internal static uint RulesOf(WorldDefinition game)
     {
         var rules = new PartWriter();

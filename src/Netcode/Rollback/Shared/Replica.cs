@@ -7,7 +7,7 @@ namespace Egregore.World.Rollback;
 
 /// <summary>
 /// A copy of a rollback room's public state, which runs the same <see cref="Simulation"/> as the server. It predicts
-/// the ticks that the server has not confirmed yet, and repeats them when their inputs turn out otherwise.
+/// the ticks that the server has not confirmed yet, and resimulates them when their inputs prove to be mispredicted.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -37,7 +37,7 @@ public sealed class Replica : ISimulationHost
     private readonly List<OwnCall> _calls = [];
     private (long Tick, uint Value) _expected;
 
-    // The first tick that has run with other inputs or calls than are known now.
+    // The first tick that has run with inputs or calls that differ from those known now.
     private long _staleTick = long.MaxValue;
 
     /// <param name="db">Its simulated tables belong to the replica from now on.</param>
@@ -84,7 +84,9 @@ public sealed class Replica : ISimulationHost
 
     bool ISimulationHost.RunsLoops => true;
 
-    /// <summary>The connection has ended. It takes no inputs until the next one brings a keyframe.</summary>
+    /// <summary>
+    /// Handles a disconnect. The replica accepts no inputs until the next connection delivers a keyframe.
+    /// </summary>
     public void Disconnect() => State = ReplicaState.Loading;
 
     /// <summary>Replaces the whole state. Returns false if the keyframe is malformed.</summary>
@@ -126,8 +128,8 @@ public sealed class Replica : ISimulationHost
     }
 
     /// <summary>
-    /// Takes the server's ticks up to one. Call <see cref="Advance"/> before the next confirmation. Returns false if it
-    /// is malformed, adds nothing, or starts after the confirmed tick.
+    /// Applies the server's confirmed ticks, up to the given tick. Call <see cref="Advance"/> before the next
+    /// confirmation. Returns false if it is malformed, adds nothing, or starts after the confirmed tick.
     /// </summary>
     public bool Confirm(long tick, ReadOnlySpan<byte> confirmation)
     {
@@ -206,7 +208,9 @@ public sealed class Replica : ISimulationHost
         Invalidate(ConfirmedTick + 1);
     }
 
-    /// <summary>Predicts a call of the own player from its tick on, until the server confirms or answers it.</summary>
+    /// <summary>
+    /// Predicts a call of the local player from its tick on, until the server confirms or answers it.
+    /// </summary>
     public void AddCall(CallRequest call, long tick)
     {
         if (_simulation.Db.Definition.FindReducer(call.Reducer) is not { IsPredicted: true } reducer)
@@ -216,7 +220,7 @@ public sealed class Replica : ISimulationHost
         Invalidate(Math.Max(tick, ConfirmedTick + 1));
     }
 
-    /// <summary>The server has answered a call.</summary>
+    /// <summary>Removes a call that the server has answered.</summary>
     public void RemoveCall(uint request)
     {
         if (_calls.Find(call => call.Request == request) is not { } answered)
@@ -416,7 +420,7 @@ public sealed class Replica : ISimulationHost
         {
             _simulation.Begin(new Invocation(reducer, arguments, sender));
         }
-        // The server's record says what became of it.
+        // The server's record has the call's actual result.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             _simulation.Rollback();
@@ -447,13 +451,13 @@ public sealed class Replica : ISimulationHost
 
     private struct TickNotes
     {
-        /// <summary>Of a confirmed tick: its entries, or null.</summary>
+        /// <summary>The entries of a confirmed tick, or null.</summary>
         public byte[]? Record;
 
         /// <summary>Whether its last run has predicted a call.</summary>
         public bool HasOwnCalls;
 
-        /// <summary>Of the last tick of a second: that of the state after its last run.</summary>
+        /// <summary>For the last tick of each second, the checksum of the state after its latest run.</summary>
         public uint Checksum;
     }
 }

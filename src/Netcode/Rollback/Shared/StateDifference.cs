@@ -5,7 +5,7 @@ namespace Egregore.World.Rollback;
 /// <summary>The first place in which two runs of the same ticks differ.</summary>
 /// <param name="Tick">The tick after which they were compared.</param>
 /// <param name="Expected">A row, or the description of a player; null if the first run has no more.</param>
-/// <param name="Actual">The same of the second run.</param>
+/// <param name="Actual">The corresponding item of the second run.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateDifference(long Tick, object? Expected, object? Actual)
 {

@@ -20,8 +20,9 @@ internal enum TickEntry : byte
 }
 
 /// <summary>
-/// The referee of a rollback room. It runs the server's ticks, and records what a <see cref="Replica"/> needs to get
-/// the same public state: the inputs that counted, and the results of the code that only the server can run.
+/// The authoritative simulation of a rollback room. It runs the server's ticks, and records what a
+/// <see cref="Replica"/> needs to get the same public state: the inputs that counted, and the results of the code that
+/// only the server can run.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -53,7 +54,7 @@ internal sealed class TickRecorder : ISimulationHost
     private readonly PartWriter _record = new();
     private readonly PartWriter _entry = new();
 
-    // The avatars as clients have them at this point of the record, and as they are.
+    // The avatars as clients have them at this point of the record, and their current state.
     private PartWriter _knownAvatars = new();
     private PartWriter _avatars = new();
     private long _oldestTick;
@@ -64,7 +65,7 @@ internal sealed class TickRecorder : ISimulationHost
     private bool _isStepSimulated;
     private bool _wasSimulated;
 
-    /// <param name="transactor">The room's.</param>
+    /// <param name="transactor">The room's transactor.</param>
     /// <param name="runCalls">Runs the players' calls of a tick.</param>
     public TickRecorder(Transactor transactor, Action<long> runCalls)
     {
@@ -97,7 +98,7 @@ internal sealed class TickRecorder : ISimulationHost
     /// <summary>Whether an event that waits for its confirmation was emitted since this was cleared.</summary>
     public bool HasHeldEvent { get; set; }
 
-    /// <summary>Called with what <c>OnTick</c> has used that only the server has.</summary>
+    /// <summary>Called with the name of the server-only data that <c>OnTick</c> has used.</summary>
     public Action<string>? TickUsedSecret { get; init; }
 
     /// <summary>Clients run <c>OnTick</c> in every step, so they cannot compute one without it.</summary>
@@ -110,7 +111,7 @@ internal sealed class TickRecorder : ISimulationHost
         }
     }
 
-    /// <summary>Whether a confirmation can start after a tick. If not, it takes a keyframe.</summary>
+    /// <summary>Whether a confirmation can start after a tick. If not, the client needs a keyframe.</summary>
     public bool Covers(long tick) =>
         tick >= _oldestTick && tick <= Tick && Tick - tick <= InputHistory.TicksMax && !HasLostState;
 
@@ -153,7 +154,7 @@ internal sealed class TickRecorder : ISimulationHost
             slot.ChangedTick = tick;
     }
 
-    /// <summary>The step has done something that clients would not do.</summary>
+    /// <summary>Marks the step as one that clients cannot reproduce.</summary>
     public void OnStepFailed() => _isStepSimulated = false;
 
     /// <summary>Commits the open transaction, and records it.</summary>
@@ -210,7 +211,7 @@ internal sealed class TickRecorder : ISimulationHost
             _knownAvatars.Clear();
     }
 
-    /// <summary>Writes the ticks after one that it <see cref="Covers"/>.</summary>
+    /// <summary>Writes the ticks after a tick for which <see cref="Covers"/> is true.</summary>
     public void WriteConfirmation(long from, PartWriter to)
     {
         to.Byte((int)(Tick - from));

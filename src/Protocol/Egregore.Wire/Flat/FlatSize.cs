@@ -4,7 +4,7 @@ using System.Text;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Upper bounds of what parts of a FlatBuffer take, alignment included; generated <c>SizeMax</c> adds them up.
+/// Upper bounds on the sizes of a FlatBuffer's parts, alignment included; generated <c>SizeMax</c> adds them up.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlatSize

@@ -7,13 +7,13 @@ using System.Text;
 namespace Egregore.Wire;
 
 /// <summary>
-/// One table in a verified buffer; the generated views are typed faces of it. The default value is a table without
-/// fields.
+/// One table in a verified buffer; the generated views are typed wrappers around it. The default value is a table
+/// without fields.
 /// </summary>
 /// <remarks>
 /// <c>position: int32 back to the vtable | fields</c>, vtable: <c>uint16 its bytes | uint16 the table's bytes | uint16
 /// offset of field 0, 1, ...</c> Reads copy nothing but the value asked for. Over an unverified buffer a read may throw
-/// or give nonsense, but stays inside of the span.
+/// or return garbage, but stays inside the span.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatTableReader
@@ -128,7 +128,7 @@ public readonly ref struct FlatTableReader
     /// <summary>The vtable's length.</summary>
     internal int VtableBytes => _vtableBytes;
 
-    /// <summary>Where a field's offset leads to; 0 when it is absent.</summary>
+    /// <summary>The position that a field's offset points to; 0 if the field is absent.</summary>
     internal int Target(int id)
     {
         var offset = Offset(id);
@@ -154,7 +154,7 @@ public static class FlatReader
         if (!BitConverter.IsLittleEndian)
         {
             throw new PlatformNotSupportedException(
-                "Egregore.Wire reads structs in place and wants a little-endian processor"
+                "Egregore.Wire reads structs in place and requires a little-endian processor"
             );
         }
         return MemoryMarshal.Read<T>(source);

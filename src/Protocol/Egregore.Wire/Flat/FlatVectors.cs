@@ -12,19 +12,19 @@ namespace Egregore.Wire;
 public readonly ref struct FlatVector<T>
     where T : unmanaged
 {
-    /// <summary>Over the elements' bytes.</summary>
+    /// <summary>Wraps the elements' bytes.</summary>
     public FlatVector(ReadOnlySpan<byte> bytes) => Bytes = bytes;
 
     /// <summary>The elements' bytes.</summary>
     public ReadOnlySpan<byte> Bytes { get; }
 
-    /// <summary>How many elements there are.</summary>
+    /// <summary>The number of elements.</summary>
     public int Count => Bytes.Length / Unsafe.SizeOf<T>();
 
     /// <summary>One element.</summary>
     public T this[int index] => FlatReader.Read<T>(Bytes.Slice(index * Unsafe.SizeOf<T>(), Unsafe.SizeOf<T>()));
 
-    /// <summary>A copy.</summary>
+    /// <summary>Copies the elements to an array.</summary>
     public ImmutableArray<T> ToImmutableArray()
     {
         if (Bytes.IsEmpty)
@@ -44,19 +44,19 @@ public readonly ref struct FlatVector<T>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatBoolVector
 {
-    /// <summary>Over the elements' bytes.</summary>
+    /// <summary>Wraps the elements' bytes.</summary>
     public FlatBoolVector(ReadOnlySpan<byte> bytes) => Bytes = bytes;
 
     /// <summary>The elements' bytes.</summary>
     public ReadOnlySpan<byte> Bytes { get; }
 
-    /// <summary>How many elements there are.</summary>
+    /// <summary>The number of elements.</summary>
     public int Count => Bytes.Length;
 
     /// <summary>One element.</summary>
     public bool this[int index] => Bytes[index] != 0;
 
-    /// <summary>A copy.</summary>
+    /// <summary>Copies the elements to an array.</summary>
     public ImmutableArray<bool> ToImmutableArray()
     {
         var builder = ImmutableArray.CreateBuilder<bool>(Count);
@@ -75,7 +75,7 @@ public readonly ref struct FlatOffsetVector
     private readonly ReadOnlySpan<byte> _buffer;
     private readonly int _first;
 
-    /// <summary>Over a verified buffer.</summary>
+    /// <summary>Wraps a vector in a verified buffer.</summary>
     public FlatOffsetVector(ReadOnlySpan<byte> buffer, int first, int count)
     {
         _buffer = buffer;
@@ -83,13 +83,13 @@ public readonly ref struct FlatOffsetVector
         Count = count;
     }
 
-    /// <summary>How many elements there are.</summary>
+    /// <summary>The number of elements.</summary>
     public int Count { get; }
 
-    /// <summary>The table that the element at <paramref name="index"/> leads to.</summary>
+    /// <summary>The table that the element at <paramref name="index"/> points to.</summary>
     public FlatTableReader Table(int index) => new(_buffer, Target(index));
 
-    /// <summary>The string's UTF-8 bytes that the element at <paramref name="index"/> leads to.</summary>
+    /// <summary>The string's UTF-8 bytes that the element at <paramref name="index"/> points to.</summary>
     public ReadOnlySpan<byte> Utf8(int index)
     {
         var target = Target(index);
@@ -110,10 +110,10 @@ public readonly ref struct FlatStringVector
 {
     private readonly FlatOffsetVector _offsets;
 
-    /// <summary>Over the strings' offsets.</summary>
+    /// <summary>Wraps the strings' offsets.</summary>
     public FlatStringVector(FlatOffsetVector offsets) => _offsets = offsets;
 
-    /// <summary>How many strings there are.</summary>
+    /// <summary>The number of strings.</summary>
     public int Count => _offsets.Count;
 
     /// <summary>One string as UTF-8, in place.</summary>
@@ -122,7 +122,7 @@ public readonly ref struct FlatStringVector
     /// <summary>One string as UTF-16.</summary>
     public string GetString(int index) => Encoding.UTF8.GetString(this[index]);
 
-    /// <summary>A copy.</summary>
+    /// <summary>Copies the elements to an array.</summary>
     public ImmutableArray<string> ToImmutableArray()
     {
         var builder = ImmutableArray.CreateBuilder<string>(Count);

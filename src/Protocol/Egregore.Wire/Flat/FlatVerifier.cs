@@ -6,7 +6,7 @@ using System.Text.Unicode;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Walks an untrusted buffer before anything reads it. Generated code drives it field by field; every method answers
+/// Walks an untrusted buffer before anything reads it. Generated code drives it field by field; every method returns
 /// <see cref="VerifyError.None"/> or the reason to stop. It never throws and never allocates.
 /// </summary>
 /// <remarks>
@@ -51,7 +51,7 @@ public ref struct FlatVerifier
         return verifier.Follow(0, out root);
     }
 
-    /// <summary>Checks a table's head and vtable and goes one level down.</summary>
+    /// <summary>Checks a table's header and vtable, and increases the nesting depth.</summary>
     public VerifyError EnterTable(int position, out FlatTableReader table)
     {
         table = default;
@@ -98,7 +98,7 @@ public ref struct FlatVerifier
         return Spend(tableBytes);
     }
 
-    /// <summary>Comes back up from a table.</summary>
+    /// <summary>Leaves a table, and decreases the nesting depth.</summary>
     public void LeaveTable() => _depth--;
 
     /// <summary>Checks an inline field: it must be absent, or aligned and within its table.</summary>
@@ -151,7 +151,7 @@ public ref struct FlatVerifier
         {
             return VerifyError.VectorOutOfBounds;
         }
-        // An empty vector has no element that could be out of place.
+        // An empty vector has no element that could be misaligned.
         if (length != 0 && ((position + 4) & (alignment - 1)) != 0)
         {
             return VerifyError.Misaligned;
@@ -169,7 +169,7 @@ public ref struct FlatVerifier
 
     /// <summary>
     /// Checks a field that is a vector of offsets; the elements are at <paramref name="first"/> and every 4 bytes
-    /// behind it.
+    /// after it.
     /// </summary>
     public VerifyError OffsetVectorField(in FlatTableReader table, int id, bool required, out int first, out int count)
     {

@@ -11,8 +11,8 @@ namespace Egregore.Wire;
 /// patched once its target is written. The same values always give the same bytes.
 /// </summary>
 /// <remarks>
-/// Every byte written is defined (padding is zero). Nothing is allocated. A span that is too small ends in
-/// <see cref="ArgumentException"/>, and what was written so far is then without meaning.
+/// Every byte written is defined (padding is zero). Nothing is allocated. A span that is too small causes an
+/// <see cref="ArgumentException"/>, and leaves the written bytes invalid.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct FlatWriter
@@ -29,7 +29,7 @@ public ref struct FlatWriter
     /// <summary>Bytes written so far.</summary>
     public int Length { get; private set; }
 
-    /// <summary>Whether two numbers are the same bits: -0 differs from 0, NaN is itself.</summary>
+    /// <summary>Whether two numbers have the same bits: -0 differs from 0, and NaN equals itself.</summary>
     public static bool IsSame(float left, float right) =>
         BitConverter.SingleToInt32Bits(left) == BitConverter.SingleToInt32Bits(right);
 
@@ -37,9 +37,9 @@ public ref struct FlatWriter
     public static bool IsSame(double left, double right) =>
         BitConverter.DoubleToInt64Bits(left) == BitConverter.DoubleToInt64Bits(right);
 
-    /// <summary>Starts a table behind what is written: its vtable, then itself.</summary>
-    /// <param name="slots">The highest present field's id + 1; slots behind it are not written.</param>
-    /// <param name="alignedTo8">Whether a present field wants 8-byte alignment; such fields must then be added
+    /// <summary>Appends the start of a table: its vtable, followed by the table itself.</summary>
+    /// <param name="slots">The highest present field's id + 1; later slots are not written.</param>
+    /// <param name="alignedTo8">Whether a present field needs 8-byte alignment; such fields must then be added
     /// first.</param>
     /// <returns>The table's position.</returns>
     public int BeginTable(int slots, bool alignedTo8)
@@ -65,7 +65,8 @@ public ref struct FlatWriter
         );
 
     /// <summary>
-    /// Adds a scalar or an enum. Fields of one table are added by falling alignment, so that they need no padding.
+    /// Adds a scalar or an enum. Fields of one table are added in order of decreasing alignment, so that they need no
+    /// padding.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add<T>(int table, int slots, int id, T value)
@@ -74,7 +75,7 @@ public ref struct FlatWriter
         MemoryMarshal.Write(Slot(table, slots, id, Unsafe.SizeOf<T>()), value);
     }
 
-    /// <summary>Adds a struct: room for it, all zero, that the caller fills.</summary>
+    /// <summary>Reserves zeroed space for a struct, which the caller fills.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> Slot(int table, int slots, int id, int size)
     {
@@ -83,7 +84,7 @@ public ref struct FlatWriter
         return _buffer.Slice(position, size);
     }
 
-    /// <summary>Adds an offset to be patched later; gives its position.</summary>
+    /// <summary>Adds an offset to be patched later, and returns its position.</summary>
     public int AddOffset(int table, int slots, int id)
     {
         var position = Length;
@@ -92,14 +93,13 @@ public ref struct FlatWriter
     }
 
     /// <summary>
-    /// Lets the offset at <paramref name="at"/> lead to <paramref name="target"/>, which lies behind it.
+    /// Points the offset at <paramref name="at"/> to <paramref name="target"/>, which must come after it.
     /// </summary>
     public readonly void Patch(int at, int target) =>
         BinaryPrimitives.WriteUInt32LittleEndian(_buffer[at..], (uint)(target - at));
 
     /// <summary>
-    /// Writes a vector behind what is written and patches the offset at <paramref name="at"/>; the elements' room is
-    /// given back, all zero.
+    /// Appends a vector, and patches the offset at <paramref name="at"/>. Returns zeroed space for the elements.
     /// </summary>
     public Span<byte> Vector(int at, int count, int size, int alignment)
     {
@@ -123,14 +123,14 @@ public ref struct FlatWriter
     /// <summary>Writes a vector of bytes.</summary>
     public void Bytes(int at, ReadOnlySpan<byte> values) => values.CopyTo(Vector(at, values.Length, 1, 1));
 
-    /// <summary>Writes a string as UTF-8 with the zero byte behind it; a lone surrogate becomes U+FFFD.</summary>
+    /// <summary>Writes a string as null-terminated UTF-8; a lone surrogate becomes U+FFFD.</summary>
     public void String(int at, string value)
     {
         Encoding.UTF8.GetBytes(value, Vector(at, Encoding.UTF8.GetByteCount(value), 1, 1));
         Reserve(1);
     }
 
-    /// <summary>Writes a vector of offsets, each to be patched; gives the first one's position.</summary>
+    /// <summary>Writes a vector of offsets, each to be patched, and returns the first one's position.</summary>
     public int OffsetVector(int at, int count)
     {
         Vector(at, count, 4, 4);
@@ -149,7 +149,7 @@ public ref struct FlatWriter
     }
 
     /// <summary>
-    /// Aligns to 4, and so that the byte behind a 4-byte length stands at a multiple of <paramref name="alignment"/>.
+    /// Aligns to 4, and so that the byte after a 4-byte length is at a multiple of <paramref name="alignment"/>.
     /// </summary>
     private void Align(int alignment)
     {

@@ -9,10 +9,10 @@ namespace Egregore.Wire;
 public interface IFlatTable<TSelf>
     where TSelf : class, IFlatTable<TSelf>
 {
-    /// <summary>What the schema says of the table.</summary>
+    /// <summary>The table's schema.</summary>
     static abstract TableSchema Schema { get; }
 
-    /// <summary>An upper bound, in bytes, of what <see cref="Write"/> needs.</summary>
+    /// <summary>An upper bound, in bytes, on the space that <see cref="Write"/> needs.</summary>
     int SizeMax { get; }
 
     /// <summary>
@@ -32,7 +32,7 @@ public interface IFlatTable<TSelf>
     int Write(Span<byte> destination);
 }
 
-/// <summary>What a schema says of a table; compared between versions of a game.</summary>
+/// <summary>The schema of a table, which is compared between versions of a game.</summary>
 /// <param name="Name">With its namespace, as in the schema.</param>
 /// <param name="Fields">By id.</param>
 /// <param name="Hash">64-bit FNV-1a over the table's fields and everything they refer to; the same on every machine and
@@ -46,11 +46,13 @@ public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields
     /// </summary>
     public string Layout { get; init; } = "";
 
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    /// <summary>
+    /// Only the type's name, since the generated method would add unused code to every page's download.
+    /// </summary>
     public override string ToString() => nameof(TableSchema);
 }
 
-/// <summary>What a schema says of a field.</summary>
+/// <summary>The schema of a field.</summary>
 /// <param name="Id">Its slot in the vtable; never reused.</param>
 /// <param name="Name">As in the schema.</param>
 /// <param name="Type">As in the schema with full names: <c>ulong</c>, <c>[ubyte]</c>,
@@ -68,7 +70,9 @@ public readonly record struct FieldSchema(
     bool Deprecated
 )
 {
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    /// <summary>
+    /// Only the type's name, since the generated method would add unused code to every page's download.
+    /// </summary>
     public override string ToString() => nameof(FieldSchema);
 }
 
@@ -76,7 +80,7 @@ public readonly record struct FieldSchema(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlatTable
 {
-    /// <summary>The value's FlatBuffer as an array of its own.</summary>
+    /// <summary>The value's FlatBuffer in a new array.</summary>
     public static byte[] ToArray<T>(this T value)
         where T : class, IFlatTable<T>
     {

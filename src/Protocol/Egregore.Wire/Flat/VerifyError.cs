@@ -8,34 +8,34 @@ namespace Egregore.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum VerifyError : byte
 {
-    /// <summary>The buffer is sound.</summary>
+    /// <summary>The buffer is valid.</summary>
     None = 0,
 
-    /// <summary>Too short to hold what it must.</summary>
+    /// <summary>The buffer is too short for its required contents.</summary>
     TooSmall,
 
     /// <summary>Longer than <see cref="VerifyLimits.SizeBytesMax"/>.</summary>
     TooLarge,
 
     /// <summary>
-    /// A table, vtable, vector or field does not stand at a multiple of its alignment, counted from the buffer's first
+    /// A table, vtable, vector or field is not at a multiple of its alignment, counted from the buffer's first
     /// byte.
     /// </summary>
     Misaligned,
 
-    /// <summary>An offset leads outside of the buffer, or to itself.</summary>
+    /// <summary>An offset points outside the buffer, or to itself.</summary>
     OffsetOutOfBounds,
 
-    /// <summary>A table's vtable is not wholly inside of the buffer.</summary>
+    /// <summary>A table's vtable is not entirely inside the buffer.</summary>
     VtableOutOfBounds,
 
-    /// <summary>A vtable's own sizes contradict each other, or a field stands outside of its table.</summary>
+    /// <summary>A vtable's own sizes contradict each other, or a field lies outside its table.</summary>
     VtableInvalid,
 
-    /// <summary>A vector or string is not wholly inside of the buffer.</summary>
+    /// <summary>A vector or string is not entirely inside the buffer.</summary>
     VectorOutOfBounds,
 
-    /// <summary>A string lacks the zero byte behind it.</summary>
+    /// <summary>A string lacks its terminating zero byte.</summary>
     StringNotTerminated,
 
     /// <summary>A string is not UTF-8.</summary>
@@ -45,13 +45,13 @@ public enum VerifyError : byte
     DepthExceeded,
 
     /// <summary>
-    /// More tables than <see cref="VerifyLimits.TablesMax"/>, shared ones counted each time they are met.
+    /// More tables than <see cref="VerifyLimits.TablesMax"/>, shared ones counted each time they are visited.
     /// </summary>
     TablesExceeded,
 
     /// <summary>
     /// Offsets share so much that reading would touch more than twice the buffer's length: a small buffer must not cost
-    /// like a large one.
+    /// as much as a large one.
     /// </summary>
     OverlapExceeded,
 
@@ -65,10 +65,10 @@ public enum VerifyError : byte
     UnknownUnionType,
 }
 
-/// <summary>Bounds that a buffer from a peer must keep.</summary>
+/// <summary>The limits for a buffer from a peer.</summary>
 /// <param name="SizeBytesMax">Longest buffer, in bytes.</param>
 /// <param name="DepthMax">Deepest nesting of tables; the root is 1.</param>
-/// <param name="TablesMax">Most tables in one buffer.</param>
+/// <param name="TablesMax">The maximum number of tables in one buffer.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int TablesMax)
 {
@@ -76,8 +76,8 @@ public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int T
     public static VerifyLimits Default => new(64 * 1024, 16, 4096);
 
     /// <summary>
-    /// The default bounds with another length; tables may be as many as a buffer of that length honestly holds (one in
-    /// 16 bytes, at least 4096).
+    /// The default limits with a different size. The table limit scales with the size: one table per 16 bytes, and at
+    /// least 4096.
     /// </summary>
     public static VerifyLimits OfSize(int sizeBytesMax) => new(sizeBytesMax, 16, Math.Max(4096, sizeBytesMax / 16));
 }

@@ -6,12 +6,11 @@ namespace Egregore.Wire;
 
 /// <summary>
 /// A peer's key pair on hosts with System.Security.Cryptography: ECDSA over P-256 with SHA-256, public keys as raw
-/// 65-byte points (0x04 || X || Y), signatures as 64 bytes r || s (IEEE P1363), as WebCrypto has them. Tabs use
-/// WebCrypto itself.
+/// 65-byte points (0x04 || X || Y), signatures as 64 bytes r || s (IEEE P1363), as WebCrypto has them. Browsers use
+/// WebCrypto directly.
 /// </summary>
 /// <remarks>
-/// A host's tool: creating keys and signing draw on the system's random source, so no core calls it. Not for many
-/// threads at once.
+/// For hosts only: creating keys and signing use the system's random source, so no core calls it. Not thread-safe.
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -37,10 +36,10 @@ public sealed class EcdsaP256 : IDisposable
     /// <summary>The peer that the key identifies.</summary>
     public PeerId Peer { get; }
 
-    /// <summary>A new key pair.</summary>
+    /// <summary>Generates a key pair.</summary>
     public static EcdsaP256 Create() => new(ECDsa.Create(ECCurve.NamedCurves.nistP256));
 
-    /// <summary>The key pair of <see cref="ExportPrivateKey"/>.</summary>
+    /// <summary>Imports a key pair from the output of <see cref="ExportPrivateKey"/>.</summary>
     /// <exception cref="CryptographicException">Not a PKCS#8 key on P-256.</exception>
     public static EcdsaP256 FromPrivateKey(ReadOnlySpan<byte> pkcs8)
     {
@@ -62,8 +61,8 @@ public sealed class EcdsaP256 : IDisposable
     }
 
     /// <summary>
-    /// Whether <paramref name="signature"/> is over <paramref name="data"/> by the holder of
-    /// <paramref name="publicKey"/>; a malformed key or signature is false.
+    /// Whether <paramref name="signature"/> is a valid signature of <paramref name="data"/> by the holder of
+    /// <paramref name="publicKey"/>. Returns false for a malformed key or signature.
     /// </summary>
     public static bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
@@ -74,7 +73,7 @@ public sealed class EcdsaP256 : IDisposable
     /// <summary>The key pair as PKCS#8, unencrypted.</summary>
     public byte[] ExportPrivateKey() => _key.ExportPkcs8PrivateKey();
 
-    /// <summary>Signs; gives 64 bytes.</summary>
+    /// <summary>Signs data, and returns the 64-byte signature.</summary>
     public byte[] Sign(ReadOnlySpan<byte> data) =>
         _key.SignData(data, HashAlgorithmName.SHA256, DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
 

@@ -5,10 +5,10 @@ using System.Security.Cryptography;
 namespace Egregore.Wire;
 
 /// <summary>
-/// Checks signatures of <see cref="EcdsaP256"/> and keeps the public keys seen last: a neighbour signs every second or
-/// so, and reading a key costs more than checking a signature with it. Not for many threads at once.
+/// Checks signatures of <see cref="EcdsaP256"/> and caches recent public keys: a neighbour signs every second or
+/// so, and reading a key costs more than checking a signature with it. Not thread-safe.
 /// </summary>
-/// <param name="max">Keys kept, from 1. The one read first goes first.</param>
+/// <param name="max">The cache size, at least 1. The oldest key is evicted first.</param>
 [UnsupportedOSPlatform("browser")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KnownKeys(int max = 64) : IDisposable

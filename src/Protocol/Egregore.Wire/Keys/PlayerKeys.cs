@@ -31,7 +31,7 @@ public static class PlayerKeys
     /// <exception cref="ArgumentException">The key is not well formed.</exception>
     public static PeerId DeviceOf(ReadOnlySpan<byte> key) => PeerId.FromPublicKey(Point(key));
 
-    /// <summary>What the server has signed of a certified key.</summary>
+    /// <summary>The bytes that the server's signature in a certified key covers.</summary>
     public static byte[] SigningBytes(ReadOnlySpan<byte> key) => [.. "egregore/dev/1\0\0"u8, .. key[..SignatureAt]];
 
     /// <summary>The server's signature in a certified key.</summary>

@@ -3,7 +3,7 @@ using Egregore.Generator.Schema;
 namespace Egregore.Generator.Emit;
 
 /// <summary>
-/// Implements <c>IFlatTable</c> on a type that a game declares. Most members belong to the interface alone, so that a
+/// Implements <c>IFlatTable</c> on a type that a game declares. Most members are implemented explicitly, so that a
 /// game's code may use their names.
 /// </summary>
 internal static class DeclaredTableEmitter

@@ -7,7 +7,7 @@ namespace Egregore.Generator.Emit;
 
 /// <summary>
 /// The names that generated code needs for itself. They are read from the code that the emitters write for an example,
-/// so that a member which an emitter gains is known here at once.
+/// so that a member added to an emitter is picked up automatically.
 /// </summary>
 internal sealed class OwnNames
 {

@@ -29,7 +29,7 @@ internal static class RecordEmitter
         EmitSize(code, table, fields);
         WriteEmitter.Emit(code, table, fields);
         EmitEquality(code, table, fields);
-        // The compiler would write one with all values, which pages would load and never use.
+        // The compiler's ToString would print all values, and browsers would load that code without ever using it.
         code.Line();
         code.Line("/// <summary>The record's name.</summary>");
         code.Line($"public override string ToString() => \"{table.TypeName}\";");
@@ -155,7 +155,7 @@ internal static class RecordEmitter
         code.Line("/// <inheritdoc/>");
         code.Line($"public int SizeMax => {Wire}FlatSize.Root + SizeMaxOf();");
         code.Line();
-        code.Line("/// <summary>The table's part of a size bound.</summary>");
+        code.Line("/// <summary>The table's contribution to the maximum size.</summary>");
         code.Open("internal int SizeMaxOf()");
         EmitSizeBody(code, table, fields);
         code.Line("return size;");
@@ -200,7 +200,7 @@ internal static class RecordEmitter
     public static void EmitEquality(CodeWriter code, TableDeclaration table, List<Field> fields)
     {
         code.Line();
-        code.Line("/// <summary>By value, what vectors hold included.</summary>");
+        code.Line("/// <summary>Compares by value, including vector elements.</summary>");
         code.Open($"public bool Equals({table.CSharp}? other)");
         code.Line("if (other is null)");
         code.Line("{");

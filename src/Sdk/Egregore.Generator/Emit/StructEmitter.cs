@@ -23,7 +23,7 @@ internal static class StructEmitter
                 + $"global::System.Runtime.InteropServices.LayoutKind.Explicit, Size = {declaration.Size})]"
         );
         code.OpenType(declaration, $"public readonly partial record struct {name}");
-        code.Line("/// <summary>Its length in a buffer.</summary>");
+        code.Line("/// <summary>The struct's size in a buffer, in bytes.</summary>");
         code.Line($"public const int SizeBytes = {declaration.Size};");
         code.Line();
         foreach (var field in fields)
@@ -33,7 +33,7 @@ internal static class StructEmitter
             code.Line($"private readonly {stored} _{field.Name};");
             code.Line();
         }
-        code.Line("/// <summary>Of its fields' values.</summary>");
+        code.Line("/// <summary>Creates the struct from its field values.</summary>");
         code.Open($"public {name}({parameters})");
         foreach (var field in fields)
         {
@@ -76,7 +76,7 @@ internal static class StructEmitter
         }
         code.Close();
         code.Line();
-        code.Line("/// <summary>Field by field; padding does not count.</summary>");
+        code.Line("/// <summary>Compares field by field, ignoring padding.</summary>");
         code.Line(
             $"public bool Equals({declaration.CSharp} other) => {string.Join(" && ", fields.Select(f => Equality(f)))};"
         );

@@ -30,7 +30,7 @@ internal static class UnionEmitter
         code.Line("Value = value;");
         code.Close();
         code.Line();
-        code.Line("/// <summary>Which member it is.</summary>");
+        code.Line("/// <summary>The member that the union holds.</summary>");
         code.Line($"public {union.CSharpTags} Type {{ get; }}");
         code.Line();
         code.Line("/// <summary>The member.</summary>");
@@ -45,12 +45,12 @@ internal static class UnionEmitter
             );
         }
         code.Line();
-        code.Line("/// <summary>The member's part of a size bound.</summary>");
+        code.Line("/// <summary>The member's contribution to the maximum size.</summary>");
         code.Open("internal int SizeMaxOf()");
         Switch(code, union, m => $"return (({m.Table.CSharp})Value).SizeMaxOf();", "return 0;");
         code.Close();
         code.Line();
-        code.Line("/// <summary>Writes the member; gives its position.</summary>");
+        code.Line("/// <summary>Writes the member and returns its position.</summary>");
         code.Open("internal int WriteTable(ref global::Egregore.Wire.FlatWriter writer)");
         Switch(
             code,

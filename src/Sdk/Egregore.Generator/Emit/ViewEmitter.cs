@@ -20,7 +20,7 @@ internal static class ViewEmitter
         code.OpenType(table, $"public readonly ref struct {table.ViewName}");
         code.Line($"private readonly {Wire}FlatTableReader _table;");
         code.Line();
-        code.Line("/// <summary>A face of a table that was verified as this one.</summary>");
+        code.Line("/// <summary>Wraps a table that has been verified as this type.</summary>");
         code.Line($"public {table.ViewName}({Wire}FlatTableReader table) => _table = table;");
         foreach (var field in table.Fields.Where(f => !f.IsDeprecated))
         {
@@ -29,7 +29,7 @@ internal static class ViewEmitter
         }
         code.Line();
         code.Line(
-            "/// <summary>Verifies a whole buffer within the default limits; the view is only to be used when "
+            "/// <summary>Verifies a whole buffer within the default limits; the view may be used only if "
                 + "there is no error.</summary>"
         );
         code.Line(
@@ -38,7 +38,7 @@ internal static class ViewEmitter
         );
         code.Line();
         code.Line(
-            "/// <summary>Verifies a whole buffer; the view is only to be used when there is no error.</summary>"
+            "/// <summary>Verifies a whole buffer; the view may be used only if there is no error.</summary>"
         );
         code.Open($"public static {Error} TryRead({Bytes} buffer, {Wire}VerifyLimits limits, out {view} view)");
         code.Line($"{Error} error = {Wire}FlatVerifier.Begin(buffer, limits, out var verifier, out int root);");
@@ -68,10 +68,10 @@ internal static class ViewEmitter
         code.Open("public readonly ref struct Vector");
         code.Line($"private readonly {Wire}FlatOffsetVector _offsets;");
         code.Line();
-        code.Line("/// <summary>Over the tables' offsets.</summary>");
+        code.Line("/// <summary>Wraps the vector of the tables' offsets.</summary>");
         code.Line($"public Vector({Wire}FlatOffsetVector offsets) => _offsets = offsets;");
         code.Line();
-        code.Line("/// <summary>How many tables there are.</summary>");
+        code.Line("/// <summary>The number of tables.</summary>");
         code.Line("public int Count => _offsets.Count;");
         code.Line();
         code.Line("/// <summary>One table.</summary>");

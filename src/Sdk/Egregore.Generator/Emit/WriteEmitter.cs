@@ -19,7 +19,7 @@ internal static class WriteEmitter
         code.Line("return writer.Length;");
         code.Close();
         code.Line();
-        code.Line("/// <summary>Writes the table behind what is written; gives its position.</summary>");
+        code.Line("/// <summary>Appends the table and returns its position.</summary>");
         code.Open($"internal static int WriteTable(ref {Wire}FlatWriter writer, {table.CSharp} value)");
         EmitBody(code, fields);
         code.Line("return table;");

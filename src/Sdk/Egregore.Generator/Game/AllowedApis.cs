@@ -23,11 +23,13 @@ internal static class AllowedApis
         + " Add* Compare Date Day* DaysInMonth Hour IsLeapYear MaxValue Millisecond Minute MinValue Month Second "
         + "Subtract Ticks TimeOfDay UnixEpoch Year";
 
-    /// <summary>The members of a hash-ordered collection that do not show its order.</summary>
+    /// <summary>The members of a hash-ordered collection that do not expose its order.</summary>
     private const string Lookup =
         "Add* Clear Contains* Count Create* Empty GetValueOrDefault IsEmpty Remove* SetItem* To* TryGet* this[]";
 
-    /// <summary>Groups of types or namespaces below <c>System</c>, and their members. A star ends a prefix.</summary>
+    /// <summary>
+    /// Groups of types or namespaces below <c>System</c>, and their members. A trailing * marks a prefix.
+    /// </summary>
     private static readonly (string Owners, string Members)[] Groups =
     [
         ("Boolean Byte SByte Int16 UInt16 Int32 UInt32 Int64 UInt64 Int128 UInt128 Decimal Char Enum", "*"),

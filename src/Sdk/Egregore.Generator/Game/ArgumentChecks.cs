@@ -3,11 +3,13 @@ using Microsoft.CodeAnalysis;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>Writes the statements that refuse NaN, infinity and undefined enum values in a reducer call.</summary>
+/// <summary>Writes the statements that reject NaN, infinity and undefined enum values in a reducer call.</summary>
 internal static class ArgumentChecks
 {
-    /// <summary>Statements over <c>args</c> that return the reason for a refusal; empty: nothing to check.</summary>
-    /// <param name="parameters">Of a reducer or a record.</param>
+    /// <summary>
+    /// Statements over <c>args</c> that return the reason for a rejection; empty if there is nothing to check.
+    /// </summary>
+    /// <param name="parameters">The parameters of a reducer or a record.</param>
     /// <param name="propertyOf">Gives the name of the property of <c>args</c> that holds a parameter.</param>
     public static string Of(IEnumerable<IParameterSymbol> parameters, Func<string, string> propertyOf) =>
         string.Concat(
@@ -51,7 +53,9 @@ internal static class ArgumentChecks
             : $"foreach (var item in {value}) {{ {inner}}} ";
     }
 
-    /// <summary>A flags enum takes any combination of its members' bits; another enum takes its members only.</summary>
+    /// <summary>
+    /// A flags enum takes any combination of its members' bits; any other enum takes its members only.
+    /// </summary>
     private static string IsUndefined(INamedTypeSymbol type, string number)
     {
         var values = type.GetMembers()

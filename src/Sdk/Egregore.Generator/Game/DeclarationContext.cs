@@ -87,7 +87,7 @@ internal sealed class DeclarationContext
             Fail(GameErrorKind.Name, symbol, refusal);
             return false;
         }
-        if (_names.Add(what + name) && !GameNames.OfEngine.Contains(name))
+        if (_names.Add(what + name) && !GameNames.Reserved.Contains(name))
         {
             return true;
         }

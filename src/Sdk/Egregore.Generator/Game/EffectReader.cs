@@ -59,8 +59,8 @@ internal sealed class EffectReader(DeclarationContext context)
             context.Fail(
                 GameErrorKind.EffectCallback,
                 method,
-                $"nothing takes the result of {method.Name}: name a method with [Effect(OnSuccess = nameof(...))], or "
-                    + "return Task"
+                $"nothing receives the result of {method.Name}: name a method with [Effect(OnSuccess = nameof(...))], "
+                    + "or return Task"
             );
         }
     }

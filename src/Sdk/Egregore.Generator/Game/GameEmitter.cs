@@ -17,7 +17,7 @@ internal static partial class GameEmitter
         {
             code.Open(head);
         }
-        code.Line("/// <summary>Rows, and what reducers and queries take, as a FlatBuffers schema.</summary>");
+        code.Line("/// <summary>The rows and the reducer and query arguments, as a FlatBuffers schema.</summary>");
         code.Line($"public const string Schema = {CodeWriter.QuoteLines(game.Schema)};");
         foreach (var table in game.Tables)
         {
@@ -63,7 +63,7 @@ internal static partial class GameEmitter
             }
             else
             {
-                EmitUnsound(code, record, type);
+                EmitStub(code, record, type);
             }
         }
         foreach (var _ in game.Heads)
@@ -135,7 +135,7 @@ internal static partial class GameEmitter
         foreach (var index in table.Indexes)
         {
             code.Line();
-            code.Line($"/// <summary>Rows with this <c>{index.Member}</c>, by rising key.</summary>");
+            code.Line($"/// <summary>Rows with this <c>{index.Member}</c>, in ascending key order.</summary>");
             code.Line(
                 $"private {Sdk}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
                     + $"{index.Type} value) =>"
@@ -319,7 +319,7 @@ internal static partial class GameEmitter
     /// <summary>
     /// Writes a stub for an invalid table, so that its error causes no further ones.
     /// </summary>
-    private static void EmitUnsound(CodeWriter code, string record, string type)
+    private static void EmitStub(CodeWriter code, string record, string type)
     {
         const string Wire = "global::Egregore.Wire.";
         const string Bytes = "global::System.ReadOnlySpan<byte> buffer";

@@ -17,27 +17,27 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Default = new("EGGAME006", "A default that cannot be stored or sent");
     public static readonly GameErrorKind Reducer = new("EGGAME007", "A method that cannot be a reducer");
     public static readonly GameErrorKind Context = new("EGGAME008", "A reducer without its context");
-    public static readonly GameErrorKind Taken = new("EGGAME009", "A name that is taken");
+    public static readonly GameErrorKind Taken = new("EGGAME009", "A name that is already in use");
     public static readonly GameErrorKind Name = new("EGGAME010", "A name that cannot be stored or sent");
     public static readonly GameErrorKind Constructor = new("EGGAME011", "A game that the server cannot instantiate");
     public static readonly GameErrorKind Schema = new("EGGAME012", "A declaration that FlatBuffers refuses");
     public static readonly GameErrorKind Query = new("EGGAME013", "A method that cannot be a query");
     public static readonly GameErrorKind Loop = new("EGGAME014", "A reducer that cannot be a loop");
     public static readonly GameErrorKind Smooth = new("EGGAME015", "A field that cannot be interpolated");
-    public static readonly GameErrorKind Owner = new("EGGAME016", "A field that cannot name a row's owner");
+    public static readonly GameErrorKind Owner = new("EGGAME016", "A field that cannot identify a row's owner");
     public static readonly GameErrorKind Visibility = new("EGGAME017", "A method that cannot decide who sees a row");
     public static readonly GameErrorKind Migration = new("EGGAME018", "A method that cannot convert stored rows");
     public static readonly GameErrorKind Effect = new("EGGAME030", "A method that cannot be an effect");
     public static readonly GameErrorKind EffectCallback = new(
         "EGGAME031",
-        "A method that cannot take the outcome of an effect or a task"
+        "A method that cannot receive the outcome of an effect or a task"
     );
     public static readonly GameErrorKind Room = new("EGGAME040", "A method that cannot create or describe a room");
     public static readonly GameErrorKind Scope = new("EGGAME073", "A table that cannot be shared");
     public static readonly GameErrorKind Ranked = new("EGGAME074", "A field that cannot be ranked");
     public static readonly GameErrorKind ManagedField = new(
         "EGGAME086",
-        "A managed field or a row handler that cannot work"
+        "An invalid managed field or row handler"
     );
 
     public DiagnosticDescriptor Descriptor { get; } =

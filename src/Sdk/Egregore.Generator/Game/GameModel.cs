@@ -8,8 +8,8 @@ namespace Egregore.Generator.Game;
 /// <param name="Schema">Its rows and arguments as a FlatBuffers schema.</param>
 /// <param name="Types">The C# types of the schema's declarations.</param>
 /// <param name="Tables">Its tables; those with an error are not in the schema.</param>
-/// <param name="Reducers">Its reducers; none is in the schema if that has an error.</param>
-/// <param name="Queries">Its queries; none is in the schema if that has an error.</param>
+/// <param name="Reducers">Its reducers. They are left out if the schema has an error.</param>
+/// <param name="Queries">Its queries. They are left out if the schema has an error.</param>
 internal sealed record GameModel(
     string Namespace,
     ValueList<string> Heads,
@@ -30,16 +30,16 @@ internal sealed record GameModel(
     /// <summary>The statements that register a room's options and listing.</summary>
     public ValueList<string> Room { get; init; } = new([]);
 
-    /// <summary>Their records, unless these are tables or events.</summary>
+    /// <summary>The records of the room's options and listing, unless these are tables or events.</summary>
     public ValueList<RecordModel> Records { get; init; } = new([]);
 
-    /// <summary>Its effects; none is in the schema if that has an error.</summary>
+    /// <summary>Its effects. They are left out if the schema has an error.</summary>
     public ValueList<EffectModel> Effects { get; init; } = new([]);
 
     /// <summary>Its methods that convert stored rows.</summary>
     public ValueList<MigrationModel> Migrations { get; init; } = new([]);
 
-    /// <summary>The names in the world of tables that the game declares as removed.</summary>
+    /// <summary>The registered names of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
 
@@ -67,7 +67,7 @@ internal sealed record MemberModel(string Name, bool IsNullable)
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
-/// <param name="CSharp">The record as generated code writes it.</param>
+/// <param name="CSharp">The record as written in generated code.</param>
 /// <param name="Property">The game's property that opens the table.</param>
 /// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="Key">The key field.</param>
@@ -90,7 +90,7 @@ internal sealed record TableModel(
     /// <summary>Whether players may see rows that were stored while the table was private.</summary>
     public bool WasPrivate { get; init; }
 
-    /// <summary>The owner of <c>row</c> as code; empty if rows have none.</summary>
+    /// <summary>The C# expression for the owner of <c>row</c>; empty if rows have no owner.</summary>
     public string Owner { get; init; } = "";
 
     /// <summary>The name of its visibility method; empty if it has none.</summary>
@@ -105,7 +105,7 @@ internal sealed record TableModel(
     /// <summary>The version of its rows.</summary>
     public int Version { get; init; } = 1;
 
-    /// <summary>Its earlier names in the world.</summary>
+    /// <summary>Its previous registered names.</summary>
     public ValueList<string> EarlierNames { get; init; } = new([]);
 
     /// <summary>Whether its key is automatic.</summary>
@@ -125,13 +125,13 @@ internal sealed record TableModel(
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
-/// <param name="CSharp">The record as generated code writes it.</param>
+/// <param name="CSharp">The record as written in generated code.</param>
 /// <param name="Name">Its registered name, in snake case.</param>
 /// <param name="IsHeldBack">Whether a rollback client plays it only once its tick is confirmed.</param>
 internal sealed record EventModel(string Record, string CSharp, string Name, bool IsHeldBack);
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
-/// <param name="CSharp">The record as generated code writes it.</param>
+/// <param name="CSharp">The record as written in generated code.</param>
 internal sealed record RecordModel(string Record, string CSharp);
 
 /// <param name="Name">Its registered name, in snake case.</param>
@@ -152,7 +152,7 @@ internal sealed record RankingModel(string Name, string Member, bool IsAscending
 /// <param name="Arguments">The name of its arguments' table.</param>
 /// <param name="IsPredicted">Whether clients predict it.</param>
 /// <param name="IsInternal">Whether players may not call it.</param>
-/// <param name="IsPublic">Whether its call can be public: its parameters' types are.</param>
+/// <param name="IsPublic">Whether its call method can be public, which requires public parameter types.</param>
 /// <param name="Parameters">The parameters after the context.</param>
 /// <param name="Checks">See <see cref="ArgumentChecks.Of"/>.</param>
 internal sealed record ReducerModel(
@@ -181,7 +181,7 @@ internal sealed record ReducerModel(
     /// <summary>The table that holds the return value; null for a void reducer.</summary>
     public string? Result { get; init; }
 
-    /// <summary>The return type, as code writes it.</summary>
+    /// <summary>The return type, as written in code.</summary>
     public string ResultType { get; init; } = "void";
 }
 

@@ -10,7 +10,7 @@ internal static class GameNames
     public const int LengthMax = 48;
 
     /// <summary>The names that the engine registers in every game.</summary>
-    public static readonly string[] OfEngine =
+    public static readonly string[] Reserved =
     [
         "kept_places",
         "keep_place",
@@ -81,6 +81,6 @@ internal static class GameNames
         : SyntaxFacts.GetKeywordKind(name) != SyntaxKind.None ? $"{name} is a C# keyword: choose another name"
         : Snake(name).Length > LengthMax
             ? $"the name {name} is too long: {Snake(name)} has {Snake(name).Length} characters, "
-                + $"and may have at most {LengthMax}"
+                + $"but the limit is {LengthMax}"
         : null;
 }

@@ -31,7 +31,7 @@ internal static class GameReader
                 context.Fail(
                     GameErrorKind.NotPartial,
                     type,
-                    $"the build adds to {type.Name}: write 'partial class {type.Name}'"
+                    $"the build adds code to {type.Name}: write 'partial class {type.Name}'"
                 );
                 return null;
             }
@@ -48,7 +48,7 @@ internal static class GameReader
             context.Fail(
                 GameErrorKind.Constructor,
                 game,
-                $"the server makes the game with 'new {game.Name}()': give it a public constructor without parameters"
+                $"the server creates the game with 'new {game.Name}()': give it a public constructor without parameters"
             );
         }
         if (!isModule && game.IsGenericType)

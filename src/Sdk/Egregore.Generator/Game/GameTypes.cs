@@ -10,7 +10,7 @@ namespace Egregore.Generator.Game;
 internal sealed class GameTypes(List<GameError> errors)
 {
     public const string Allowed =
-        "bool, whole numbers, float, double, string, enums, PeerId, readonly record structs of these numbers, "
+        "bool, integers, float, double, string, enums, PeerId, readonly record structs of these numbers, "
         + "ReadOnlyMemory<byte> and ImmutableArray<T>";
 
     /// <summary>It is stored as its raw coordinates, under the names x, y and z.</summary>
@@ -39,7 +39,7 @@ internal sealed class GameTypes(List<GameError> errors)
             new GameError(
                 GameErrorKind.Taken,
                 place,
-                $"rows and arguments have one name each: {symbol.ToDisplayString()} and {other.ToDisplayString()} "
+                $"row and argument types need unique names: {symbol.ToDisplayString()} and {other.ToDisplayString()} "
                     + $"are both {name}"
             )
         );
@@ -75,7 +75,7 @@ internal sealed class GameTypes(List<GameError> errors)
                     $"{parameter.Name} cannot have this default. "
                         + (
                             isNullable
-                                ? "A type with ? can only have null: remove the ? or the default"
+                                ? "A nullable type can only default to null: remove the ? or the default"
                                 : "A string is never null: write \"\""
                         )
                 )
@@ -112,7 +112,7 @@ internal sealed class GameTypes(List<GameError> errors)
         return null;
     }
 
-    /// <summary>The type without its question mark.</summary>
+    /// <summary>The underlying type of a nullable type.</summary>
     private static (ITypeSymbol Type, bool IsNullable) Unwrap(ITypeSymbol type) =>
         type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
             ? (nullable.TypeArguments[0], true)
@@ -178,7 +178,8 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         Schema.Line("}", place);
         Schema.Line("", place);
-        // Stored values read as the first name of their number, so a later alias does not excuse a new first name.
+        // A stored value is identified by the first name with its number. Changing that name counts as a rename, even
+        // if the old name remains as a later alias.
         var members = values.Select(same => new MemberModel(same.First().Name, false)
         {
             RenamedFrom = string.Join(",", same.Select(Symbols.RenamedFrom).Where(names => names.Length > 0)),
@@ -233,9 +234,7 @@ internal sealed class GameTypes(List<GameError> errors)
     private string? StructPart(ITypeSymbol type, Place place) =>
         type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, place) : null;
 
-    /// <summary>
-    /// Returns the positional parameters of a readonly record struct; empty for any other type.
-    /// </summary>
+    /// <summary>Returns the positional parameters of a readonly record struct; empty for any other type.</summary>
     public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
     {
         // Metadata does not say whether a struct is a record; a type with == by value and such a constructor will do.
@@ -277,7 +276,7 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         if (!isNumber)
         {
-            // A string's default is not in the schema's text, because flatc refuses it for most languages.
+            // A string's default is not in the schema's text, because flatc rejects it for most languages.
             return value is string;
         }
         var written = value switch

@@ -19,7 +19,7 @@ internal static class HostDifferences
     /// <summary>The largest coordinate of a <c>Position</c>.</summary>
     private const double CoordinateMax = 1 << 23;
 
-    /// <summary>What differs in an operation, and what to write instead; null if nothing does.</summary>
+    /// <summary>Describes an operation's host-dependent part and what to write instead; null if it has none.</summary>
     public static (string Name, string Advice)? Find(IOperation operation, ISymbol? member)
     {
         if (IsUndefinedCast(operation))
@@ -53,7 +53,9 @@ internal static class HostDifferences
         return advice is null ? null : (Nondeterminism.NameOf(member), advice);
     }
 
-    /// <summary>What to write instead of a floating-point function that is refused; null for other members.</summary>
+    /// <summary>
+    /// What to write instead of a floating-point function that is not allowed; null for other members.
+    /// </summary>
     public static string? Replace(ISymbol member)
     {
         var owner = AllowedApis.OwnerOf(member);

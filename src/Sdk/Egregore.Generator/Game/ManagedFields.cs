@@ -67,7 +67,7 @@ internal static class ManagedFields
         }
     }
 
-    /// <returns>What is wrong with the method, or null.</returns>
+    /// <returns>The error message, or null if the method is valid.</returns>
     private static string? TryAssign(
         DeclarationContext context,
         List<TableModel> tables,

@@ -19,7 +19,7 @@ internal sealed record MigrationModel(
 /// <summary>Reads the versions and earlier names of tables, and the methods that convert stored rows.</summary>
 internal static class MigrationReader
 {
-    /// <summary>A table's earlier names in the world. A record's name stands for its plural too.</summary>
+    /// <summary>A table's previous registered names. A record's name also covers its plural.</summary>
     public static ValueList<string> EarlierNamesOf(INamedTypeSymbol record) =>
         new(
             Names(record, "RenamedFrom")
@@ -35,7 +35,7 @@ internal static class MigrationReader
             context.Fail(
                 GameErrorKind.Migration,
                 record,
-                $"the Version of {record.Name} is {version}; the first one is 1"
+                $"the Version of {record.Name} is {version}; versions start at 1"
             );
         }
         return version;

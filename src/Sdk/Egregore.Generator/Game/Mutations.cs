@@ -12,7 +12,7 @@ internal sealed class Mutations(Compilation compilation)
     /// <summary>The parameter number that stands for <c>this</c>.</summary>
     private const int This = -1;
 
-    /// <summary>How the names of methods begin that change a collection, a span or a <c>StringBuilder</c>.</summary>
+    /// <summary>The name prefixes of methods that change a collection, a span or a <c>StringBuilder</c>.</summary>
     private static readonly string[] Mutators =
     [
         "Add",
@@ -45,7 +45,7 @@ internal sealed class Mutations(Compilation compilation)
 
     private readonly List<Use> _uses = [];
 
-    /// <summary>Notes what an operation changes, or hands to another method. Any thread.</summary>
+    /// <summary>Records what an operation changes or passes to another method. Thread-safe.</summary>
     public void Read(IOperation operation, ISymbol owner)
     {
         if (Nondeterminism.IsWritten(operation) && ContainerOf(operation) is { } container)
@@ -81,7 +81,10 @@ internal sealed class Mutations(Compilation compilation)
         }
     }
 
-    /// <summary>After all code has been read: the references to fields whose objects each member changes.</summary>
+    /// <summary>
+    /// Returns, for each member, the references to fields whose objects it changes. Call it after all code has been
+    /// read.
+    /// </summary>
     public ILookup<ISymbol?, IMemberReferenceOperation> Find()
     {
         var changed = _uses.Where(use => use.Callee is null).ToList();
@@ -108,7 +111,7 @@ internal sealed class Mutations(Compilation compilation)
             );
     }
 
-    /// <summary>The object of which an operation names a part.</summary>
+    /// <summary>The object that contains the value that an operation refers to.</summary>
     private static IOperation? ContainerOf(IOperation operation) =>
         operation switch
         {
@@ -122,7 +125,7 @@ internal sealed class Mutations(Compilation compilation)
     private static bool Refers(ITypeSymbol type, RefKind kind) =>
         kind != RefKind.None || type.IsReferenceType || type.IsRefLikeType;
 
-    /// <summary>What a local variable begins as. One that is assigned again may be anything.</summary>
+    /// <summary>A local variable's initial value. A variable that is reassigned may hold anything.</summary>
     private static IOperation? InitializerOf(ILocalReferenceOperation variable)
     {
         IOperation body = variable;
@@ -145,7 +148,7 @@ internal sealed class Mutations(Compilation compilation)
                 }
             }
         }
-        // Code with errors can define a variable by itself.
+        // Code with errors can define a variable in terms of itself.
         return initializer?.Syntax.Span.End <= variable.Syntax.SpanStart ? initializer : null;
 
         bool IsIt(ILocalSymbol local) => SymbolEqualityComparer.Default.Equals(local, variable.Local);

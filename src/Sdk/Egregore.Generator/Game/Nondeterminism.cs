@@ -4,19 +4,20 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>The operations that can give another result in a replay, a prediction or after a restart.</summary>
+/// <summary>The operations that can give a different result in a replay, a prediction or after a restart.</summary>
 internal static class Nondeterminism
 {
     private static readonly DiagnosticDescriptor Clock = Describe(
         "EGGAME101",
         "A reducer reads a clock",
-        "{0} reads a clock ({1}), so a replay would give other rows: use ctx.WorldTimeMs, or step.TimeMs in a motion"
+        "{0} reads a clock ({1}), so a replay would give different rows: use ctx.WorldTimeMs, "
+            + "or step.TimeMs in a motion"
     );
 
     private static readonly DiagnosticDescriptor Randomness = Describe(
         "EGGAME102",
         "A reducer uses randomness that is not recorded",
-        "{0} uses {1}, which differs from run to run, so a replay would give other rows: use ctx.Random, or "
+        "{0} uses {1}, which differs from run to run, so a replay would give different rows: use ctx.Random, or "
             + "ctx.PredictableRandom in OnTick of a rollback game"
     );
 
@@ -50,7 +51,7 @@ internal static class Nondeterminism
     public static readonly DiagnosticDescriptor Host = Describe(
         "EGGAME107",
         "A rule's result depends on the machine",
-        "{0} uses {1}, which can give another result on another machine: {2}"
+        "{0} uses {1}, which can give a different result on another machine: {2}"
     );
 
     public static readonly DiagnosticDescriptor Unlisted = Describe(
@@ -74,7 +75,7 @@ internal static class Nondeterminism
 
     /// <summary>
     /// Chooses the message for a member that <see cref="AllowedApis"/> lacks, by the start of its name below
-    /// <c>System</c>. The first match counts.
+    /// <c>System</c>. The first match wins.
     /// </summary>
     private static readonly (DiagnosticDescriptor Rule, string[] Prefixes)[] Reasons =
     [
@@ -84,7 +85,7 @@ internal static class Nondeterminism
         (Threads, ["Linq.Parallel", "Threading.", "Timers."]),
     ];
 
-    /// <summary>The rule that an operation breaks; null: none.</summary>
+    /// <summary>The rule that an operation breaks; null if it breaks none.</summary>
     public static Finding? Find(IOperation operation, Compilation compilation)
     {
         var member = operation switch

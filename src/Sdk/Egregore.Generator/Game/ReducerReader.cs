@@ -76,7 +76,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             context.Fail(
                 GameErrorKind.Query,
                 method,
-                $"declare the query as 'int {method.Name}(...)', with the type of its answer, not static, generic or "
+                $"declare the query as 'int {method.Name}(...)', with its result type, not static, generic or "
                     + "async, and without ref and out"
             );
             return;
@@ -137,7 +137,7 @@ internal sealed class ReducerReader(DeclarationContext context, EffectReader eff
             context.Fail(
                 GameErrorKind.Name,
                 method,
-                "Role names one role, in 1 to 64 letters, digits and the signs _ . : -"
+                "Role must be one name of 1 to 64 letters, digits and the characters _ . : -"
             );
         }
         return role;

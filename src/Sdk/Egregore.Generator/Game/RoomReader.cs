@@ -18,7 +18,7 @@ internal sealed class RoomReader(DeclarationContext context)
         var listers = methods.Where(method => Find(method, "RoomListing") is not null).ToArray();
         if (creators.Length > 1)
         {
-            context.Fail(GameErrorKind.Room, creators[1], "a game has one OnCreate: with options or without");
+            context.Fail(GameErrorKind.Room, creators[1], "a game can have only one OnCreate, with or without options");
         }
         if (listers.Length > 1)
         {

@@ -52,7 +52,7 @@ internal static class SharedTableReader
             context.Fail(
                 GameErrorKind.Scope,
                 record,
-                $"no field says whose account a row of {record.Name} belongs to: write [Key], [Owner] or [Index] "
+                $"no field identifies the account that owns a row of {record.Name}: write [Key], [Owner] or [Index] "
                     + "before a PeerId, or use Scope.Game"
             );
         }
@@ -80,12 +80,12 @@ internal static class SharedTableReader
                     ? $"only shared tables are ranked: write [Table(Scope = Scope.Account)] on {record.Name}"
                 : !IsWhole(TypeOf(member))
                 && TypeOf(member).SpecialType is not (SpecialType.System_Single or SpecialType.System_Double)
-                    ? $"{member.Name} cannot be ranked: use a whole number, float or double"
+                    ? $"{member.Name} cannot be ranked: use an integer, float or double"
                 : Find(member, "Index") is not null ? $"{member.Name} has [Index] and [Ranked]: remove one"
                 : per is not null && group is null ? $"{record.Name} has no field {per}: name one in Per"
                 : group is { TypeKind: not TypeKind.Enum, SpecialType: not SpecialType.System_String }
                 && !IsWhole(group)
-                    ? $"{per} cannot group a ranking: use a whole number, an enum or a string"
+                    ? $"{per} cannot group a ranking: use an integer, an enum or a string"
                 : null;
             if (problem is not null)
             {

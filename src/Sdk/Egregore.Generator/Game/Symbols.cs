@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>Questions about a game's symbols, which the readers and the analyzers share.</summary>
+/// <summary>Helpers for inspecting a game's symbols, which the readers and the analyzers share.</summary>
 internal static class Symbols
 {
     public const string PlayerType = "Egregore.PeerId";

@@ -109,7 +109,7 @@ internal sealed class TableReader(DeclarationContext context)
             context.Fail(
                 GameErrorKind.Key,
                 keys.Length == 0 ? record : keys[1],
-                $"{(keys.Length == 0 ? "no field names" : "two fields name")} a row of {record.Name}: write [Key] "
+                $"{(keys.Length == 0 ? "no field is" : "two fields are")} the key of {record.Name}: write [Key] "
                     + "before one of them"
             );
             return null;
@@ -161,7 +161,7 @@ internal sealed class TableReader(DeclarationContext context)
         context.Fail(
             GameErrorKind.Key,
             cells[cells.Length - 1],
-            $"a row of {record.Name} is in one cell: write [Cell] before one field or property of type Cell"
+            $"a row of {record.Name} must have exactly one cell: write [Cell] before one field or property of type Cell"
         );
         return "";
     }
@@ -180,7 +180,7 @@ internal sealed class TableReader(DeclarationContext context)
             context.Fail(
                 GameErrorKind.Key,
                 field,
-                $"{type.ToDisplayString()} cannot have an index: use whole numbers, enums, bool, string, "
+                $"{type.ToDisplayString()} cannot have an index: use integers, enums, bool, string, "
                     + "PeerId or Cell"
             );
             return null;
@@ -210,7 +210,7 @@ internal sealed class TableReader(DeclarationContext context)
         context.Fail(
             GameErrorKind.Taken,
             place,
-            $"{context.Game.Name} has a member {name} already: name the table's property with [Table(Name = \"...\")]"
+            $"{context.Game.Name} already has a member {name}: name the table's property with [Table(Name = \"...\")]"
         );
         return false;
     }

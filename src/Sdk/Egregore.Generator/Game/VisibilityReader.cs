@@ -42,8 +42,8 @@ internal static class VisibilityReader
             context.Fail(
                 GameErrorKind.Owner,
                 owners[1],
-                $"a row of {record.Name} has one owner: remove this [Owner], and show the row to {owners[1].Name} "
-                    + "with a [Visibility] method"
+                $"a row of {record.Name} can have only one owner: remove this [Owner], and show the row to "
+                    + $"{owners[1].Name} with a [Visibility] method"
             );
         }
         else if (type is not (PlayerType or PlayerType + "?"))
@@ -81,7 +81,7 @@ internal static class VisibilityReader
         }
     }
 
-    /// <returns>What is wrong with the method, or null.</returns>
+    /// <returns>The error message, or null if the method is valid.</returns>
     private static string? TryAssign(DeclarationContext context, List<TableModel> tables, IMethodSymbol method)
     {
         if (

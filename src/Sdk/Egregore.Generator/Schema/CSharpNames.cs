@@ -4,8 +4,8 @@ using Egregore.Generator.Emit;
 namespace Egregore.Generator.Schema;
 
 /// <summary>
-/// Gives everything in a schema its name in C#. FlatBuffers reserves next to no names; C# and the generated code do. A
-/// name that one of them needs gets <c>Value</c> appended, and a C# keyword an <c>@</c> before it.
+/// Gives everything in a schema its name in C#. FlatBuffers reserves almost no names, but C# and the generated code
+/// reserve many. A name that one of them needs gets <c>Value</c> appended, and a C# keyword an <c>@</c> before it.
 /// </summary>
 internal sealed class CSharpNames(OwnNames own)
 {
@@ -25,8 +25,8 @@ internal sealed class CSharpNames(OwnNames own)
     private const string OfEnums = "value__";
 
     /// <summary>
-    /// Fields of these names always had the suffix, in structs and tables alike, and keep it, needed or not: a game's
-    /// code names them.
+    /// Fields with these names have always had the suffix, in structs and tables alike. They keep it even where it is
+    /// not needed, because games' code refers to them.
     /// </summary>
     private static readonly string[] AlwaysSuffixed =
     [
@@ -48,10 +48,10 @@ internal sealed class CSharpNames(OwnNames own)
         "Clone",
     ];
 
-    /// <summary>A name as code writes it. Only lower-case names can be keywords, now or in future.</summary>
+    /// <summary>Escapes a name for use in code. Only lower-case names can be keywords, now or in future.</summary>
     public static string Identifier(string name) => name.Any(char.IsUpper) ? name : "@" + name;
 
-    /// <summary>A name with dots, as code writes it.</summary>
+    /// <summary>Escapes a dotted name for use in code.</summary>
     public static string Dotted(string name) => string.Join(".", name.Split('.').Select(Identifier));
 
     /// <summary>Names the types, including their views and tag enums.</summary>
@@ -98,7 +98,7 @@ internal sealed class CSharpNames(OwnNames own)
                 throw new SchemaException(
                     SchemaErrorKind.Invalid,
                     SchemaPosition.Later(table.Position, other?.Position ?? table.Position),
-                    $"the name {table.ViewName} is that of the reader of table {table.Name}"
+                    $"the name {table.ViewName} is already used by the reader of table {table.Name}"
                 );
             }
         }
@@ -138,8 +138,8 @@ internal sealed class CSharpNames(OwnNames own)
     }
 
     /// <summary>
-    /// Names the fields of a struct, or those of a table by ascending id: a field that a later version of the schema
-    /// adds leaves the older ones their names.
+    /// Names the fields of a struct, or those of a table by ascending id, so that a field added in a later version of
+    /// the schema does not rename older fields.
     /// </summary>
     public void NameFields(Declaration owner, List<Field> fields)
     {

@@ -5,7 +5,8 @@ namespace Egregore.Generator.Schema;
 
 /// <summary>
 /// The default values of fields, checked against their types and written as C#. A scalar's default is also respelled in
-/// the form that pages and journals read: decimal digits, <c>true</c>, <c>false</c>, <c>nan</c> or <c>inf</c>.
+/// the form that browser clients and journals read: decimal digits, <c>true</c>, <c>false</c>, <c>nan</c> or
+/// <c>inf</c>.
 /// </summary>
 internal static class Defaults
 {
@@ -14,13 +15,13 @@ internal static class Defaults
         field.DefaultText = field.DefaultText?.Trim();
         if (field.DefaultText is not null && inStruct)
         {
-            throw Invalid(field.DefaultPosition, "a field of a struct has no default");
+            throw Invalid(field.DefaultPosition, "a struct field cannot have a default");
         }
         if (field.IsRequired && field.Type.Kind is TypeKind.Scalar or TypeKind.Enum)
         {
             throw Invalid(
                 field.Attributes["required"].Position,
-                "a scalar is never required: its default stands in for it"
+                "a scalar cannot be required: its default is used when it is absent"
             );
         }
         if (
@@ -29,7 +30,7 @@ internal static class Defaults
             && values.Values.Exists(v => v.Name == "null")
         )
         {
-            throw Invalid(field.DefaultPosition, $"null means no value, and is the name of one in {values.Name}");
+            throw Invalid(field.DefaultPosition, $"null is ambiguous: it is also a value of {values.Name}");
         }
         switch (field.Type.Kind)
         {
@@ -137,7 +138,7 @@ internal static class Defaults
         }
         else if (Regex.IsMatch(digits, @"^([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?$"))
         {
-            // C# wants a digit after the point. The digits stay as written, so that a float is rounded only once.
+            // C# requires a digit after the point. The digits stay as written, so that a float is rounded only once.
             digits = Regex.Replace(digits[0] == '.' ? "0" + digits : digits, @"\.(?![0-9])", ".0");
             // On .NET Framework, which runs the compiler in Visual Studio, an overflow does not parse.
             size = double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var parsed)

@@ -1,6 +1,6 @@
 namespace Egregore.Generator.Schema;
 
-/// <summary>What is wrong with a schema; each value is one diagnostic id (docs/reference/wire.md lists them).</summary>
+/// <summary>The kinds of schema errors; each value is one diagnostic id (docs/reference/wire.md lists them).</summary>
 internal enum SchemaErrorKind
 {
     /// <summary>EGFB001: the text is not a FlatBuffers schema.</summary>
@@ -13,7 +13,7 @@ internal enum SchemaErrorKind
     UnknownType = 3,
 
     /// <summary>
-    /// EGFB004: a declaration that FlatBuffers itself refuses (duplicates, ids with gaps, values out of range).
+    /// EGFB004: a declaration that FlatBuffers itself rejects (duplicates, ids with gaps, values out of range).
     /// </summary>
     Invalid = 4,
 }
@@ -30,7 +30,7 @@ internal readonly struct SchemaPosition(int line, int column)
         (one.Line, one.Column).CompareTo((other.Line, other.Column)) > 0 ? one : other;
 }
 
-/// <summary>Ends the reading of one schema file; becomes one build error at its position.</summary>
+/// <summary>Aborts the parsing of one schema file, and becomes one build error at its position.</summary>
 internal sealed class SchemaException(SchemaErrorKind kind, SchemaPosition position, string message)
     : Exception(message)
 {

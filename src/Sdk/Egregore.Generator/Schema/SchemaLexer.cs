@@ -23,7 +23,9 @@ internal readonly struct Token(TokenKind kind, string text, SchemaPosition posit
     public bool Is(string symbolOrWord) => Kind is TokenKind.Symbol or TokenKind.Identifier && Text == symbolOrWord;
 }
 
-/// <summary>Splits the text of a schema into tokens; comments vanish, except for <c>///</c> documentation.</summary>
+/// <summary>
+/// Splits the text of a schema into tokens; comments are dropped, except for <c>///</c> documentation.
+/// </summary>
 internal sealed class SchemaLexer(string text)
 {
     private int _index;
@@ -74,7 +76,7 @@ internal sealed class SchemaLexer(string text)
             }
             else
             {
-                throw new SchemaException(SchemaErrorKind.Syntax, position, $"'{c}' has no meaning in a schema");
+                throw new SchemaException(SchemaErrorKind.Syntax, position, $"unexpected character '{c}'");
             }
         }
     }
@@ -127,7 +129,7 @@ internal sealed class SchemaLexer(string text)
         {
             if (_index >= text.Length)
             {
-                throw new SchemaException(SchemaErrorKind.Syntax, position, "the comment has no end");
+                throw new SchemaException(SchemaErrorKind.Syntax, position, "the comment is not closed");
             }
             Advance();
         }
@@ -142,7 +144,7 @@ internal sealed class SchemaLexer(string text)
         {
             if (_index >= text.Length || At(0) == '\n')
             {
-                throw new SchemaException(SchemaErrorKind.Syntax, position, "the text has no closing quote");
+                throw new SchemaException(SchemaErrorKind.Syntax, position, "the string has no closing quote");
             }
             if (At(0) == '\\')
             {

@@ -56,17 +56,17 @@ internal abstract class Declaration
     public bool IsHidden =>
         Namespace is "Egregore" or "Egregore.Wire" or "Egregore.World" && CSharpNamespace == Namespace;
 
-    /// <summary>The name of the type in C#; <see cref="CSharpNames"/> gives it.</summary>
+    /// <summary>The name of the type in C#, assigned by <see cref="CSharpNames"/>.</summary>
     public string TypeName { get; set; } = "";
 
     public string FullTypeName => InNamespace(TypeName);
 
     /// <summary>
-    /// The type as generated code writes it, where a game's code declares it and not the schema; else null.
+    /// The type's name in generated code if the game's code, rather than the schema, declares it; otherwise null.
     /// </summary>
     public string? Declared { get; set; }
 
-    /// <summary>The type as generated code writes it.</summary>
+    /// <summary>The type as written in generated code.</summary>
     public string CSharp => Declared ?? Write(TypeName);
 
     /// <summary>All types that the declaration becomes, with their namespace.</summary>
@@ -102,10 +102,10 @@ internal sealed class EnumValue
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name in C#; <see cref="CSharpNames"/> gives it.</summary>
+    /// <summary>The name in C#, assigned by <see cref="CSharpNames"/>.</summary>
     public string CSharpName { get; set; } = "";
 
-    /// <summary>The name as generated code writes it.</summary>
+    /// <summary>The name as written in generated code.</summary>
     public string CSharp => CSharpNames.Identifier(CSharpName);
 
     public string? Text { get; set; }
@@ -125,10 +125,10 @@ internal sealed class UnionDeclaration : Declaration
 {
     public List<UnionMember> Members { get; } = [];
 
-    /// <summary>The name of the enum in C#; <see cref="CSharpNames"/> gives it.</summary>
+    /// <summary>The name of the enum in C#, assigned by <see cref="CSharpNames"/>.</summary>
     public string TagsName { get; set; } = "";
 
-    /// <summary>The enum as generated code writes it.</summary>
+    /// <summary>The enum as written in generated code.</summary>
     public string CSharpTags => Write(TagsName);
 
     public override IEnumerable<string> FullTypeNames => [FullTypeName, InNamespace(TagsName)];
@@ -138,10 +138,10 @@ internal sealed class UnionMember
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name in C#; <see cref="CSharpNames"/> gives it.</summary>
+    /// <summary>The name in C#, assigned by <see cref="CSharpNames"/>.</summary>
     public string CSharpName { get; set; } = "";
 
-    /// <summary>The name as generated code writes it where it stands alone.</summary>
+    /// <summary>The name as written in generated code when used on its own.</summary>
     public string CSharp => CSharpNames.Identifier(CSharpName);
 
     public TypeReference Type { get; set; } = new();
@@ -170,7 +170,7 @@ internal sealed class StructDeclaration : Declaration
 
 internal sealed class TableDeclaration : Declaration
 {
-    /// <summary>In the order of ids.</summary>
+    /// <summary>The fields, ordered by id.</summary>
     public List<Field> Fields { get; set; } = [];
 
     /// <summary>The fields that are not deprecated.</summary>
@@ -182,7 +182,7 @@ internal sealed class TableDeclaration : Declaration
     /// <summary>The name of the reader in C#.</summary>
     public string ViewName => TypeName + "View";
 
-    /// <summary>The reader as generated code writes it.</summary>
+    /// <summary>The reader as written in generated code.</summary>
     public string CSharpView => Write(ViewName);
 
     public override IEnumerable<string> FullTypeNames => [FullTypeName, InNamespace(ViewName)];
@@ -238,7 +238,7 @@ internal sealed class TypeReference
             _ => Declaration!.CSharp,
         };
 
-    /// <summary>As the schema writes it, with full names.</summary>
+    /// <summary>The type as written in the schema, with full names.</summary>
     public string Text =>
         Kind switch
         {
@@ -253,7 +253,7 @@ internal sealed class Field
 {
     public string Name { get; set; } = "";
 
-    /// <summary>The name of the C# property; <see cref="CSharpNames"/> gives it.</summary>
+    /// <summary>The name of the C# property, assigned by <see cref="CSharpNames"/>.</summary>
     public string Property { get; set; } = "";
 
     public TypeReference Type { get; set; } = new();
@@ -282,18 +282,22 @@ internal sealed class Field
     /// <summary>Offset within a struct.</summary>
     public int Offset { get; set; }
 
-    /// <summary>A scalar with <c>= null</c>: absent and default differ.</summary>
+    /// <summary>
+    /// Whether it is a scalar with <c>= null</c>, for which an absent value differs from the default.
+    /// </summary>
     public bool IsOptional { get; set; }
 
     /// <summary>
-    /// A struct that is never null in C#, though a buffer may lack it: it has its default value then.
+    /// Whether it is a struct that is never null in C#. If a buffer lacks it, it has its default value.
     /// </summary>
     public bool IsValue { get; set; }
 
     /// <summary>Whether every buffer that is written has it.</summary>
     public bool IsAlwaysThere => IsRequired || IsValue;
 
-    /// <summary>Such a string is always written, so only the rows that are older than the field lack it.</summary>
+    /// <summary>
+    /// A string with a default is always written, so only the rows that are older than the field lack it.
+    /// </summary>
     public bool HasDefaultString => Type.Kind == TypeKind.Text && DefaultText is not null;
 
     public bool IsRequired => Attributes.ContainsKey("required");

@@ -2,7 +2,7 @@ namespace Egregore.Generator.Schema;
 
 /// <summary>
 /// Reads the FlatBuffers schema language (https://flatbuffers.dev/grammar): namespaces, enums, structs, tables, unions,
-/// attributes. What the generator does not do ends the reading at the very token, see docs/reference/wire.md.
+/// attributes. An unsupported feature stops the parser at its token; see docs/reference/wire.md.
 /// </summary>
 internal sealed class SchemaParser
 {
@@ -65,9 +65,9 @@ internal sealed class SchemaParser
                     break;
                 case "include":
                 case "native_include":
-                    throw Unsupported(start, "include: a schema file stands alone");
+                    throw Unsupported(start, "include: a schema file must be self-contained");
                 case "rpc_service":
-                    throw Unsupported(start, "rpc_service: messages are named by their envelope's kind");
+                    throw Unsupported(start, "rpc_service: messages are identified by their envelope's kind");
                 case "file_identifier":
                 case "file_extension":
                     throw Unsupported(start, start.Text + ": buffers carry no identifier");
@@ -75,7 +75,7 @@ internal sealed class SchemaParser
                     throw new SchemaException(
                         SchemaErrorKind.Syntax,
                         start.Position,
-                        $"a declaration was expected, not '{start.Text}'"
+                        $"expected a declaration, not '{start.Text}'"
                     );
             }
         }
@@ -101,7 +101,7 @@ internal sealed class SchemaParser
             throw new SchemaException(
                 SchemaErrorKind.Invalid,
                 underlying.Position,
-                $"an enum is of an integer type, not '{underlying.Text}'"
+                $"an enum must have an integer type, not '{underlying.Text}'"
             );
         }
         declaration.Underlying = scalar;

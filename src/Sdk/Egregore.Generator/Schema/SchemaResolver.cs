@@ -3,7 +3,7 @@ using Egregore.Generator.Emit;
 namespace Egregore.Generator.Schema;
 
 /// <summary>
-/// Gives every name its declaration, every field its id, default and offset, and refuses what FlatBuffers refuses.
+/// Resolves names to declarations, assigns each field its id, default and offset, and rejects what FlatBuffers rejects.
 /// </summary>
 internal sealed class SchemaResolver
 {
@@ -72,7 +72,7 @@ internal sealed class SchemaResolver
             ResolveType(root, _file.RootNamespace);
             if (root.Kind != TypeKind.Table)
             {
-                throw Invalid(root.Position, "the root type is a table");
+                throw Invalid(root.Position, "the root type must be a table");
             }
         }
     }
@@ -97,11 +97,11 @@ internal sealed class SchemaResolver
             Defaults.CheckRange(value.Value, declaration.Underlying, value.Position);
             if (!names.Add(value.Name))
             {
-                throw Invalid(value.Position, $"{declaration.Name}.{value.Name} is named twice");
+                throw Invalid(value.Position, $"{declaration.Name}.{value.Name} is declared twice");
             }
             if (!first && next <= last)
             {
-                throw Invalid(value.Position, $"the values of enum {declaration.Name} must rise");
+                throw Invalid(value.Position, $"the values of enum {declaration.Name} must be ascending");
             }
             first = false;
             last = next;
@@ -114,7 +114,7 @@ internal sealed class SchemaResolver
     {
         if (declaration.Underlying.IsSigned)
         {
-            throw Invalid(position, "bit_flags want an unsigned type");
+            throw Invalid(position, "bit_flags requires an unsigned type");
         }
         if (bit < 0 || bit >= declaration.Underlying.Size * 8)
         {
@@ -141,7 +141,7 @@ internal sealed class SchemaResolver
             var tag = member.TagText is null ? next : Defaults.ParseInteger(member.TagText, member.Position);
             if (tag < next || tag > 255)
             {
-                throw Invalid(member.Position, $"the tags of union {declaration.Name} must rise from 1 to at most 255");
+                throw Invalid(member.Position, $"the tags of union {declaration.Name} must ascend within 1 to 255");
             }
             // FlatBuffers' own name for a union without a member is NONE.
             if (member.Name == "NONE" || !names.Add(member.Name))
@@ -173,7 +173,8 @@ internal sealed class SchemaResolver
     }
 
     /// <summary>
-    /// A union's tag is a field of its own to flatc, and a vector or text comes with a function in some language.
+    /// flatc treats a union's tag as a separate field, and in some languages generates an extra function for a vector
+    /// or string.
     /// </summary>
     private static void RefuseNamesThatFlatcUses(TableDeclaration table)
     {
@@ -266,7 +267,10 @@ internal sealed class SchemaResolver
         {
             if (field.Type.Kind is not (TypeKind.Scalar or TypeKind.Enum or TypeKind.Struct))
             {
-                throw Invalid(field.Position, $"a struct holds scalars, enums and structs, not {field.Type.Text}");
+                throw Invalid(
+                    field.Position,
+                    $"a struct can hold only scalars, enums and structs, not {field.Type.Text}"
+                );
             }
             if (field.Type.Declaration is StructDeclaration inner)
             {
@@ -293,7 +297,7 @@ internal sealed class SchemaResolver
         if (named != 0 && named != table.Fields.Count)
         {
             var missing = table.Fields.First(f => !f.Attributes.ContainsKey("id"));
-            throw Invalid(missing.Position, $"either all fields of {table.Name} have an id or none");
+            throw Invalid(missing.Position, $"either all fields of {table.Name} must have an id, or none");
         }
         if (named != 0)
         {
@@ -307,7 +311,7 @@ internal sealed class SchemaResolver
         var next = 0;
         foreach (var field in table.Fields)
         {
-            // A union takes two slots: its type's, hidden, and its own.
+            // A union takes two slots: a hidden one for its tag, and one for its value.
             var expected = next + (field.Type.Kind == TypeKind.Union ? 1 : 0);
             if (named == 0)
             {

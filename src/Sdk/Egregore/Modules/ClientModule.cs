@@ -52,6 +52,6 @@ public abstract class ClientModule
     public virtual void Restore(ReadOnlySpan<byte> state) { }
 
     /// <summary>Called when the client detects a cheater while the server is down.</summary>
-    /// <param name="vote">The FlatBuffer of the <see cref="Vote"/> that the server would have got.</param>
+    /// <param name="vote">The FlatBuffer of the <see cref="Vote"/> that the server would have received.</param>
     public virtual void OnViolation(ReadOnlySpan<byte> vote) { }
 }

@@ -23,7 +23,7 @@ public interface IBot
 
     /// <summary>Adds the nearest players and the nearest bots that it may see, nearest first.</summary>
     /// <param name="units">The range. The server's range of interest also applies.</param>
-    /// <param name="countMax">The most players, and the most bots; 1 to 256.</param>
+    /// <param name="countMax">The maximum number of players, and separately of bots; 1 to 256.</param>
     /// <param name="seen">Receives them.</param>
     void FindNearby(int units, int countMax, List<(PeerId Id, Position At, bool IsBot)> seen);
 
@@ -33,7 +33,7 @@ public interface IBot
     /// <summary>Runs <c>OnJoin</c> again after a restart, to rebuild its non-durable rows.</summary>
     void Rejoin();
 
-    /// <summary>Takes it out of the world.</summary>
+    /// <summary>Removes it from the world.</summary>
     void Remove();
 }
 
@@ -56,7 +56,7 @@ public interface IClientBotFactory
     IClientBot Create(Database rows, PeerId self, string name, Position home, ulong seed);
 }
 
-/// <summary>Plays a real client in a load test.</summary>
+/// <summary>Controls a real client in a load test.</summary>
 public interface IClientBot : IBotDriver
 {
     /// <summary>Called in each tick. Returns the reducer calls to send.</summary>
@@ -70,7 +70,7 @@ public interface IClientBot : IBotDriver
     );
 }
 
-/// <summary>What the reducers of a module with bots do in place of a session.</summary>
+/// <summary>Helpers that a module's reducers call for bots, which have no session.</summary>
 public static class BotRules
 {
     /// <summary>Stores a bot's name, unless that would evict another. Bots' names are evicted first.</summary>

@@ -10,7 +10,7 @@ public interface IClientHost
     PeerId Self { get; }
 
     /// <summary>
-    /// The key to send with a signature: 65 bytes, or 145 on a further device of an account.
+    /// The key to send with a signature: 65 bytes, or 145 on an additional device of an account.
     /// <see cref="PeerId.FromPublicKey"/> turns it into <see cref="Self"/>.
     /// </summary>
     ReadOnlyMemory<byte> PublicKey { get; }
@@ -63,7 +63,7 @@ public interface IClientHost
     /// <summary>Signs with the player's key. The callback gets 64 bytes, or none if signing failed.</summary>
     void Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then);
 
-    /// <summary>Verifies a signature. The callback also gets false if too many verifications wait.</summary>
+    /// <summary>Verifies a signature. The callback also gets false if too many verifications are pending.</summary>
     void Verify(
         ReadOnlySpan<byte> publicKey,
         ReadOnlySpan<byte> signature,
@@ -76,8 +76,8 @@ public interface IClientHost
     /// </summary>
     /// <param name="kernel">Metered WebAssembly. Pass the same array each time, so that it is compiled once.</param>
     /// <param name="input">The kernel's input.</param>
-    /// <param name="fuelMax">The most fuel that it may use. Every machine counts fuel alike.</param>
-    /// <param name="outputBytesMax">The longest output.</param>
+    /// <param name="fuelMax">The fuel limit. Every machine counts fuel the same way.</param>
+    /// <param name="outputBytesMax">The maximum size of the output.</param>
     byte[]? RunKernel(ReadOnlyMemory<byte> kernel, ReadOnlySpan<byte> input, long fuelMax, int outputBytesMax) => null;
 
     /// <summary>

@@ -3,19 +3,19 @@ using Egregore.Wire;
 
 namespace Egregore.Modules;
 
-/// <summary>What a <see cref="ClientModule"/> has besides if it judges players.</summary>
+/// <summary>Additional host services for a <see cref="ClientModule"/> that judges players.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJudgeHost : IClientHost
 {
-    /// <summary>Whether a server is there, which judges by itself.</summary>
+    /// <summary>Whether a server is available. If so, the server does the judging.</summary>
     bool HasServer { get; }
 
     /// <summary>
-    /// Ends the links to a player and shows nothing of them, until <see cref="Admit"/> or until a server introduces
-    /// them again.
+    /// Closes the links to a player and hides that player, until <see cref="Admit"/> or until a server introduces the
+    /// player again.
     /// </summary>
     void Remove(PeerId player);
 
-    /// <summary>The player may come back.</summary>
+    /// <summary>Allows a removed player to return.</summary>
     void Admit(PeerId player);
 }

@@ -9,6 +9,6 @@ public interface IServerKey
     /// <summary>Signs bytes, which must start with a prefix that no other kind of message has.</summary>
     byte[] Sign(ReadOnlySpan<byte> bytes);
 
-    /// <summary>Verifies a player's signature, and that the server has certified a further device's key.</summary>
+    /// <summary>Verifies a player's signature, and that the server has certified an additional device's key.</summary>
     bool Verify(ReadOnlySpan<byte> playerKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes);
 }

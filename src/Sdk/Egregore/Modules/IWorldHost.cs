@@ -58,12 +58,14 @@ public interface IWorldHost
     /// <exception cref="InvalidOperationException">The world has <see cref="Module.BotsMax"/> bots.</exception>
     IBot AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state);
 
-    /// <summary>A random number that no client can predict. In a <c>TestWorld</c>, it follows from the seed.</summary>
+    /// <summary>
+    /// A random number that no client can predict. In a <c>TestWorld</c>, it is derived from the seed.
+    /// </summary>
     ulong NextRandom();
 
     /// <summary>Logs an exception that the module has caught in an activity, at a limited rate.</summary>
     void LogFailure(string activity, Exception exception);
 
-    /// <summary>Asks for a call of <see cref="WorldModule.Poll"/> soon. Any thread.</summary>
+    /// <summary>Asks for a call of <see cref="WorldModule.Poll"/> soon. It may be called from any thread.</summary>
     void Wake();
 }

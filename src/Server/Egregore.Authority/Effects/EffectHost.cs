@@ -13,12 +13,14 @@ namespace Egregore.Authority.Effects;
 /// <remarks>For the world's loop only, unless a member says otherwise. It polls its attempts at each tick.</remarks>
 internal sealed partial class EffectHost
 {
-    /// <summary>The failed effects that are kept for an operator to retry. Above it, the oldest is dropped.</summary>
+    /// <summary>
+    /// The maximum number of failed effects that are kept for an operator to retry. The oldest is dropped first.
+    /// </summary>
     public const int FailedMax = 1_000;
 
     private const int FailedKeepDays = 7;
 
-    // For an effect that sets none of its own.
+    // The number of attempts for an effect that specifies none.
     private const int AttemptsDefault = 12;
     private const int TimeoutSecondsDefault = 30;
 
@@ -26,7 +28,7 @@ internal sealed partial class EffectHost
     private const int RetryMs = 1_000;
     private const int RetryMsMax = 600_000;
 
-    // The tasks of ctx.Compute that run at once.
+    // The maximum number of concurrent ctx.Compute tasks.
     private const int TasksRunningMax = 256;
 
     private const int ErrorLengthMax = 500;
@@ -119,7 +121,7 @@ internal sealed partial class EffectHost
                 attempt.Update = new EffectUpdate { Step = (byte)EffectStep.Drop };
                 continue;
             }
-            // The effect's work must not be repeated or undone because the game cannot take its outcome.
+            // The effect's work must not be repeated or undone because the game cannot process its outcome.
             if ((EffectStep)update.Step is EffectStep.Succeed or EffectStep.Fail)
             {
                 var (method, cause) =
@@ -291,7 +293,7 @@ internal sealed partial class EffectHost
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "effect {Effect} ({Key}) has failed in its last attempt, number {Attempt}: {Error}. {Next}"
+        Message = "effect {Effect} ({Key}) failed on its last attempt, number {Attempt}: {Error}. {Next}"
     )]
     private static partial void LogFailed(
         ILogger log,
@@ -309,7 +311,7 @@ internal sealed partial class EffectHost
     )]
     private static partial void LogDropped(ILogger log, string effect, string key, int failedMax);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reducer} did not take the result of its task: {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reducer} did not accept the result of its task: {Error}")]
     private static partial void LogTaskDropped(ILogger log, string reducer, string error);
 
     /// <summary>An effect as the journal has it.</summary>

@@ -2,14 +2,14 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Egregore.Authority.Effects;
 
-/// <summary>The bounds of a game's effects, for each world, room and zone.</summary>
+/// <summary>The limits for a game's effects, for each world, room and zone.</summary>
 public sealed record EffectOptions
 {
-    /// <summary>The number of attempts that run at once. Others wait.</summary>
+    /// <summary>The maximum number of concurrent attempts. Further attempts wait.</summary>
     [Range(1, 10_000)]
     public int RunningMax { get; init; } = 32;
 
-    /// <summary>The size of an HTTP response that is read into memory, in bytes.</summary>
+    /// <summary>The maximum size of an HTTP response that is read into memory, in bytes.</summary>
     [Range(1_024, 1_073_741_824)]
     public int ResponseBytesMax { get; init; } = 1_048_576;
 }

@@ -14,7 +14,9 @@ internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvi
     private TokenBucket _lines = new(LinesPerSecond, BurstSeconds * LinesPerSecond, 0);
     private int _dropped;
 
-    /// <summary>Cuts a text, and replaces control characters: a player's text must not forge a log line.</summary>
+    /// <summary>
+    /// Truncates a string, and replaces control characters: a player's text must not forge a log line.
+    /// </summary>
     public static string Clean(string? text, int lengthMax)
     {
         text ??= "";
@@ -41,8 +43,8 @@ internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvi
     /// <param name="level">The line's level.</param>
     /// <param name="source">The reducer or effect.</param>
     /// <param name="player">The sender.</param>
-    /// <param name="name">Its name, if it is here.</param>
-    /// <param name="text">What the game says.</param>
+    /// <param name="name">The sender's name, if the sender is in this world.</param>
+    /// <param name="text">The game's message.</param>
     public void Write(GameLog.Level level, string? source, PeerId player, string? name, string text)
     {
         var logLevel = level switch

@@ -2,16 +2,16 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Identity;
 
-/// <summary>Who plays on a device, as the account store said at one moment.</summary>
+/// <summary>The player that a device is signed in as, according to one lookup in the account store.</summary>
 /// <param name="Device">The hash of the device's key.</param>
-/// <param name="Player">The same for a guest.</param>
-/// <param name="Account">What reducers see.</param>
+/// <param name="Player">The player's id. For a guest, it equals the device's.</param>
+/// <param name="Account">The account that reducers see.</param>
 public sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account)
 {
-    /// <summary>What the player of a revoked device reads.</summary>
+    /// <summary>The message shown on a revoked device.</summary>
     public const string Revoked = "This device was signed out of its account. Sign in again, or play as a guest.";
 
-    /// <summary>Why the device may not play: it was revoked, or its player is banned. Null: it may.</summary>
+    /// <summary>Why the device may not play: it was revoked, or its player is banned. Null if it may play.</summary>
     public (RefusalCode Code, string Text)? Refusal { get; init; }
 
     /// <summary>A <see cref="AccountDirectory.Version"/> at which this was still true.</summary>
@@ -22,7 +22,7 @@ public sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account)
     /// <summary>The login of a device without an account.</summary>
     public static Login OfGuest(PeerId device) => new(device, device, Guest);
 
-    /// <summary>An account with its names sorted, and each of them once.</summary>
+    /// <summary>An account with its names sorted, and without duplicates.</summary>
     public static PlayerAccount AccountOf(long createdMs, IEnumerable<string> providers, IEnumerable<string> roles) =>
         new(
             createdMs,
@@ -44,7 +44,7 @@ public abstract class AccountDirectory
     private long _version;
     private long _forgotten;
 
-    /// <summary>Rises with each change.</summary>
+    /// <summary>Increases with each change.</summary>
     public long Version => Volatile.Read(ref _version);
 
     /// <summary>Looks up a device.</summary>

@@ -7,8 +7,8 @@ using Egregore.World;
 namespace Egregore.Authority.Identity;
 
 /// <summary>
-/// Keeps a world in step with its players' accounts: reducers see the current roles, and a revoked device or a banned
-/// player has to leave.
+/// Synchronizes a world with its players' accounts: reducers see the current roles, and a revoked device or a banned
+/// player is disconnected.
 /// </summary>
 /// <param name="world">The world.</param>
 /// <param name="accounts">Null in a game without accounts.</param>
@@ -16,7 +16,7 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
 {
     private readonly IAccountRules? _rules = world.Game.AccountRules;
 
-    /// <summary>Why a device may not play as this player; null: it may.</summary>
+    /// <summary>Why a device may not play as this player, or null if it may.</summary>
     public (RefusalCode Code, string Text)? RefusalOf(Login login, PeerId player, long nowMs) =>
         login.Refusal
         ?? (
@@ -45,7 +45,7 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
     /// Runs one of the engine's reducers for a player who need not be here, unless its account may not play.
     /// Any thread.
     /// </summary>
-    /// <param name="device">Its player becomes <c>ctx.Sender</c>. None: the server calls.</param>
+    /// <param name="device">Its player becomes <c>ctx.Sender</c>. If none, the server is the caller.</param>
     /// <param name="call">The reducer and its arguments.</param>
     /// <param name="done">Called once, when the call is refused or durable.</param>
     public void CallAs(PeerId device, ReducerCall call, Action<CallOutcome> done)
@@ -89,7 +89,7 @@ internal sealed class AccountSync(WorldAuthority world, AccountDirectory? accoun
         void Apply(Login? login)
         {
             session.IsLookedUp = false;
-            // While the store does not answer, the player plays on, and the next sweep asks again.
+            // While the store does not answer, the player keeps playing, and the next sweep retries.
             if (login is null || !session.IsOpen || !ReferenceEquals(session.Login, old))
                 return;
             if (RefusalOf(login, session.Peer, world.NowMs) is not var (code, text))

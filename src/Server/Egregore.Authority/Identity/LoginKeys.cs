@@ -5,8 +5,8 @@ public readonly record struct LoginKey(long StartsMs, ReadOnlyMemory<byte> Secre
 
 /// <summary>
 /// The secrets that protect everything that a client carries from one request to the next: challenges, tickets, and the
-/// state of sign-ins. A single server draws one when it starts. The nodes of a cluster read theirs from the database.
-/// Thread-safe.
+/// state of sign-ins. A single server generates one when it starts. The nodes of a cluster read theirs from the
+/// database. Thread-safe.
 /// </summary>
 public sealed class LoginKeys
 {

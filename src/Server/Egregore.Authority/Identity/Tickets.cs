@@ -9,7 +9,7 @@ namespace Egregore.Authority.Identity;
 /// <summary>Why a challenge or a ticket was refused.</summary>
 public enum IdentityResult : byte
 {
-    /// <summary>It was not refused.</summary>
+    /// <summary>It was accepted.</summary>
     Ok,
 
     /// <summary>A value has the wrong length or encoding.</summary>
@@ -123,7 +123,7 @@ internal sealed class Tickets(TimeProvider time, RandomSource random, LoginKeys 
         return (result, result == IdentityResult.Ok ? PeerId.Read(bytes.AsSpan(1)) : default);
     }
 
-    /// <summary>As <see cref="RedeemAsync"/>. A single server calls back at once, and a node on any thread.</summary>
+    /// <summary>Like <see cref="RedeemAsync"/>. A single server calls back at once, and a node on any thread.</summary>
     public void Redeem(string ticket, Action<IdentityResult, PeerId> done)
     {
         var redeemed = RedeemAsync(ticket).ConfigureAwait(false).GetAwaiter();

@@ -7,7 +7,9 @@ namespace Egregore.Authority.Identity;
 /// <summary>A player's login for the TURN servers.</summary>
 internal readonly record struct TurnLogin(string Username, string Password)
 {
-    /// <summary>Players get a new login after half of it. Open connections do not need one.</summary>
+    /// <summary>
+    /// The lifetime of a login, which is renewed at half that time. Open connections do not need a new one.
+    /// </summary>
     public const int LifetimeSeconds = 3_600;
 
     /// <summary>
@@ -20,7 +22,7 @@ internal readonly record struct TurnLogin(string Username, string Password)
     public static TurnLogin Of(PeerId peer, string secret, long expires)
     {
         var username = $"{expires}:{peer}";
-        // The draft has SHA-1, which is sound in an HMAC.
+        // The draft specifies SHA-1, which is secure in an HMAC.
         var mac = HMACSHA1.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(username));
         return new TurnLogin(username, Convert.ToBase64String(mac));
     }

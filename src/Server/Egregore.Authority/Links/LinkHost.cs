@@ -6,7 +6,7 @@ namespace Egregore.Authority.Links;
 
 /// <summary>
 /// The server's control of one world's mesh. Clients link only to players that the server has introduced. Interest
-/// management introduces the near ones; this class draws distant ones, for long links.
+/// management introduces the near ones; this class picks random distant ones, for long links.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomSource random)
@@ -58,7 +58,7 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
             }
         }
 
-        // The messages leave with the next tick.
+        // The messages are sent with the next tick.
         var introduction = Write([session]);
         foreach (var other in drawn)
             other.Send(Kind.Introductions, introduction);

@@ -12,7 +12,7 @@ namespace Egregore.Authority.Loop;
 /// </summary>
 internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, AddressBudgets budgets, TimeProvider time)
 {
-    /// <summary>After so much time on commands, the loop ticks, and other worlds on its thread run.</summary>
+    /// <summary>After this much time on commands, the loop ticks, and other worlds on its thread run.</summary>
     private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
 
     private readonly Transactor _transactor = world.Transactor;
@@ -42,7 +42,7 @@ internal sealed class CommandRunner(WorldAuthority world, CommandQueue queue, Ad
         }
     }
 
-    /// <summary>Takes a reducer call. In a game with ticks, it waits for its tick.</summary>
+    /// <summary>Receives a reducer call. In a game with ticks, it waits for its tick.</summary>
     public void OnCall(Session session, ReadOnlySpan<byte> payload, bool isExcess, long nowMs)
     {
         if (world.Motion is { Ticks.HasTicks: true } && !session.IsSpectator)

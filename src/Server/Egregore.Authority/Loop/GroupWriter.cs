@@ -46,7 +46,9 @@ internal sealed class GroupWriter : IDisposable
     /// <summary>Whether a snapshot is being written.</summary>
     public bool IsSnapshotting => _snapshot is not null;
 
-    /// <summary>When the current write began, milliseconds since the Unix epoch; 0: none runs.</summary>
+    /// <summary>
+    /// When the current write began, milliseconds since the Unix epoch; 0 if no write is in progress.
+    /// </summary>
     public long WritingSinceMs => Volatile.Read(ref _writingSinceMs);
 
     public JournalStatistics Statistics

@@ -72,7 +72,9 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
             request.Run();
     }
 
-    /// <param name="failure">Why transactions that are not durable yet never will be; null: they still may.</param>
+    /// <param name="failure">
+    /// Why transactions that are not durable yet never will be; null if they still may be.
+    /// </param>
     public void Settle(string? failure)
     {
         while (_calls.TryPeek(out var call))
@@ -98,7 +100,7 @@ internal sealed class HostRequests(WorldAuthority world, int countMax)
             request.Fail("the world has stopped");
     }
 
-    /// <summary>Whether a call is one of <see cref="FailedEffects"/>, which a closed room still takes.</summary>
+    /// <summary>Whether a call is one of <see cref="FailedEffects"/>, which a closed room still accepts.</summary>
     private bool IsForFailedEffects(ReducerCall call) =>
         world.Definition.FindReducer(KeyedCalls.ReducerOf(call))?.ResultType?.DeclaringType
         == typeof(FailedEffects.Calls);

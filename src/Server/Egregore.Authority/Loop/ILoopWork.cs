@@ -5,7 +5,7 @@ namespace Egregore.Authority.Loop;
 /// <summary>What a <see cref="WorldLoop"/> runs on the world's thread: a server, a benchmark or a test.</summary>
 internal interface ILoopWork
 {
-    /// <summary>Runs the work that waits. Called after <see cref="WorldLoop.Wake"/>, and before each tick.</summary>
+    /// <summary>Runs the pending work. Called after <see cref="WorldLoop.Wake"/>, and before each tick.</summary>
     /// <param name="nowMs">Milliseconds since the Unix epoch.</param>
     void Take(long nowMs);
 
@@ -17,10 +17,12 @@ internal interface ILoopWork
     /// <summary>Read after each tick: how many of the next ones may be left out, unless the loop is woken.</summary>
     int RestTicks => 0;
 
-    /// <summary>The iteration ends and the thread will wait, so queued answers should be sent.</summary>
+    /// <summary>
+    /// Called at the end of an iteration, before the thread waits, so that queued responses can be sent.
+    /// </summary>
     void EndTurn();
 
-    /// <summary>A group was stored, or has failed and was undone.</summary>
+    /// <summary>Called when a group was stored, or has failed and was undone.</summary>
     void Committed(GroupCommit commit);
 
     /// <summary>The last call after a stop. All work is durable or refused.</summary>

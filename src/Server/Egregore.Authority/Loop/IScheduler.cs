@@ -30,6 +30,6 @@ internal interface IScheduledLoop
 
 /// <summary>The two schedulers of a world, which it may share with other worlds.</summary>
 /// <param name="World">Runs reducers and ticks.</param>
-/// <param name="Journal">Waits for the disk.</param>
+/// <param name="Journal">Runs the blocking journal writes.</param>
 /// <param name="Owned">Disposed of with the world; null if the schedulers are shared.</param>
 internal sealed record Schedulers(IScheduler World, IScheduler Journal, IDisposable? Owned = null);

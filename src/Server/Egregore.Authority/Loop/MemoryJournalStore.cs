@@ -4,7 +4,7 @@ namespace Egregore.Authority.Loop;
 
 /// <summary>A journal in memory: for a save while it is opened, and for a virtual server.</summary>
 /// <param name="isFull">Whether writes fail now.</param>
-/// <param name="perform">Is given each write, and performs it unless the test injects a fault.</param>
+/// <param name="perform">Receives each write, and performs it unless the test injects a fault.</param>
 internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perform) : IJournalStore
 {
     private readonly SortedDictionary<ulong, byte[]> _groups = [];

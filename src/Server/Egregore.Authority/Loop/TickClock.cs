@@ -3,8 +3,8 @@ using Egregore.World;
 namespace Egregore.Authority.Loop;
 
 /// <summary>
-/// When the world's ticks are due, on the monotonic clock. A loop that fell behind skips ticks rather than run them in
-/// a burst, and one that has nothing to do may rest. One thread.
+/// Determines when the world's ticks are due, on the monotonic clock. A loop that fell behind skips ticks rather than
+/// run them in a burst, and one that has nothing to do may sleep through ticks. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// All clocks begin at a multiple of 10 ms, so that rooms on one thread tick in a few groups. With 50 rooms on it, the
@@ -15,16 +15,16 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     private readonly long _period = time.TimestampFrequency / rateHz;
     private long _due = time.GetTimestamp() / (time.TimestampFrequency / 100) * (time.TimestampFrequency / 100);
 
-    /// <summary>The last tick begun.</summary>
+    /// <summary>The most recently started tick.</summary>
     public long Tick { get; private set; }
 
     /// <summary>How many of the next ticks may be left out, unless the loop is woken.</summary>
     public int Rest { get; set; }
 
-    /// <summary>Ticks skipped since start; not those in which the loop rested.</summary>
+    /// <summary>The number of ticks skipped since startup, excluding idle ticks.</summary>
     public long Skipped { get; private set; }
 
-    /// <summary>How long after its time the last tick began, milliseconds; rest does not count.</summary>
+    /// <summary>How late the last tick began, in milliseconds. Idle time does not count.</summary>
     public double LateMs { get; private set; }
 
     public bool IsDue => time.GetTimestamp() >= _due;

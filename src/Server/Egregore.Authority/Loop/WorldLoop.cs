@@ -24,12 +24,14 @@ internal sealed class WorldLoop : IDisposable
     private readonly IDisposable? _own;
     private readonly IScheduledLoop _loop;
     private long _snapshotDueBytes;
-    private long _turnSinceMs;
+    private long _iterationSinceMs;
     private bool _isStarted;
     private volatile bool _stop;
 
     /// <param name="transactor">Used on the world's scheduler only, from now on.</param>
-    /// <param name="store">Used by this host only, until it is disposed of; not disposed of itself.</param>
+    /// <param name="store">
+    /// Used by this host only, until it is disposed of. The loop does not dispose of the store.
+    /// </param>
     /// <param name="work">What runs in the loop.</param>
     /// <param name="options">Settings.</param>
     /// <param name="time">The clock.</param>
@@ -66,11 +68,11 @@ internal sealed class WorldLoop : IDisposable
     internal int TakeLoadPercent() => _loop.TakeLoadPercent();
 
     /// <summary>
-    /// When the current iteration began, milliseconds since the Unix epoch; 0: none runs. Any thread.
+    /// When the current iteration began, milliseconds since the Unix epoch; 0 between iterations. Any thread.
     /// </summary>
-    internal long TurnSinceMs => Volatile.Read(ref _turnSinceMs);
+    internal long IterationSinceMs => Volatile.Read(ref _iterationSinceMs);
 
-    /// <summary>The same for the write to the journal that is under way.</summary>
+    /// <summary>When the current journal write began; 0 if none is in progress.</summary>
     internal long WritingSinceMs => _writer.WritingSinceMs;
 
     /// <summary>Whether the loop has begun its last iterations. The world's thread only.</summary>
@@ -110,7 +112,7 @@ internal sealed class WorldLoop : IDisposable
 
     private void Iterate()
     {
-        Volatile.Write(ref _turnSinceMs, _time.NowMs());
+        Volatile.Write(ref _iterationSinceMs, _time.NowMs());
         try
         {
             if (_stop)
@@ -144,7 +146,7 @@ internal sealed class WorldLoop : IDisposable
         }
         finally
         {
-            Volatile.Write(ref _turnSinceMs, 0);
+            Volatile.Write(ref _iterationSinceMs, 0);
         }
     }
 

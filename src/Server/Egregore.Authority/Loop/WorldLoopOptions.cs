@@ -3,7 +3,7 @@ namespace Egregore.Authority.Loop;
 /// <summary>Settings of a world's loop.</summary>
 internal sealed record WorldLoopOptions
 {
-    /// <summary>Ticks a second (scheduled reducers, deltas), 1 to 1,000. Default 20.</summary>
+    /// <summary>Ticks per second (scheduled reducers, deltas), 1 to 1,000. Default 20.</summary>
     public int TickRateHz { get; init; } = 20;
 
     /// <summary>Whether each tick begins when one of the motion's is due. The two rates are then the same.</summary>
@@ -15,8 +15,8 @@ internal sealed record WorldLoopOptions
 
 /// <summary>What a journal's writer has measured since it started.</summary>
 /// <param name="Groups">Groups made durable.</param>
-/// <param name="Transactions">Transactions in them.</param>
-/// <param name="Bytes">Bytes of them.</param>
+/// <param name="Transactions">The number of transactions in those groups.</param>
+/// <param name="Bytes">The total size of those groups.</param>
 /// <param name="Failures">Groups and snapshots that could not be stored.</param>
 /// <param name="CommitMs">How long the last commit took, in milliseconds.</param>
 /// <param name="LastError">Why the last group could not be stored; null after a success.</param>
@@ -31,7 +31,7 @@ internal readonly record struct JournalStatistics(
     long Snapshots
 );
 
-/// <summary>One group that was written, or could not be.</summary>
+/// <summary>The result of writing one group.</summary>
 /// <param name="StartedAt">When writing began.</param>
 /// <param name="Elapsed">How long it took.</param>
 /// <param name="Failure">Why it could not be stored; null if it is durable.</param>

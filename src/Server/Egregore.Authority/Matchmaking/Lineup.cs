@@ -7,7 +7,7 @@ internal sealed class Candidate(SearchParty party, double skill, long sinceMs, d
 
     public int Size { get; } = party.Size;
 
-    /// <summary>The mean of its members.</summary>
+    /// <summary>The mean skill of its members.</summary>
     public double Skill => skill;
 
     /// <summary>When its last member began to search.</summary>
@@ -27,7 +27,7 @@ internal sealed class Candidate(SearchParty party, double skill, long sinceMs, d
 
 /// <summary>The parties of one match, and their teams.</summary>
 /// <param name="teams">The number of teams.</param>
-/// <param name="teamSize">The seats of each.</param>
+/// <param name="teamSize">The number of seats per team.</param>
 internal sealed class Lineup(int teams, int teamSize)
 {
     private const int SwapsMax = 16;
@@ -47,7 +47,7 @@ internal sealed class Lineup(int teams, int teamSize)
     /// <summary>Whether no team has two players more than another.</summary>
     public bool IsEven => _free.Max() - _free.Min() <= 1;
 
-    /// <summary>Empties it.</summary>
+    /// <summary>Clears the lineup.</summary>
     /// <param name="free">The free seats of each team in a running match; empty for a new match.</param>
     public void Reset(ReadOnlySpan<int> free)
     {
@@ -100,7 +100,7 @@ internal sealed class Lineup(int teams, int teamSize)
         return best;
     }
 
-    /// <summary>Assigns all parties anew, the largest first. Changes nothing if one of them does not fit.</summary>
+    /// <summary>Reassigns all parties, the largest first. Changes nothing if one of them does not fit.</summary>
     private bool TryAssign(bool isSpread)
     {
         _sorted.Clear();

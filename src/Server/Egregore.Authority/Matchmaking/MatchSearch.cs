@@ -3,18 +3,18 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Matchmaking;
 
-/// <summary>A player's request for a match. All but the player and its address is untrusted.</summary>
-/// <param name="Player">Authenticated.</param>
+/// <summary>A player's request for a match. Everything except the player and its address is untrusted.</summary>
+/// <param name="Player">The authenticated player.</param>
 /// <param name="Address">Its network address.</param>
 /// <param name="Id">Chosen by the client. The same id continues a search, and another one replaces it.</param>
 /// <param name="Options">For the game's <c>OnCreate</c>.</param>
 /// <param name="Party">Null for a single player.</param>
 internal sealed record MatchRequest(PeerId Player, string Address, string Id, byte[] Options, MatchParty? Party);
 
-/// <summary>The end of a search.</summary>
+/// <summary>The result of a search.</summary>
 /// <param name="Room">Where a seat is reserved; null if the search has failed.</param>
-/// <param name="Code">Of a failure, as pages have it.</param>
-/// <param name="Text">Of a failure, for the player.</param>
+/// <param name="Code">The error code that pages receive.</param>
+/// <param name="Text">The error message for the player.</param>
 internal sealed record MatchResult(string? Room, string Code = "", string Text = "")
 {
     /// <summary>The same request may succeed later.</summary>
@@ -34,7 +34,7 @@ internal sealed class MatchWait(Action<MatchResult> done)
     /// <summary>0 while the client waits.</summary>
     public long EndedMs => Volatile.Read(ref _endedMs);
 
-    /// <summary>The client has gone, or will ask again.</summary>
+    /// <summary>Ends the wait, because the client has disconnected or will poll again.</summary>
     public void End(long nowMs) => Interlocked.CompareExchange(ref _endedMs, nowMs, 0);
 
     public void Answer(MatchResult result, long nowMs)
@@ -78,13 +78,13 @@ internal sealed class SearchParty(MatchTerms terms, string pool, int size)
     /// <summary>Whether a room has been asked for its seats, and has not answered yet.</summary>
     public bool IsBeingPlaced { get; set; }
 
-    /// <summary>After a room could not be created: when to try again, and why.</summary>
+    /// <summary>When to retry after a room could not be created, and the reason for the failure.</summary>
     public (long AtMs, string Why)? Retry { get; set; }
 
     /// <summary>The rooms that have refused it, for example because a member is banned there.</summary>
     public HashSet<string>? RefusedBy { get; set; }
 
-    /// <summary>Equal for terms that differ only in the skill.</summary>
+    /// <summary>The key of a pool. Terms that differ only in skill have the same key.</summary>
     public static string PoolOf(MatchTerms terms) =>
         Convert.ToHexString(SHA256.HashData((terms with { Skill = 0 }).ToArray()), 0, 16);
 }

@@ -16,7 +16,7 @@ namespace Egregore.Authority.Matchmaking;
 /// </remarks>
 internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
 {
-    /// <summary>The most searches at once. Each holds a connection.</summary>
+    /// <summary>The maximum number of concurrent searches. Each holds a connection.</summary>
     public const int SearchesMax = 20_000;
 
     private const int PartySizeMax = 16;
@@ -28,7 +28,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
     private const int KeepMs = 10_000;
 
-    /// <summary>How long a room's own answer stands in for the host's list, which may lag.</summary>
+    /// <summary>How long a room's own answer overrides the host's list, which may lag.</summary>
     private const int AnswerMs = 3_000;
 
     private const int RetryMs = 2_000;
@@ -113,7 +113,9 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         host.After(0, BeginRound);
     }
 
-    /// <summary>What holds a player's search up, as a sentence; null if it only lacks suitable players.</summary>
+    /// <summary>
+    /// A sentence that explains what delays a player's search; null if it only lacks suitable players.
+    /// </summary>
     public string? ReasonFor(PeerId player)
     {
         lock (_gate)
@@ -124,7 +126,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
     }
 
-    /// <summary>Ends the searches whose time is over, matches the others, and asks rooms for their seats.</summary>
+    /// <summary>Ends the searches that have timed out, matches the others, and asks rooms for their seats.</summary>
     public void Round(IReadOnlyList<MatchVacancy> listed)
     {
         List<Proposal> proposals = [];
@@ -180,10 +182,10 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
     private static MatchResult? ProblemOf(MatchRequest request, Game game)
     {
         var problem =
-            request.Id is not { Length: > 0 and <= TextMax } ? $"A search has an id of 1 to {TextMax} characters."
+            request.Id is not { Length: > 0 and <= TextMax } ? $"A search id must have 1 to {TextMax} characters."
             : request.Party is not { } party ? null
             : party.Code is not { Length: >= PartyCodeMin and <= TextMax }
-                ? $"A party's code has {PartyCodeMin} to {TextMax} characters."
+                ? $"A party code must have {PartyCodeMin} to {TextMax} characters."
             : party.Size < 1 || party.Size > PartySizeMax ? $"A party has 1 to {PartySizeMax} players."
             : null;
         return game.PlayersMax == 0 ? MatchResult.Failed("room-not-found", "This game has no rooms.")
@@ -207,16 +209,16 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         var earlier = _searches.GetValueOrDefault(request.Player);
         var refusal =
             earlier?.Request.Address != request.Address && _byAddress.Look(request.Address) != SlotResult.Taken
-                ? MatchResult.Failed("rate-limited", "Too many players from this address search for a match.")
+                ? MatchResult.Failed("rate-limited", "Too many players at this address are searching.")
             : earlier is null && _searches.Count >= SearchesMax
-                ? MatchResult.Failed("server-full", "Too many players search for a match. Try again in a moment.")
+                ? MatchResult.Failed("server-full", "Too many players are searching. Try again in a moment.")
             : null;
         if (refusal is not null)
             wait.Answer(refusal, NowMs);
         return refusal is not null;
     }
 
-    /// <summary>Finds or creates a party with a place for one more. Returns why there is none, or null.</summary>
+    /// <summary>Finds or creates a party with room for another member. Returns why there is none, or null.</summary>
     private string? PartyFor(MatchParty? wanted, MatchTerms terms, string pool, out SearchParty party)
     {
         party = new SearchParty(terms, pool, wanted?.Size ?? 1);
@@ -235,7 +237,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
             _parties.Add(wanted.Code, known = party);
         party = known;
         return Fits(known) ? null
-            : known.Pool != pool ? "The other members of this party search for another kind of match."
+            : known.Pool != pool ? "The other members of this party are searching for another kind of match."
             : known.Size != wanted.Size ? $"The other members of this party have given its size as {known.Size}."
             : "This party is full.";
 
@@ -342,7 +344,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
 
     private RoomOrder OrderOf(Proposal proposal)
     {
-        // A room has at most 1,000 players, so the members of a later backfill come behind these.
+        // A room has at most 1,000 players, so the members of a later backfill sort after these.
         var order = NowMs * 1_000;
         var placement = new MatchPlacement
         {

@@ -2,10 +2,12 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Egregore.Authority.Matchmaking;
 
-/// <summary>The bounds of matchmaking. Its rules come from the game's <c>OnMatch</c>.</summary>
+/// <summary>The limits for matchmaking. Its rules come from the game's <c>OnMatch</c>.</summary>
 public sealed record MatchmakingOptions
 {
-    /// <summary>The most searches from one address at once. Each counts until 10 s after its end.</summary>
+    /// <summary>
+    /// The maximum number of concurrent searches from one address. Each counts until 10 s after its end.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int SearchesPerAddressMax { get; init; } = 128;
 

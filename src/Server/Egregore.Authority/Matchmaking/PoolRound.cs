@@ -4,11 +4,11 @@ namespace Egregore.Authority.Matchmaking;
 
 /// <summary>Parties that go into one room.</summary>
 /// <param name="Room">A running match; null for a new one.</param>
-/// <param name="Parties">Each knows its team.</param>
+/// <param name="Parties">The parties, each with its team assigned.</param>
 internal sealed record Proposal(string? Room, Candidate[] Parties);
 
 /// <summary>
-/// One round of matchmaking in one pool. Running matches are filled first. Then each party, in the order of waiting,
+/// One round of matchmaking in one pool. Running matches are filled first. Then each party, longest waiting first,
 /// gathers its nearest neighbours in skill. The range of skills in a match lies within every member's window.
 /// </summary>
 /// <remarks>
@@ -17,9 +17,7 @@ internal sealed record Proposal(string? Room, Candidate[] Parties);
 /// </remarks>
 internal sealed class PoolRound
 {
-    /// <summary>
-    /// How many neighbours with too narrow a window a party looks past. Their windows widen by themselves.
-    /// </summary>
+    /// <summary>How many neighbours with too narrow a window a party may skip. Their windows widen over time.</summary>
     private const int SkipsMax = 32;
 
     private readonly MatchTerms _terms;
@@ -155,7 +153,7 @@ internal sealed class PoolRound
     /// <summary>The parties of one size, by skill, with a cursor that walks outward from a skill.</summary>
     private sealed class Lane(Candidate[] parties)
     {
-        // Disjoint sets that lead past the taken parties. Slot i + 1 is party i, with a sentinel at each end.
+        // Disjoint sets that skip over the assigned parties. Slot i + 1 is party i, with a sentinel at each end.
         private readonly int[] _up = Number(parties);
         private readonly int[] _down = [.. Enumerable.Range(0, parties.Length + 2)];
         private readonly double[] _skills =
@@ -190,7 +188,7 @@ internal sealed class PoolRound
         public void Advance() =>
             Move(_isAbove ? _below : Follow(_down, _below - 1), _isAbove ? Follow(_up, _above + 1) : _above);
 
-        /// <summary>Gives up the side on which <see cref="Nearest"/> lies.</summary>
+        /// <summary>Stops searching the side on which <see cref="Nearest"/> lies.</summary>
         public void CloseSide() => Move(_isAbove ? _below : 0, _isAbove ? parties.Length + 1 : _above);
 
         public void Close() => Nearest = null;

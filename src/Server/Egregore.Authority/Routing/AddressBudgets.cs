@@ -1,12 +1,12 @@
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// What the players of one address may cost together, in all worlds of a server. A player's own limits are not enough,
-/// because keys are free. Thread-safe.
+/// The combined resource limits for the players at one address, across all worlds of a server. Per-player limits are
+/// not enough, because keys are free. Thread-safe.
 /// </summary>
 internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sockets, TimeProvider time)
 {
-    /// <summary>The most that one command is charged, so that a pause of the runtime holds no player back.</summary>
+    /// <summary>The maximum charge for one command, so that a runtime pause does not throttle a player.</summary>
     public const double CommandMsMax = 100;
 
     /// <summary>A quarter of one thread.</summary>
@@ -19,7 +19,7 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
 
     private readonly AddressRate _loopMs = new(LoopMsPerSecond, 1.5 * CommandMsMax / LoopMsPerSecond, time);
 
-    /// <summary>Messages: what an eighth of the server's players may send.</summary>
+    /// <summary>The message rate limit, equal to what an eighth of the server's players may send.</summary>
     public AddressRate Messages { get; } =
         new(
             (double)options.MessagesPerSecond
@@ -36,7 +36,7 @@ internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sock
 
     /// <summary>
     /// Charges the measured time of a command: only the game knows what its reducers cost. An address that is alone on
-    /// the server, such as a load test's, takes time from nobody.
+    /// the server, such as a load test's, is not charged, since it delays nobody else.
     /// </summary>
     public void ChargeLoopTime(string address, double ms)
     {

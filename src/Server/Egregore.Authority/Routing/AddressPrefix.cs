@@ -1,8 +1,8 @@
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// A network that has a quota of its own. An IPv4 address is one. An IPv6 address counts in three, since a host has a
-/// /64, a household a /56, and anybody can get a /48. Wider networks get somewhat larger quotas.
+/// A network that has a quota of its own. An IPv4 address is one network. An IPv6 address belongs to three, since a
+/// host has a /64, a household a /56, and anybody can get a /48. Wider networks get somewhat larger quotas.
 /// </summary>
 /// <remarks>
 /// Addresses travel through the server as strings. <see cref="FormatIPv6"/> gives them a fixed width, so a network is a
@@ -37,11 +37,11 @@ internal readonly struct AddressPrefix : IEquatable<AddressPrefix>
     public static string FormatIPv6(ulong network) =>
         $"{network >> 48:x4}:{(ushort)(network >> 32):x4}:{(ushort)(network >> 16):x4}:{(ushort)network:x4}::";
 
-    /// <summary>The networks that an address counts in, the narrowest first.</summary>
+    /// <summary>The networks that an address belongs to, the narrowest first.</summary>
     public static Enumerator Of(string address) => new(address);
 
     /// <summary>
-    /// The widest network of an address. Shares that are too small to divide further count by it alone.
+    /// The widest network of an address. Shares that are too small to divide further are counted per this network only.
     /// </summary>
     public static AddressPrefix SiteOf(string address) => new(address, IsIPv6(address) ? Length48 : address.Length);
 

@@ -12,7 +12,9 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
 {
     private const int SweepCountMin = 1_024;
 
-    /// <summary>More networks in debt are forgiven, so that they cannot keep a newcomer out.</summary>
+    /// <summary>
+    /// Beyond this many networks, debts are forgiven, so that a full table cannot lock out new clients.
+    /// </summary>
     private const int DebtorsMax = 65_536;
 
     private readonly Lock _lock = new();
@@ -20,7 +22,7 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
     private readonly long _started = time.GetTimestamp();
     private int _sweepCount = SweepCountMin;
 
-    /// <summary>Whether an address could take so many units without waiting. Takes none.</summary>
+    /// <summary>Whether an address could take this many units without waiting. It does not consume them.</summary>
     public bool Has(string address, double cost)
     {
         lock (_lock)
@@ -35,7 +37,9 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
     public TimeSpan Charge(string address, double cost) => Reserve(address, cost, TimeSpan.MaxValue)!.Value;
 
     /// <summary>Takes units if they become available within a time.</summary>
-    /// <returns>How long the caller has to wait before it uses them; null: too long, and nothing was taken.</returns>
+    /// <returns>
+    /// How long the caller has to wait before it uses them; null if the wait is too long, and nothing was taken.
+    /// </returns>
     public TimeSpan? Reserve(string address, double cost, TimeSpan waitMax)
     {
         lock (_lock)
@@ -66,7 +70,7 @@ internal sealed class AddressRate(double perSecond, double burstSeconds, TimePro
             wait = Math.Max(wait, PaidAt(prefix, now) - now - allowed);
         }
 
-        // Less is a rounding error.
+        // A shorter wait is a rounding error.
         return wait < 1e-6 ? 0 : wait;
     }
 

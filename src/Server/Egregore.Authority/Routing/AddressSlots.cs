@@ -8,7 +8,7 @@ internal enum SlotResult : byte
     /// <summary>No slot is free.</summary>
     Full,
 
-    /// <summary>This address has its share.</summary>
+    /// <summary>The address has used up its share.</summary>
     AddressFull,
 }
 
@@ -22,7 +22,7 @@ internal enum SlotResult : byte
 /// join while there is room. A fixed bound that keeps a flood out would refuse them.
 /// </remarks>
 /// <param name="max">The total number of slots.</param>
-/// <param name="perAddressMax">A fixed bound for each address instead; 0: none.</param>
+/// <param name="perAddressMax">A fixed per-address limit to use instead; 0 for none.</param>
 internal sealed class AddressSlots(int max, int perAddressMax)
 {
     public const int AlwaysGranted = 4;

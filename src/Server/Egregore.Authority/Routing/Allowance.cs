@@ -4,7 +4,7 @@ using Egregore.World.Feeds;
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// What is left of a client's rate limits. A connection starts with its own. After the hello it uses that of its key,
+/// The state of a client's rate limits. A connection starts with its own. After the hello it uses its key's,
 /// which outlives connections and sessions, so reconnecting refills nothing.
 /// </summary>
 /// <remarks>

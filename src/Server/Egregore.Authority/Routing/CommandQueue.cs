@@ -27,7 +27,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         }
     }
 
-    /// <summary>When the oldest message arrived that waits and is not postponed; null if there is none.</summary>
+    /// <summary>The arrival time of the oldest queued message that is not postponed; null if there is none.</summary>
     public long? OldestMs
     {
         get
@@ -51,8 +51,8 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
     /// <summary>
     /// Returns false if the queue is full. A closed connection always fits, since the connections bound their number.
     /// </summary>
-    /// <param name="command">What to do.</param>
-    /// <param name="wakes">False: it can wait for the world's next tick.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="wakes">If false, the command can wait for the world's next tick.</param>
     public bool TryAdd(in Command command, bool wakes = true)
     {
         lock (_lock)
@@ -63,7 +63,7 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
             }
 
             _queue.Enqueue(command);
-            // Inputs pile up while a calm world rests.
+            // Inputs pile up while an idle world sleeps.
             wakes |= WakesAlways || _queue.Count > capacity / 8;
         }
 
@@ -72,8 +72,8 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         return true;
     }
 
-    /// <param name="command">The next one that may run.</param>
-    /// <param name="takesAll">True: postpone nothing, since the world stops.</param>
+    /// <param name="command">The next command that may run.</param>
+    /// <param name="takesAll">If true, nothing is postponed, because the world is stopping.</param>
     public bool TryTake(out Command command, bool takesAll = false)
     {
         lock (_lock)

@@ -29,7 +29,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     public long RefusedMs;
     public long DroppedMs;
 
-    /// <summary>The time of the last snapshot of trust that it was sent.</summary>
+    /// <summary>The time of the last trust snapshot sent on this connection.</summary>
     public long TrustMs;
 
     /// <summary>When a report of its links last counted for the share of relayed traffic.</summary>
@@ -47,13 +47,15 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>The UDP port on which its host answers STUN for this client; 0: none.</summary>
     public ushort StunPort { get; set; }
 
-    /// <summary>The unreliable path beside it; null if its host has none for this client.</summary>
+    /// <summary>The connection's datagram path; null if the host has none for this client.</summary>
     public DatagramPath? Datagrams { get; set; }
 
     /// <summary>Held while one of its messages is handled, since datagrams arrive on another thread.</summary>
     public Lock Reading { get; } = new();
 
-    /// <summary>Its own until the hello is accepted, and then that of the player's key.</summary>
+    /// <summary>
+    /// The rate limits: the connection's own until the hello is accepted, and then those of the player's key.
+    /// </summary>
     public Allowance Allowance { get; set; } = new(limits, nowMs);
 
     /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
@@ -117,7 +119,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
         {
             ServerMeter.SlowConsumers.Add(1);
             Close(RefusalCode.Overloaded, "too slow: the send queue is full", CloseStatus.TryAgainLater);
-            // Its buffers are full, so the close message may never get out.
+            // Its buffers are full, so the close message may never be delivered.
             Abort();
         }
 

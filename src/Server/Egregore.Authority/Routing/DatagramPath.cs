@@ -6,8 +6,8 @@ using Egregore.World.Interest;
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// The unreliable path beside a connection: inputs come in on it, and snapshots go out. A host derives from it to
-/// supply the data channel. The connection works without it, so any failure just closes it, and the client offers
+/// The unreliable channel that accompanies a connection. It receives inputs and sends snapshots. A host derives from it
+/// to supply the data channel. The connection works without it, so any failure just closes it, and the client offers
 /// another one later.
 /// </summary>
 /// <remarks>Any thread may open and close it. Snapshots belong to the world's loop.</remarks>
@@ -16,7 +16,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     /// <summary>IPv4 20, UDP 8, DTLS 37, SCTP 12 and its DATA chunk 16.</summary>
     public const int HeaderBytes = 93;
 
-    // Beyond the round trip.
+    // The acknowledgement timeout, in addition to the round trip.
     private const int UnacknowledgedMsMax = 1_000;
 
     private volatile bool _isOpen;
@@ -25,7 +25,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
     // A SnapshotSet, in one word so that the loop reads it whole.
     private long _acked;
 
-    // A datagram must not overtake what it builds on, so snapshots take the socket until this one is acknowledged.
+    // A datagram must not overtake what it builds on, so snapshots use the WebSocket until this one is acknowledged.
     private uint _socketUntil;
     private (uint Number, long SentMs) _awaited;
 
@@ -40,7 +40,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
 
     private SnapshotSet Acked => Volatile.Read(ref _acked) is var word ? new((uint)(word >> 32), (uint)word) : default;
 
-    /// <summary>Handles an offer or a bye from the client. Either ends the channel before it.</summary>
+    /// <summary>Handles an offer or a bye from the client. Both close the previous channel.</summary>
     public void OnSignal(Signal signal)
     {
         Close();
@@ -74,7 +74,7 @@ internal abstract class DatagramPath(Connection connection, IConnectionHost host
         return null;
     }
 
-    /// <summary>Returns false if the snapshot has to take the socket.</summary>
+    /// <summary>Returns false if the snapshot has to use the WebSocket.</summary>
     /// <param name="tick">Its tick.</param>
     /// <param name="number">Its number.</param>
     /// <param name="payload">Its header and records.</param>

@@ -60,7 +60,7 @@ internal sealed record MessageKind(Kind Kind, string Noun)
 
     /// <summary>
     /// The signatures that its handler may verify. Neighbours provoke such messages, so one that exceeds its address's
-    /// budget is dropped without blame.
+    /// budget is dropped without a penalty.
     /// </summary>
     public int Signatures { get; init; }
 
@@ -189,7 +189,7 @@ internal static class MessageKinds
         }
     );
 
-    /// <summary>Null: players may not send it to the server.</summary>
+    /// <summary>Returns null if players may not send this kind to the server.</summary>
     public static MessageKind? Find(Kind kind) => ByKind[(byte)kind];
 
     private static MessageKind?[] Index(params MessageKind[] kinds)

@@ -12,7 +12,7 @@ namespace Egregore.Authority.Routing;
 // The handlers of MessageKinds that run on the connection's thread. Each returns false for a malformed message.
 internal sealed partial class MessageRouter
 {
-    /// <summary>The most links in one report.</summary>
+    /// <summary>The maximum number of links in one report.</summary>
     public const int ReportedLinksMax = 32;
 
     public static bool OnBatch(

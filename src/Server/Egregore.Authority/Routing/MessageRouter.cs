@@ -108,7 +108,7 @@ internal sealed partial class MessageRouter(
                 connection,
                 RefusalCode.Malformed,
                 header.Sequence,
-                "a datagram has only inputs and acknowledgements"
+                "a datagram may contain only inputs and acknowledgements"
             );
             return;
         }
@@ -135,7 +135,7 @@ internal sealed partial class MessageRouter(
                 connection,
                 RefusalCode.Malformed,
                 header.Sequence,
-                "the server takes no message of this kind without a target"
+                "a message of this kind needs a target"
             );
         }
     }
@@ -193,7 +193,7 @@ internal sealed partial class MessageRouter(
         {
             connection.Refuse(
                 RefusalCode.Unauthenticated,
-                connection.HasSentHello ? "wait for the welcome" : "the first message is a hello"
+                connection.HasSentHello ? "wait for the welcome" : "the first message must be a hello"
             );
             return;
         }
@@ -225,7 +225,7 @@ internal sealed partial class MessageRouter(
         // It would mispredict every step.
         if (hello.Motion != 0 && hello.Motion != _game.Motion?.Fingerprint)
         {
-            connection.Refuse(RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
+            connection.Refuse(RefusalCode.VersionMismatch, $"the movement rules of {_gameId} have changed: update it");
             return;
         }
 
@@ -264,7 +264,7 @@ internal sealed partial class MessageRouter(
                 connection,
                 RefusalCode.Forbidden,
                 header.Sequence,
-                "peers do not send each other messages of this kind through the server"
+                "the server does not relay messages of this kind"
             );
             return;
         }
@@ -272,7 +272,7 @@ internal sealed partial class MessageRouter(
         // With its sender's id, the message must still fit the receiver's buffer.
         if (envelope.Payload.Length > ProtocolLimits.RelayedBytesMax)
         {
-            var text = $"a message to a peer may have {ProtocolLimits.RelayedBytesMax} bytes";
+            var text = $"a message to a peer is limited to {ProtocolLimits.RelayedBytesMax} bytes";
             Refuse(connection, RefusalCode.TooLarge, header.Sequence, text, target);
             return;
         }
@@ -288,7 +288,7 @@ internal sealed partial class MessageRouter(
                 break;
             case RelayResult.Gone:
                 // An unreachable target is no offence: peers disconnect while messages are in flight.
-                SendRefusal(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is not here", target);
+                SendRefusal(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is offline", target);
                 break;
             case RelayResult.Full:
                 Drop(connection, header.Sequence, envelope.Payload.Length, target);
@@ -361,7 +361,7 @@ internal sealed partial class MessageRouter(
     )
     {
         ServerMeter.Refused(code);
-        // After these, the client repeats what is not answered, so no other refusal may take their place.
+        // These refusals make the client resend unanswered messages, so no other refusal may suppress them.
         var isDrop = target is null && code is RefusalCode.RateLimited or RefusalCode.Overloaded;
         ref var sentMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
         if (connection.LastReceivedMs - sentMs < RefusalIntervalMs)

@@ -6,7 +6,7 @@ namespace Egregore.Authority.Routing;
 /// <summary>The result of relaying a message between peers.</summary>
 internal enum RelayResult : byte
 {
-    /// <summary>It waits to be sent.</summary>
+    /// <summary>The message is queued for sending.</summary>
     Queued,
 
     /// <summary>The receiver is not connected.</summary>
@@ -18,7 +18,7 @@ internal enum RelayResult : byte
 
 /// <summary>
 /// Detects a flood. It counts, for each receiver, one sender's messages that were dropped because the receiver read too
-/// slowly. A neighbour at the full rate needs 25 small messages a second; 50 may be lost without blame.
+/// slowly. A neighbour at the full rate needs 25 small messages a second; 50 may be lost without a penalty.
 /// </summary>
 /// <remarks>A field of the sender's connection; not thread-safe.</remarks>
 internal sealed class RelayLosses

@@ -30,7 +30,7 @@ internal static class Texts
     public static string OfTicket(IdentityResult result) =>
         result switch
         {
-            IdentityResult.Expired => "the ticket is too old: ask for another",
+            IdentityResult.Expired => "the ticket has expired: request a new one",
             IdentityResult.Replayed => "the ticket was used before",
             IdentityResult.Overloaded => "too many tickets in use",
             IdentityResult.Unavailable => NoLogins,
@@ -41,7 +41,7 @@ internal static class Texts
     public static string OfChallenge(IdentityResult result) =>
         result switch
         {
-            IdentityResult.Expired => "the challenge is too old: ask for another",
+            IdentityResult.Expired => "the challenge has expired: request a new one",
             IdentityResult.Replayed => "the challenge was used before",
             IdentityResult.Unavailable => NoLogins,
             IdentityResult.Overloaded => "too many challenges in use",

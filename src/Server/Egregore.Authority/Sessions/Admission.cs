@@ -25,7 +25,8 @@ internal sealed class Admission(
     // The earliest time whose movement this world can have lost before it started.
     private readonly long _downSinceMs = world.Transactor.WorldTimeMs - (WorldAuthority.StorePositionsSeconds * 1_000);
 
-    // Hellos of players who are between two zones or join too often: one for each connection, until its time is over.
+    // Deferred hellos of players who are between two zones or join too often. Each connection has one, until it times
+    // out.
     private readonly Queue<(Connection Connection, VerifiedHello VerifiedHello)> _waiting = [];
 
     public void RetryWaiting()
@@ -54,7 +55,7 @@ internal sealed class Admission(
             return;
         }
 
-        // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
+        // Overdue work runs before a player joins: sessions that were not resumed end, scheduled reducers run.
         world.RunTicks(now);
         _transactor.Tick(now);
         var old = _sessions.Find(greeting.Peer) is { IsSpectator: false } player ? player : null;
@@ -122,7 +123,7 @@ internal sealed class Admission(
     private void Join(Connection connection, VerifiedHello greeting, Session? old, long now)
     {
         var (hello, peer) = (greeting.Hello, greeting.Peer);
-        // A spectator's session continues only over a restart, and never as a player's.
+        // A spectator's session is resumed only after a restart, and never as a player's.
         if (_room.IsSpectator(peer) && (!hello.IsSpectator || _sessions.Find(peer) is not null))
             world.Departures.End(peer, RefusalCode.Replaced, "the peer connected again", now);
         if (old?.Connection is { } other)
@@ -153,7 +154,7 @@ internal sealed class Admission(
             _transactor.Simulation.Avatars.Remove(peer);
             if (old is not null && _transactor.Sessions.PeerOf(old.Id) is null)
                 world.Departures.Remove(old);
-            if (opening.Beyond is { } zone && world.Zone!.TrySendOn(peer, zone))
+            if (opening.Beyond is { } zone && world.Zone!.TryRedirectJoin(peer, zone))
                 _waiting.Enqueue((connection, greeting));
             else
                 connection.Refuse(opening.Code, opening.Text);
@@ -238,7 +239,7 @@ internal sealed class Admission(
         }
     }
 
-    /// <summary>Whether a player belongs in this zone. If not, its client is sent on after the handoff.</summary>
+    /// <summary>Whether a player belongs in this zone. If not, its client is redirected after the handoff.</summary>
     private bool IsHere(Connection connection, VerifiedHello greeting)
     {
         if (!world.Zone!.TryFind(greeting.Peer, out var path))
@@ -254,7 +255,9 @@ internal sealed class Admission(
         return false;
     }
 
-    /// <summary>Why the world does not let a peer in; null if it does. It may end another session for it.</summary>
+    /// <summary>
+    /// Why the world does not let a peer in; null if it does. It may end another session to make room.
+    /// </summary>
     private (RefusalCode, string)? RefusalOf(VerifiedHello greeting, string address, bool hasSession, long nowMs)
     {
         var (peer, hello) = (greeting.Peer, greeting.Hello);
@@ -269,7 +272,7 @@ internal sealed class Admission(
         if (_room.Lock == RoomLock.Locked && !IsSeated(peer) && !_room.Reservations.Contains(peer))
         {
             if (isMatch || _transactor.Sessions.All.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
-                return (RefusalCode.RoomLocked, "This room is locked, and takes no new players.");
+                return (RefusalCode.RoomLocked, "This room is locked and does not accept new players.");
             // Nobody is left who could unlock it.
             Rooms.SetLock(_transactor, RoomLock.Open, nowMs);
         }
@@ -282,7 +285,7 @@ internal sealed class Admission(
     private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address)
     {
         if (world.SpectatorsMax == 0)
-            return (RefusalCode.Rejected, "This world takes no spectators.");
+            return (RefusalCode.Rejected, "This world does not allow spectators.");
         if (IsSeated(peer))
             return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
         if (world.Status.IsBlank || !_room.IsCreated)

@@ -28,7 +28,9 @@ internal sealed class ChatHost(
     private readonly byte[] _envelope = new byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
     private TokenBucket _bytes = new(options.ChatBytesPerSecond, 2 * options.ChatBytesPerSecond, 0);
 
-    /// <summary>Null if it is turned off. Its lists load with the world, so that no player waits for them.</summary>
+    /// <summary>
+    /// The language filter, or null if it is disabled. Its lists load with the world, so that no player waits for them.
+    /// </summary>
     public LanguageFilter? Language { get; } = options.FiltersLanguage ? LanguageFilter.Default : null;
 
     /// <summary>Whether the game's <c>OnChat</c> sees each message. Its sender then receives the result, too.</summary>

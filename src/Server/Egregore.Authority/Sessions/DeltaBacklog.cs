@@ -9,6 +9,6 @@ internal sealed class DeltaBacklog
 
     public long Bytes { get; set; }
 
-    /// <summary>When the last one was sent.</summary>
+    /// <summary>When the last message was sent from the backlog.</summary>
     public long ProgressMs { get; set; }
 }

@@ -6,8 +6,8 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and the end of
-/// the room. The game hears of each drop and return once, also across restarts.
+/// Handles every way in which a session loses its connection or ends: drops, goodbyes, timeouts, kicks, handoffs and
+/// the end of the room. The game is notified once of each drop and return, even across restarts.
 /// </summary>
 internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
 {
@@ -18,14 +18,14 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
     private readonly SessionTable _sessions = world.Sessions;
     private readonly bool _handlesDrops = world.Game.HandlesDrops;
 
-    // The reasons for kicks of dropped players, whose clients have yet to hear of them. At most SessionsMax.
-    private readonly OrderedDictionary<PeerId, string> _untoldKicks = [];
+    // The reasons for kicks of dropped players, whose clients have not been notified yet. At most SessionsMax.
+    private readonly OrderedDictionary<PeerId, string> _pendingKickReasons = [];
 
     // The transaction that has closed the room; 0: none.
     private ulong _closedBy;
 
-    /// <summary>Why a player was kicked while it had no connection, once; null if it was not.</summary>
-    public string? TakeKickReason(PeerId peer) => _untoldKicks.Remove(peer, out var reason) ? reason : null;
+    /// <summary>Removes and returns the reason why a disconnected player was kicked; null if it was not.</summary>
+    public string? TakeKickReason(PeerId peer) => _pendingKickReasons.Remove(peer, out var reason) ? reason : null;
 
     public void OnClosed(Connection connection)
     {
@@ -35,7 +35,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
             Drop(session, world.NowMs, lingers);
     }
 
-    /// <summary>A client says goodbye: for good, or because its page is unloaded and may come back.</summary>
+    /// <summary>
+    /// Handles a client's leave message, which is either final or sent by an unloading page that may return.
+    /// </summary>
     public void OnLeave(Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         PeerLeaveView.TryRead(payload, out var leave);
@@ -52,7 +54,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         connection?.Close(RefusalCode.None, "goodbye", CloseStatus.Normal);
     }
 
-    /// <summary>The connection is lost. A player's grace period begins, and a spectator's session ends.</summary>
+    /// <summary>Handles a lost connection. A player's grace period begins, and a spectator's session ends.</summary>
     public void Drop(Session session, long nowMs, bool lingers = true)
     {
         if (session.IsSpectator)
@@ -97,7 +99,7 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         _sessions.Remove(session);
     }
 
-    /// <summary>The session goes on in another zone, where its client is to connect.</summary>
+    /// <summary>Redirects the client to the zone in which its session continues.</summary>
     public void HandOff(Session session, Handoff next)
     {
         var connection = session.Connection;
@@ -130,9 +132,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         foreach (var connection in _sessions.Connections)
         {
             if (connection.Session is null && nowMs - connection.OpenedMs > options.HelloTimeoutMs)
-                connection.Refuse(RefusalCode.Unauthenticated, "no hello in time");
+                connection.Refuse(RefusalCode.Unauthenticated, "timed out waiting for a hello");
             else if (nowMs - connection.LastReceivedMs > options.SilenceSeconds * 1000L)
-                connection.Close(RefusalCode.None, "silent too long", CloseStatus.GoingAway);
+                connection.Close(RefusalCode.None, "idle timeout", CloseStatus.GoingAway);
         }
 
         foreach (var session in _sessions.All)
@@ -154,9 +156,9 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
             if (!End(player, RefusalCode.Removed, reason, nowMs))
                 continue;
             if (!isConnected)
-                _untoldKicks[player] = reason;
-            if (_untoldKicks.Count > options.SessionsMax)
-                _untoldKicks.RemoveAt(0);
+                _pendingKickReasons[player] = reason;
+            if (_pendingKickReasons.Count > options.SessionsMax)
+                _pendingKickReasons.RemoveAt(0);
             if (session is not { IsSpectator: false })
                 continue;
             // The other players close their links to it.
@@ -205,12 +207,14 @@ internal sealed class Departures(WorldAuthority world, AuthorityOptions options)
         var outcome = _transactor.Run(call, player, nowMs);
         if (outcome.Code == RefusalCode.Rejected)
             world.Log.ReducerRejected(isDropped ? "OnDrop" : "OnReturn", outcome.Text);
-        // It has to change shared rows, and the next sweep tries again.
+        // The hook could not write shared rows, so the next sweep retries.
         if (outcome.Code == RefusalCode.StorageUnavailable)
             Presence.MarkDropped(_transactor, player, !isDropped, nowMs);
     }
 
-    /// <summary>The same for all: after a restart, a handoff that a client did not follow, or a failed write.</summary>
+    /// <summary>
+    /// Reports the presence of all players, after a restart, a handoff that a client did not follow, or a failed write.
+    /// </summary>
     public void ReportPresence(long nowMs)
     {
         if (!_handlesDrops)

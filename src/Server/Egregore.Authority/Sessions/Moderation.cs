@@ -22,10 +22,10 @@ internal sealed class Moderation(
     private const int IntervalMs = 2_000;
     private const int SuspectedMs = 10_000;
 
-    // Hardly anybody sees, decides and moves a hand in less time.
+    // Very few people have a shorter reaction time.
     private const int ReactionMsMin = 150;
     private const int CreditMs = 60_000;
-    private const int HasteQuietMs = 300;
+    private const int FutureInputQuietMs = 300;
     private const int HasteForgivenMs = 10_000;
     private const int HastesMax = 4;
 
@@ -38,7 +38,7 @@ internal sealed class Moderation(
     /// <summary>The next player who has to leave, or null.</summary>
     public (PeerId Player, string Reason)? TakeKicked() => _kicked.TryDequeue(out var kicked) ? kicked : null;
 
-    /// <summary>A neighbour's client, or a person, says that a player in sight breaks the rules.</summary>
+    /// <summary>Handles an automatic vote, or a person's report, that a nearby player is breaking the rules.</summary>
     public void ReceiveVote(Session voter, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (
@@ -56,7 +56,7 @@ internal sealed class Moderation(
         {
             if (vote.Offence == (byte)Offence.Reported)
             {
-                var text = $"You have reported {accused.Name} already, or too many players in this hour.";
+                var text = $"You have already reported {accused.Name}, or reached the hourly report limit.";
                 voter.Send(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited, Text = text }.ToArray());
             }
 
@@ -70,7 +70,9 @@ internal sealed class Moderation(
         Enforce(accused, nowMs);
     }
 
-    /// <summary>A neighbour shows what a player has signed for it. The signature has been verified.</summary>
+    /// <summary>
+    /// Handles a player's signed inputs that a neighbour submits as evidence. The signature has been verified.
+    /// </summary>
     public void ReceiveEvidence(ReadOnlySpan<byte> payload, long arrivedMs)
     {
         var (signed, motion) = (InputProof.Read(payload)!, transactor.Definition.Motion!);
@@ -141,14 +143,15 @@ internal sealed class Moderation(
     }
 
     /// <summary>
-    /// A client has sent inputs of ticks far ahead of the server's clock. An honest client does that once after either
+    /// Handles inputs for ticks far ahead of the server's clock. An honest client does that once after either
     /// clock has jumped, until it has measured again. A speed hack does it again and again.
     /// </summary>
     public void OnInputFromFuture(Session session, long nowMs)
     {
         var (count, countedMs, lastMs) = session.Haste;
-        // An unbroken run counts rarely, since the network may keep an honest client from noticing.
-        if (nowMs - lastMs >= HasteQuietMs || nowMs - countedMs >= IntervalMs)
+        // A continuous run of them is counted only occasionally, since the network may keep an honest client from
+        // noticing.
+        if (nowMs - lastMs >= FutureInputQuietMs || nowMs - countedMs >= IntervalMs)
             (count, countedMs) = (Math.Max(0, count - ((double)(nowMs - countedMs) / HasteForgivenMs)) + 1, nowMs);
         session.Haste = (count > HastesMax ? 0 : count, countedMs, nowMs);
         if (count <= HastesMax)
@@ -157,7 +160,9 @@ internal sealed class Moderation(
         Enforce(session, nowMs);
     }
 
-    /// <summary>A reducer has noted how quickly a player hit, or whether it could know what it acted on.</summary>
+    /// <summary>
+    /// Records a reducer's observation of how quickly a player hit, or whether it could know what it acted on.
+    /// </summary>
     public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
         if (hitAfterMs is { } visibleMs && session.Suspicions.Aim.Add(visibleMs < ReactionMsMin, nowMs))

@@ -5,7 +5,7 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>A snapshot of a room's seats.</summary>
 /// <param name="Players">Players who have a seat, connected or not.</param>
-/// <param name="Addresses">The address of each of them; empty where it is not known.</param>
+/// <param name="Addresses">The address of each player; empty where it is not known.</param>
 /// <param name="Members">The only players that a locked room admits; null: the room is open.</param>
 internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]? Members)
 {
@@ -20,7 +20,7 @@ internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]?
     /// <summary>How many more seats are held for matched players who have not joined yet.</summary>
     public int Reserved { get; init; }
 
-    /// <summary>Null unless it is a match that takes waiting players now.</summary>
+    /// <summary>Null unless it is a match that accepts waiting players now.</summary>
     public MatchVacancy? Vacancy { get; init; }
 
     public bool IsLocked => Members is not null;

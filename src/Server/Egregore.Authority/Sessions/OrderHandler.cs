@@ -3,13 +3,15 @@ using Egregore.World;
 
 namespace Egregore.Authority.Sessions;
 
-/// <summary>Carries out the server's orders to a room, from any node: to save, to load, or to hold seats.</summary>
+/// <summary>
+/// Executes commands for a room (<c>RoomOrder</c>), from any node: to save, to load, or to hold seats.
+/// </summary>
 internal static class OrderHandler
 {
-    /// <summary>Carries out an order. Any thread.</summary>
+    /// <summary>Executes a command. Any thread.</summary>
     /// <param name="world">The room.</param>
     /// <param name="order">From this server or from another node.</param>
-    /// <param name="done">Called once, when the order is refused or durable.</param>
+    /// <param name="done">Called once, when the command is refused or durable.</param>
     public static void Obey(this WorldAuthority world, RoomOrder order, Action<RoomAnswer> done)
     {
         if (!order.Load.IsEmpty)
@@ -47,7 +49,7 @@ internal static class OrderHandler
     private static CallOutcome Reserve(Transactor transactor, RoomSeats seats, ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (MatchPlacement.TryRead(bytes, out var placement) != VerifyError.None)
-            return new CallOutcome(RefusalCode.Malformed, "this node does not know that order", 0);
+            return new CallOutcome(RefusalCode.Malformed, "this node does not support that command", 0);
         transactor.Tick(nowMs);
         seats.Update(nowMs);
         var taken = seats.Taken();

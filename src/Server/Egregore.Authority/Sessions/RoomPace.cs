@@ -25,21 +25,23 @@ internal sealed class RoomPace(int? idleSeconds, AuthorityOptions options, Sessi
 
     public bool IsSlow { get; private set; }
 
-    /// <summary>The room has started, a client has acted, or the server has called a reducer.</summary>
+    /// <summary>
+    /// Records activity: the room has started, a client has acted, or the server has called a reducer.
+    /// </summary>
     public void OnActivity(long nowMs) => (_activeMs, IsSlow) = (nowMs, nowMs < _shedUntilMs);
 
     /// <summary>Call it once a second, with the load of the room's thread.</summary>
     public void Update(int loadPercent, long nowMs)
     {
-        if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && CrowdsOthersOut())
+        if (loadPercent >= SaturatedPercent && options.ConnectionsPerAddressMax == 0 && StarvesOtherAddresses())
             _shedUntilMs = nowMs + ShedMs;
         var isWatched = Array.Exists(sessions.All, static session => session.Connection is not null);
         var isIdle = idleSeconds is { } seconds && nowMs - _activeMs >= (isWatched ? seconds * 1_000L : UnwatchedMs);
         IsSlow = isIdle || nowMs < _shedUntilMs;
     }
 
-    // A crowd that has the server to itself gains nothing if its own rooms are slowed.
-    private bool CrowdsOthersOut() =>
+    // If one address has the server to itself, slowing its rooms helps nobody.
+    private bool StarvesOtherAddresses() =>
         sessions.All.All(session =>
             session.Connection is not { } connection
             || (sockets.CountOf(connection.Address) is > ManyConnections and var own && own < sockets.Count)

@@ -19,10 +19,10 @@ namespace Egregore.Authority.Sessions;
 /// <param name="sessions">Its sessions.</param>
 /// <param name="transactor">Its rows.</param>
 /// <param name="room">Its kind, and the receiver of its snapshots.</param>
-/// <param name="state">What the game has decided about it.</param>
+/// <param name="state">The room's state, as set by the game.</param>
 /// <param name="idleSeconds">The game's <see cref="Game.RoomIdleSeconds"/>.</param>
 /// <param name="visits">Counts the rooms of this server that each address visits.</param>
-/// <param name="log">Takes an exception of the game's listing method.</param>
+/// <param name="log">Logs exceptions from the game's listing method.</param>
 internal sealed class RoomSeats(
     AuthorityOptions options,
     SessionTable sessions,
@@ -34,7 +34,7 @@ internal sealed class RoomSeats(
     WorldLog log
 )
 {
-    /// <summary>The public rooms that one address can visit at once.</summary>
+    /// <summary>The maximum number of public rooms that one address can visit at a time.</summary>
     public const int VisitedRoomsMax = 16;
 
     private const int ListingIntervalMs = 250;
@@ -69,7 +69,7 @@ internal sealed class RoomSeats(
     /// <summary>Whether this is a public room whose host is another address.</summary>
     public bool IsVisitor(string address) => _host is not null && !AddressPrefix.SiteOf(_host).Contains(address);
 
-    /// <summary>Why a player gets no seat; null: it gets one.</summary>
+    /// <summary>Why a player gets no seat, or null if it gets one.</summary>
     /// <param name="player">The player.</param>
     /// <param name="address">Its address.</param>
     /// <param name="displaced">The absent player whose session has to end for it, if the room is full.</param>
@@ -82,17 +82,17 @@ internal sealed class RoomSeats(
         if (free <= 0 && (displaced = _occupancy.Displaceable(address)) is null)
             return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {Capacity}");
         if (_occupancy.IsClosedTo(player))
-            return (RefusalCode.RoomLocked, "This match has begun, and takes no new players.");
+            return (RefusalCode.RoomLocked, "This match has started and does not accept new players.");
         var (own, isVisitor) = (_occupancy.SeatsOf(address), IsVisitor(address));
         if (isVisitor && own == 0 && options.ConnectionsPerAddressMax == 0 && visits.Look(address) != SlotResult.Taken)
-            return (RefusalCode.Overloaded, "this address plays in too many rooms of others; create a room");
+            return (RefusalCode.Overloaded, "this address is in too many other players' rooms; create a room");
         // Only invited players know the code of a private room.
         return room.IsPrivate || displaced is not null || Occupancy.IsWithinShare(own, free, isVisitor, options)
             ? null
             : (RefusalCode.Overloaded, "too many sessions from this address");
     }
 
-    /// <summary>A session was opened or resumed.</summary>
+    /// <summary>Records that a session was opened or resumed.</summary>
     public void Joined(Session session, long nowMs)
     {
         Invalidate();
@@ -146,7 +146,9 @@ internal sealed class RoomSeats(
         _idle = (count, nowMs);
     }
 
-    /// <summary>Dropped players, and then idle ones. A household may think about its turn for long.</summary>
+    /// <summary>
+    /// Dropped players, and then idle ones. Players who share an address may be idle for long between turns.
+    /// </summary>
     private int[] SpareSeats(Session[] players, long nowMs)
     {
         return
@@ -223,7 +225,7 @@ internal sealed class RoomSeats(
     {
         if (taken.Length >= Capacity)
             return null;
-        // An invited player is no member, and there is only one team then.
+        // An invited player is not a member, and there is only one team then.
         MatchMember?[] members = [.. taken.Select(Matches.Members(transactor.Db).Find)];
         var free = new int[terms.Teams];
         Array.Fill(free, Capacity / terms.Teams);
@@ -245,7 +247,7 @@ internal sealed class RoomSeats(
         {
             listing = state.Describe();
         }
-        // A bug of the game must not stop the room.
+        // A bug in the game must not stop the room.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             log.RuleFailed("the room's listing method", e);

@@ -4,7 +4,7 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// What the game has decided about its room or world: whether it is created, locked or closed, and how it is listed.
+/// The state that the game sets for its room or world: whether it is created, locked or closed, and how it is listed.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class RoomState
@@ -47,7 +47,7 @@ internal sealed class RoomState
 
     /// <summary>Runs <c>OnCreate</c>, unless it has run.</summary>
     /// <param name="options">Untrusted bytes; empty for the defaults.</param>
-    /// <param name="creator">No player for the server.</param>
+    /// <param name="creator">The creating player, or none if the server creates the room.</param>
     /// <param name="nowMs">The server's clock.</param>
     public CallOutcome Create(ReadOnlyMemory<byte> options, PeerId creator, long nowMs)
     {

@@ -4,7 +4,7 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// What a host has to know to let a room sleep, wake it or delete it. The world's loop calls the methods, and any
+/// The status that a host needs to suspend, wake or delete a room. The world's loop calls the methods, and any
 /// thread may read the properties.
 /// </summary>
 internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionTable sessions, RoomPace? pace)
@@ -29,7 +29,7 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
     /// <summary>Whether this room was created since it started, and nobody has played in it.</summary>
     public bool IsUnplayed => _isUnplayed;
 
-    /// <summary>Whether the game has marked this room to keep.</summary>
+    /// <summary>Whether the game has marked this room as persistent.</summary>
     public bool IsKept => _isKept;
 
     /// <summary>When the next scheduled call of a room or zone is due, or null.</summary>
@@ -53,21 +53,21 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
         _isKept = room.IsKept;
     }
 
-    /// <summary>A session was opened or resumed.</summary>
+    /// <summary>Records that a session was opened or resumed.</summary>
     public void OnJoin(long nowMs)
     {
         _isBlank = false;
         pace?.OnActivity(nowMs);
     }
 
-    /// <summary>A player has acted, or the host has sent a request.</summary>
+    /// <summary>Records that a player has acted, or the host has sent a request.</summary>
     public void OnPlay(long nowMs)
     {
         pace?.OnActivity(nowMs);
         _isUnplayed = false;
     }
 
-    /// <summary>A joining player has tried to create the room.</summary>
+    /// <summary>Records that a joining player has tried to create the room.</summary>
     public void OnCreate(RefusalCode code)
     {
         if (code != RefusalCode.None)
@@ -76,7 +76,7 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
             _isBlank = false;
     }
 
-    /// <summary>A call of the host has ended. It may have been rejected after it created the room.</summary>
+    /// <summary>Records the end of a call by the host. It may have been rejected after it created the room.</summary>
     public void OnHostCall(RefusalCode code)
     {
         if (code == RefusalCode.None || (room.HandlesCreate && room.IsCreated))

@@ -6,7 +6,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Authority.Sessions;
 
-/// <summary>A save that this version of the game has taken over, ready to become a room's journal.</summary>
+/// <summary>A save that this version of the game has loaded and migrated, ready to become a room's journal.</summary>
 internal sealed class SaveImage
 {
     private readonly SaveFile _file;
@@ -23,15 +23,15 @@ internal sealed class SaveImage
 
     /// <summary>Opens a save as a journal is opened, with the same schema checks and migrations.</summary>
     /// <param name="file">From a slot, an authenticated file or an operator.</param>
-    /// <param name="definition">Of a game that no world uses.</param>
+    /// <param name="definition">The definition of a game instance that no world uses.</param>
     /// <exception cref="InvalidDataException">
-    /// It is damaged, or of another game. The message is for the player.
+    /// It is damaged, or from another game. The message is for the player.
     /// </exception>
-    /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot migrate its rows.</exception>
     public static SaveImage Open(SaveFile file, WorldDefinition definition)
     {
         if (file.Game != definition.Name || file.Image.IsEmpty)
-            throw new InvalidDataException($"This save is not of the game {definition.Name}.");
+            throw new InvalidDataException($"This save is not from the game {definition.Name}.");
         try
         {
             using var store = new MemoryJournalStore(static () => false, static write => write());

@@ -91,7 +91,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Null for a spectator.</summary>
     public Avatar? Avatar { get; set; }
 
-    /// <summary>Those of its newest connection. Null for a spectator, a bot and a player of another zone.</summary>
+    /// <summary>
+    /// The inputs of its newest connection. Null for a spectator, a bot and a player of another zone.
+    /// </summary>
     public PlayerInputs? Inputs { get; set; }
 
     /// <summary>Null in a game without lag compensation.</summary>
@@ -103,11 +105,11 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Counts the changes of its state by reducers, which no viewer can predict.</summary>
     public byte Edits { get; set; }
 
-    /// <summary>What its viewers are told with each state.</summary>
+    /// <summary>The flags that its viewers receive with each state.</summary>
     public AvatarMarks Marks =>
         Reputation | (AvatarMarks)(byte)(Edits << 6) | ((AvatarMarks)(Avatar?.Teleports ?? 0) & AvatarMarks.Teleports);
 
-    /// <summary>Until this time, its neighbours' vote against it stands.</summary>
+    /// <summary>When its neighbours' vote against it expires.</summary>
     public long SuspectedUntilMs { get; set; }
 
     /// <summary>When its snapshot next includes the players that it is linked to.</summary>
@@ -145,7 +147,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>How often it has recently sent inputs from the future, and when it last did.</summary>
     public (double Count, long CountedMs, long LastMs) Haste { get; set; }
 
-    /// <summary>The end of the last sanction that the game has heard of.</summary>
+    /// <summary>The end of the last sanction that the game has been notified of.</summary>
     public long SanctionedUntilMs { get; set; }
 
     /// <summary>When its reputation was last credited for fair play.</summary>
@@ -160,7 +162,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When its relevant set was last updated; 0 if never.</summary>
     public long RelevanceUpdatedMs { get; set; }
 
-    /// <summary>A player in its sight has joined or left since then.</summary>
+    /// <summary>Whether a nearby player has joined or left since the last update of its relevant set.</summary>
     public bool IsRelevanceStale { get; set; }
 
     /// <summary>

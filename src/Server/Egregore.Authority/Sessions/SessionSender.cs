@@ -5,14 +5,14 @@ using Egregore.Wire;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Queues the loop's messages, which leave by the end of its iteration. Deltas and events that do not fit a send queue
-/// wait here, in order and within a bound for the whole world, and go out as the client reads.
+/// Queues the loop's messages, which are sent by the end of its iteration. Deltas and events that do not fit a send
+/// queue wait here, in order and within a bound for the whole world, and go out as the client reads.
 /// </summary>
 internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, WorldLog log, TimeProvider time)
 {
     private const int StalledMs = 10_000;
 
-    // For all sessions together. Above it, the session with the largest backlog is closed.
+    // The total backlog limit for all sessions. Above it, the session with the largest backlog is closed.
     private const int BacklogBytesMax = 512 << 20;
 
     // A browser cannot slow its socket down, so a backlog goes out no faster than a hidden tab reads.
@@ -53,7 +53,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         backlog.Bytes += payload.Length;
         _backlogBytes += payload.Length;
         if (_backlogBytes > BacklogBytesMax)
-            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "too many rows wait for the world's clients");
+            CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world's send backlog is full");
     }
 
     public void FlushLater(Session session) => _unflushed.Add(session);
@@ -90,13 +90,13 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
                 backlog.ProgressMs = nowMs;
             }
 
-            // A send is one piece, which a slow link takes long to finish: small backlogs get more time.
+            // A send completes as a whole, which takes long on a slow link, so small backlogs get more time.
             var waiting = backlog.Bytes + (session.Connection?.BytesWaiting ?? 0);
             var patienceMs = waiting > options.SendQueueBytesMax ? StalledMs : options.IdleSeconds * 1000L;
             if (backlog.Messages.Count == 0)
                 DropBacklog(session);
             else if (nowMs - backlog.ProgressMs > patienceMs)
-                CutOff(session, "the client does not read");
+                CutOff(session, "the client is not reading");
         }
     }
 

@@ -13,7 +13,8 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly ConcurrentDictionary<ulong, Session> _byId = new();
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
 
-    // Of the last SessionsMax keys that left. Pushing one out takes that many other keys, which have their own anyway.
+    // The allowances of the last SessionsMax keys that left. Evicting one takes that many other keys, and each of those
+    // has its own allowance anyway.
     private readonly OrderedDictionary<PeerId, Allowance> _departed = [];
     private readonly Dictionary<PeerId, Session> _bots = [];
     private long _lastConnection;
@@ -22,12 +23,12 @@ internal sealed class SessionTable(AuthorityOptions options)
 
     public int Count => _byId.Count;
 
-    /// <summary>Whether there was a session at any time.</summary>
+    /// <summary>Whether the table has ever had a session.</summary>
     public bool WasUsed { get; private set; }
 
     public int ConnectionCount => _connections.Count;
 
-    /// <summary>All sessions as they are now: every tick goes through them, and they change rarely.</summary>
+    /// <summary>A snapshot of all sessions. Every tick iterates over them, and they change rarely.</summary>
     public Session[] All => _all;
 
     /// <summary>Their players, without spectators.</summary>
@@ -40,7 +41,7 @@ internal sealed class SessionTable(AuthorityOptions options)
 
     public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>A player's session, or a bot's, which no other member knows. For the world's loop only.</summary>
+    /// <summary>A player's session, or a bot's. No other member returns bots. For the world's loop only.</summary>
     public Session? FindBody(PeerId peer) => Find(peer) ?? _bots.GetValueOrDefault(peer);
 
     public void AddBot(Session session) => _bots.Add(session.Peer, session);

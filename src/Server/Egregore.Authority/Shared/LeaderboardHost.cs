@@ -6,7 +6,7 @@ namespace Egregore.Authority.Shared;
 /// <summary>Keeps the <see cref="LeaderboardViews"/> of one world up to date. For the world's loop only.</summary>
 internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, SharedMirror mirror)
 {
-    /// <summary>The views that one tick updates. The others wait for the next.</summary>
+    /// <summary>The maximum number of views that one tick updates. The others wait for the next.</summary>
     public const int ViewsPerTickMax = 64;
 
     private const int RefreshMs = 500;
@@ -17,10 +17,10 @@ internal sealed class LeaderboardHost(SharedData shared, Transactor transactor, 
     private readonly Dictionary<string, Shown> _shown = new(StringComparer.Ordinal);
     private readonly List<LeaderboardView> _due = [];
 
-    // Where the next tick goes on if the last one has used up its share.
+    // Where the next tick continues if the last one has used up its share.
     private string _nextId = "";
 
-    /// <summary>The world has undone transactions, which may have changed views.</summary>
+    /// <summary>Call it after the world has undone transactions, which may have changed views.</summary>
     public void Reload() => _shown.Clear();
 
     public void Tick(long nowMs)

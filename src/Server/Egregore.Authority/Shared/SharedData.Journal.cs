@@ -12,7 +12,7 @@ internal sealed partial class SharedData
     // A large snapshot is worth writing only after about its own size of groups.
     private const int RowBytesEstimate = 64;
 
-    // Leaves the lock to the worlds between two parts of a snapshot.
+    // Releases the lock for the worlds between two parts of a snapshot.
     private const int SnapshotPauseMs = 5;
 
     private RetainedTables _kept = new();
@@ -26,7 +26,9 @@ internal sealed partial class SharedData
     private volatile bool _hasEnded;
     private bool _hasOtherSchema;
 
-    /// <summary>This node cannot follow the journal any more, and has to stop. The reason is in the log.</summary>
+    /// <summary>
+    /// Raised when this node can no longer follow the journal, and has to stop. The reason is in the log.
+    /// </summary>
     public event Action? Ended;
 
     /// <summary>Applies what other nodes have appended. Hold <see cref="Gate"/>, outside of a transaction.</summary>
@@ -175,7 +177,9 @@ internal sealed partial class SharedData
             (_problem, _mustCheckSchema, _hasOtherSchema) = ("another node is changing their schema", true, true);
     }
 
-    /// <summary>Waits for the node that changes the schema, and goes on only if this version could start now.</summary>
+    /// <summary>
+    /// Waits for the node that changes the schema, and continues only if this version could start now.
+    /// </summary>
     private void CheckSchema()
     {
         try
@@ -198,7 +202,7 @@ internal sealed partial class SharedData
     {
         lock (Gate)
             (_problem, _hasEnded) = (reason, true);
-        LogFailure(_log, reason + "; this node stops");
+        LogFailure(_log, reason + "; this node is stopping");
         Ended?.Invoke();
     }
 }

@@ -17,10 +17,12 @@ namespace Egregore.Authority.Shared;
 /// </remarks>
 internal sealed partial class SharedData : IDisposable
 {
-    /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
+    /// <summary>The message for players. The failure itself may name files, and is for the log.</summary>
     public const string CannotStore = "the server cannot store shared rows at the moment";
 
-    /// <summary>How often a transaction runs if other nodes keep changing shared rows first.</summary>
+    /// <summary>
+    /// The maximum number of attempts of a transaction, if other nodes keep changing shared rows first.
+    /// </summary>
     public const int AttemptsMax = 64;
 
     // A row of more than 64 KiB cannot be read.
@@ -102,7 +104,7 @@ internal sealed partial class SharedData : IDisposable
 
     /// <summary>Loads the rows, unless they are loaded.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
-    /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot migrate the stored rows.</exception>
     public void Open()
     {
         lock (Gate)
@@ -141,7 +143,7 @@ internal sealed partial class SharedData : IDisposable
         PendingRecords[] pending;
         lock (Gate)
         {
-            // A group that the file may or may not have is replaced before its world goes on without it.
+            // A group that the file may or may not have is replaced before its world continues without it.
             if (_isLastAppendInDoubt)
                 Change(_ => { });
             if (!TryCatchUp(isForced: true))
@@ -149,7 +151,7 @@ internal sealed partial class SharedData : IDisposable
             pending = [.. Pending.Rows.Where(records => records.World == name)];
         }
 
-        // They are those of a deleted room of the same name.
+        // These records belong to a deleted room of the same name.
         if (pending.Length > 0 && store.Snapshots().Count == 0)
         {
             Forget();
@@ -164,7 +166,7 @@ internal sealed partial class SharedData : IDisposable
         void Forget() => Change(_ => Array.ForEach(pending, Pending.Drop));
     }
 
-    /// <summary>A world's own journal has these pending records now. The next commit deletes them.</summary>
+    /// <summary>Marks pending records as stored in their world's own journal. The next commit deletes them.</summary>
     public void Settle(PendingRecords[] records) => _settled.Enqueue(records);
 
     /// <summary>Deletes the settled records now, if there are any and the journal can be written.</summary>
@@ -177,7 +179,7 @@ internal sealed partial class SharedData : IDisposable
         }
         catch (JournalStoreException)
         {
-            // They do no harm, and go when their world opens again.
+            // They do no harm, and are deleted when their world opens again.
         }
     }
 
@@ -236,7 +238,7 @@ internal sealed partial class SharedData : IDisposable
     }
 
     /// <summary>Checks that the saves of the open transaction fit. Hold <see cref="Gate"/>.</summary>
-    /// <exception cref="ReducerRejectedException">They do not.</exception>
+    /// <exception cref="ReducerRejectedException">The saves exceed the size limit.</exception>
     public void CheckSaves()
     {
         var (growth, mibMax) = (SaveGrowth(), _options.Shared.SavesMiBMax);
@@ -269,7 +271,7 @@ internal sealed partial class SharedData : IDisposable
     /// <param name="world">That world's journal.</param>
     /// <param name="timeMs">The transaction's time.</param>
     /// <returns>False: another node has appended first.</returns>
-    /// <exception cref="JournalStoreException">As of <see cref="IClusterJournal.TryAppend"/>.</exception>
+    /// <exception cref="JournalStoreException">See <see cref="IClusterJournal.TryAppend"/>.</exception>
     public bool TryCommit(PendingRecords[] records, IJournalStore? world, long timeMs)
     {
         if (_problem is { } problem)

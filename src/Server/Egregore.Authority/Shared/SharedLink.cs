@@ -114,7 +114,7 @@ internal sealed class SharedLink : ISharedTables
         }
         catch (JournalStoreException exception) when (exception.IsTaken)
         {
-            // The caller may be told neither yes nor no. Its answer waits for a group that is never written.
+            // The caller must get neither a success nor a failure. Its answer waits for a group that is never written.
             _fatal = exception;
             return;
         }
@@ -191,7 +191,7 @@ internal sealed class SharedLink : ISharedTables
             return read(_shared.Db);
     }
 
-    /// <summary>The world has stopped.</summary>
+    /// <summary>Call it when the world has stopped.</summary>
     public void Stop()
     {
         Settle();

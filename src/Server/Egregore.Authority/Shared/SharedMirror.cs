@@ -36,10 +36,10 @@ internal sealed class SharedMirror
             _transactor.Write(_apply);
     }
 
-    /// <summary>The world has undone transactions, which may have changed the mirror.</summary>
+    /// <summary>Call it after the world has undone transactions, which may have changed the mirror.</summary>
     public void Reload() => _applied = null;
 
-    /// <summary>Lets go of the changes, which would otherwise pile up behind a stopped world.</summary>
+    /// <summary>Releases the changes, which would otherwise pile up behind a stopped world.</summary>
     public void Stop() => _applied = null;
 
     private void Apply()

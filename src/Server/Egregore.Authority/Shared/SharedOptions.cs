@@ -2,12 +2,12 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Egregore.Authority.Shared;
 
-/// <summary>The bounds of account-scoped and game-scoped tables, and of leaderboards.</summary>
+/// <summary>The limits for account-scoped and game-scoped tables, and of leaderboards.</summary>
 public sealed record SharedOptions
 {
     /// <summary>
-    /// The most rows of one shared table that one player may have, that every page may be sent, and that a reducer may
-    /// iterate over. A reducer that exceeds it is rejected.
+    /// The maximum number of rows of one shared table that one player may have, that every page may be sent, and that a
+    /// reducer may iterate over. A reducer that exceeds it is rejected.
     /// </summary>
     [Range(1, 1_000_000)]
     public int RowsMax { get; init; } = 10_000;

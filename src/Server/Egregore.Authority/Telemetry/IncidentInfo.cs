@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>The timeline of one player's suspected offence.</summary>
-/// <param name="Id">Rises with each incident since the server began.</param>
+/// <param name="Id">Increases with each incident since the server started.</param>
 /// <param name="Peer">The player's id.</param>
 /// <param name="Name">The player's name.</param>
 /// <param name="Steps">At most 40.</param>
@@ -17,8 +17,8 @@ public sealed record IncidentInfo(
 );
 
 /// <summary>A step of an incident.</summary>
-/// <param name="TimeMs">When, the server's clock.</param>
-/// <param name="Type">What it was.</param>
+/// <param name="TimeMs">The time, on the server's clock.</param>
+/// <param name="Type">The type of the step.</param>
 /// <param name="Text">A description for people.</param>
 public sealed record IncidentStep(long TimeMs, IncidentType Type, string Text);
 
@@ -38,7 +38,7 @@ public enum IncidentType : byte
     /// <summary>The player has a penalty, and has lost reputation.</summary>
     Penalty,
 
-    /// <summary>The player had to leave.</summary>
+    /// <summary>The player was removed from the game.</summary>
     Removed,
 
     /// <summary>A person has reported the player.</summary>

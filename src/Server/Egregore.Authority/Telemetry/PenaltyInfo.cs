@@ -4,7 +4,7 @@ namespace Egregore.Authority.Telemetry;
 
 /// <summary>A player's current penalty.</summary>
 /// <param name="Penalty">The penalty and its reason; null: there is none.</param>
-/// <param name="Minutes">How long it still lasts.</param>
+/// <param name="Minutes">The remaining duration.</param>
 /// <param name="Appeal">The state of the appeal against it; null if there is none.</param>
 public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appeal);
 

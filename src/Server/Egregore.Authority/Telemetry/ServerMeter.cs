@@ -30,7 +30,7 @@ internal static class ServerMeter
     public static readonly Counter<long> SlowConsumers = Meter.CreateCounter<long>(
         "egregore.slow_consumers",
         "{connection}",
-        "Connections closed because they did not read"
+        "Connections closed because the client read too slowly"
     );
     public static readonly Counter<long> RelaysDropped = Meter.CreateCounter<long>(
         "egregore.relays.dropped",
@@ -40,7 +40,7 @@ internal static class ServerMeter
     public static readonly Counter<long> UdpDropped = Meter.CreateCounter<long>(
         "egregore.udp.dropped",
         "{datagram}",
-        "Datagrams of strangers that were no STUN request, or over the rate limit"
+        "Datagrams from unknown senders that were not STUN requests, or exceeded the rate limit"
     );
     public static readonly Counter<long> DatagramOffers = Meter.CreateCounter<long>(
         "egregore.udp.offers",
@@ -90,12 +90,12 @@ internal static class ServerMeter
     public static readonly Counter<long> ZoneMerges = Meter.CreateCounter<long>(
         "egregore.zones.merges",
         "{merge}",
-        "Zones that were sent back to their parents"
+        "Zones that were merged into their parents"
     );
     public static readonly Histogram<double> TickMs = Meter.CreateHistogram<double>(
         "egregore.tick.duration",
         "ms",
-        "Work of one tick of the world"
+        "Processing time of one world tick"
     );
     public static readonly Histogram<double> CommitMs = Meter.CreateHistogram<double>(
         "egregore.journal.commit",
@@ -107,7 +107,7 @@ internal static class ServerMeter
         "egregore.sessions",
         () => Gauge(s => s.Sessions),
         "{session}",
-        "Sessions, with those that wait to be resumed"
+        "Sessions, including those waiting to be resumed"
     );
     public static readonly ObservableGauge<long> Connections = Meter.CreateObservableGauge(
         "egregore.connections",
@@ -125,25 +125,25 @@ internal static class ServerMeter
         "egregore.messages.in",
         () => Gauge(s => (long)s.MessagesInPerSecond),
         "{message}/s",
-        "Messages a second from clients"
+        "Messages per second from clients"
     );
     public static readonly ObservableGauge<long> MessagesOut = Meter.CreateObservableGauge(
         "egregore.messages.out",
         () => Gauge(s => (long)s.MessagesOutPerSecond),
         "{message}/s",
-        "Messages a second to clients"
+        "Messages per second to clients"
     );
     public static readonly ObservableGauge<long> BytesIn = Meter.CreateObservableGauge(
         "egregore.bytes.in",
         () => Gauge(s => (long)s.BytesInPerSecond),
         "By/s",
-        "Bytes a second from clients"
+        "Bytes per second from clients"
     );
     public static readonly ObservableGauge<long> BytesOut = Meter.CreateObservableGauge(
         "egregore.bytes.out",
         () => Gauge(s => (long)s.BytesOutPerSecond),
         "By/s",
-        "Bytes a second to clients"
+        "Bytes per second to clients"
     );
     public static readonly ObservableGauge<long> Relayed = Meter.CreateObservableGauge(
         "egregore.relayed",
@@ -198,7 +198,7 @@ internal static class ServerMeter
         activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
     }
 
-    /// <summary>Lets the gauges show this world; the last one of a process wins.</summary>
+    /// <summary>Binds the gauges to a world. The last call in a process wins.</summary>
     public static void Observe(WorldStatistics statistics) => _s_statistics = statistics;
 
     private static long Gauge(Func<WorldStats, long> read) =>

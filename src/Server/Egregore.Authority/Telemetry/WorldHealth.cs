@@ -10,13 +10,13 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
     /// <summary>An iteration or a write that takes longer than this counts as stuck.</summary>
     public const int StuckMs = 5_000;
 
-    private long _loggedTurnMs;
+    private long _loggedIterationMs;
     private long _loggedWriteMs;
 
     /// <summary>Describes the problem without the world's name; null if the world is healthy.</summary>
     public string? Check()
     {
-        var (nowMs, turnMs, writeMs) = (time.NowMs(), loop.TurnSinceMs, loop.WritingSinceMs);
+        var (nowMs, turnMs, writeMs) = (time.NowMs(), loop.IterationSinceMs, loop.WritingSinceMs);
         if (turnMs != 0 && nowMs - turnMs > StuckMs)
         {
             var where = context.Running?.Name switch
@@ -25,7 +25,7 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
                 Simulation.TickName => "in OnTick",
                 var reducer => $"in {GameLogWriter.HookOf(reducer) ?? $"reducer {reducer}"}",
             };
-            if (Interlocked.Exchange(ref _loggedTurnMs, turnMs) != turnMs)
+            if (Interlocked.Exchange(ref _loggedIterationMs, turnMs) != turnMs)
                 log.LogStuck(name, where, nowMs - turnMs);
             return "the world's loop is stalled";
         }

@@ -73,7 +73,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The client of {Player} reports that its state differed from the server's by tick {Tick}, and loads it anew. "
+        "The client of {Player} reports that its state differed from the server's by tick {Tick}, and is reloading it. "
             + "Its console names the row. If that happens to many players, test the rules with ChecksDeterminism"
     )]
     private partial void LogChecksumDiffered(PeerId player, long tick);
@@ -84,7 +84,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
             LogMispredicts(player, rttMs);
     }
 
-    /// <summary>Lets each of the warnings about prediction through once a minute.</summary>
+    /// <summary>Limits each prediction warning to once a minute.</summary>
     private bool IsDue(string warning, long nowMs)
     {
         if (_warnedMs.TryGetValue(warning, out var lastMs) && nowMs - lastMs < 60_000)
@@ -109,7 +109,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(LogLevel.Critical, "the world's loop ended")]
     public partial void LogFault(Exception exception);
 
-    [LoggerMessage(LogLevel.Error, "reducer {Reducer} failed; its transaction left no trace")]
+    [LoggerMessage(LogLevel.Error, "reducer {Reducer} failed; its transaction was rolled back")]
     public partial void LogReducer(string reducer, Exception exception);
 
     [LoggerMessage(LogLevel.Warning, "player {Peer} was disconnected with {Bytes} bytes of rows unsent: {Why}")]

@@ -5,7 +5,7 @@ namespace Egregore.Authority.Telemetry;
 /// <summary>
 /// What the dashboard and <c>/api</c> show, taken once a second. Holds no address, ticket or session number.
 /// </summary>
-/// <param name="World">About the world.</param>
+/// <param name="World">The world's description.</param>
 /// <param name="Stats">Metrics of the last second.</param>
 /// <param name="Sessions">At most 1,000.</param>
 /// <param name="Mesh">The graph that peers report.</param>
@@ -22,12 +22,12 @@ public sealed record WorldReport(
     IReadOnlyList<ZoneInfo> Zones
 );
 
-/// <summary>About a world.</summary>
+/// <summary>The description of a world.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Game">The game's name and version, <c>NAME/VERSION</c>.</param>
 /// <param name="DirectLinks">Whether the option of that name is on.</param>
 /// <param name="Seed">The terrain's seed, as decimal text: it does not fit a JSON number.</param>
-/// <param name="TickRateHz">Ticks a second.</param>
+/// <param name="TickRateHz">Ticks per second.</param>
 /// <param name="Tables">Tables of the game.</param>
 /// <param name="Reducers">Reducers that clients may call.</param>
 public sealed record WorldInfo(
@@ -42,14 +42,14 @@ public sealed record WorldInfo(
 
 /// <summary>A world's metrics. Rates are over the last second.</summary>
 /// <param name="TimeMs">The server's clock.</param>
-/// <param name="UptimeSeconds">Since the world was opened.</param>
+/// <param name="UptimeSeconds">The time since the world was opened.</param>
 /// <param name="Tick">The last tick.</param>
 /// <param name="TicksPerSecond">Ticks run.</param>
 /// <param name="TicksSkipped">Ticks left out since start because the loop was late.</param>
 /// <param name="TickMsMean">Mean work of a tick, milliseconds.</param>
 /// <param name="TickMsMax">Longest work of a tick, milliseconds.</param>
 /// <param name="TickLateMsMax">Longest time by which a tick began late, milliseconds.</param>
-/// <param name="Sessions">Sessions, with those that wait to be resumed.</param>
+/// <param name="Sessions">Sessions, including those waiting to be resumed.</param>
 /// <param name="Connections">WebSockets.</param>
 /// <param name="Bodies">Avatars in interest management.</param>
 /// <param name="MessagesInPerSecond">Messages from clients.</param>
@@ -106,18 +106,20 @@ public sealed record WorldStats(
 
 /// <summary>How often something was refused.</summary>
 /// <param name="Code">The name of the wire's refusal code, such as <c>RateLimited</c>.</param>
-/// <param name="Count">How often.</param>
+/// <param name="Count">The number of refusals.</param>
 public sealed record RefusalCount(string Code, long Count);
 
 /// <summary>A session.</summary>
 /// <param name="Peer">The peer's id.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Connected">False: it waits to be resumed.</param>
-/// <param name="SinceMs">When it was opened, the server's clock.</param>
+/// <param name="SinceMs">When it was opened, on the server's clock.</param>
 /// <param name="X">Position in units; null if it has none.</param>
 /// <param name="Y">Height in units.</param>
 /// <param name="Z">Position in units.</param>
-/// <param name="RttMs">Round trip to the server as the peer says, milliseconds; null: not yet.</param>
+/// <param name="RttMs">
+/// Round trip to the server as reported by the peer, in milliseconds; null if not measured yet.
+/// </param>
 /// <param name="MessagesIn">Messages of this connection from the client.</param>
 /// <param name="MessagesOut">Messages of this connection to the client.</param>
 /// <param name="BytesIn">Bytes of this connection from the client.</param>
@@ -141,7 +143,7 @@ public sealed record SessionInfo(
 
 /// <summary>The mesh as its peers report it.</summary>
 /// <param name="Nodes">Peers with a session, and peers that those report links to.</param>
-/// <param name="Links">Each pair once.</param>
+/// <param name="Links">The links, one per pair of peers.</param>
 public sealed record MeshInfo(IReadOnlyList<MeshNodeInfo> Nodes, IReadOnlyList<MeshLinkInfo> Links);
 
 /// <summary>A node of the mesh.</summary>
@@ -156,5 +158,5 @@ public sealed record MeshNodeInfo(string Peer, string Name, double? X, double? Z
 /// <param name="B">The other end.</param>
 /// <param name="Kind"><c>direct</c> or <c>relay</c>.</param>
 /// <param name="RttMs">Round trip, milliseconds; 0: below one, or not measured yet.</param>
-/// <param name="BytesPerSecond">Both ways.</param>
+/// <param name="BytesPerSecond">The traffic in both directions.</param>
 public sealed record MeshLinkInfo(string A, string B, string Kind, double RttMs, double BytesPerSecond);

@@ -14,7 +14,7 @@ internal sealed class WorldStatistics
     private const int SessionsShownMax = 1000;
 
     /// <summary>How many complete reports follow a request for one.</summary>
-    private const int LooksPerAsking = 10;
+    private const int FullReportsPerRequest = 10;
 
     private readonly WorldAuthority _authority;
     private readonly WorldInfo _world;
@@ -80,7 +80,7 @@ internal sealed class WorldStatistics
     /// <summary>Waits for the next report.</summary>
     public Task<WorldReport> NextAsync(CancellationToken cancel = default)
     {
-        Volatile.Write(ref _looks, LooksPerAsking);
+        Volatile.Write(ref _looks, FullReportsPerRequest);
         return Volatile.Read(ref _next).Task.WaitAsync(cancel);
     }
 

@@ -9,7 +9,7 @@ internal delegate void ZoneCallback(byte[]? reply, string? failure);
 /// <summary>Carries messages to the other zones of a world, wherever they run. Any thread.</summary>
 internal interface IZoneTransport
 {
-    /// <summary>The address under which players reach this node; empty if the server is alone.</summary>
+    /// <summary>The address under which players reach this node; empty on a single server.</summary>
     string Node { get; }
 
     /// <summary>

@@ -5,7 +5,7 @@ namespace Egregore.Authority.Zones;
 /// <summary>The levels of load shedding. Each includes the ones before it.</summary>
 public enum LoadStep : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No load shedding.</summary>
     Normal = 0,
 
     /// <summary>Helpers get no work that the game can do without: new photos are refused.</summary>
@@ -52,7 +52,7 @@ public interface IZoneRegions
     /// <summary>Splits a quadrant off. False if that is impossible, or would not help.</summary>
     bool TrySplit();
 
-    /// <summary>Takes a quadrant back, if there is one with less than this load in percent.</summary>
+    /// <summary>Merges a quadrant back, if there is one with less than this load in percent.</summary>
     void Merge(int roomPercent);
 }
 
@@ -98,9 +98,9 @@ public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
         _lagParts = Math.Clamp(_lagParts + parts, 0, LagMsMax * CatchUpParts);
     }
 
-    /// <summary>Takes the measurements of one second.</summary>
-    /// <param name="threadPercent">The part of it in which the zone's thread worked.</param>
-    /// <param name="players">Connected to the zone.</param>
+    /// <summary>Records one second's measurements.</summary>
+    /// <param name="threadPercent">The share of that second in which the zone's thread was busy.</param>
+    /// <param name="players">The number of connected players.</param>
     public void Measure(int threadPercent, int players)
     {
         var playersPercent = options.BusyPlayers == 0 ? 0 : players * options.BusyPercent / options.BusyPlayers;

@@ -14,13 +14,13 @@ internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
 {
     private const int RelaysMax = 1_000;
 
-    // Zones name their players once a second. No zone names a player who is crossing, and it must stay in sight.
+    // Zones list their players once a second. No zone lists a player who is crossing, but it must stay visible.
     private const int ForgottenMs = 10_000;
 
     private readonly ConcurrentDictionary<PeerId, Ghost> _ghosts = new();
     private readonly ConcurrentQueue<(ZoneId Zone, byte[] Envelope)> _relays = new();
 
-    /// <summary>Wakes the loop, which sends what waits.</summary>
+    /// <summary>Wakes the loop, which sends the queued messages.</summary>
     public required Action Woken { get; init; }
 
     /// <summary>
@@ -97,10 +97,12 @@ internal sealed class ZoneGhosts(MotionHost motion, int stateBytes)
         Show(session.Peer, session.Name, zone, session.LastState, teleports: null, nowMs);
     }
 
-    /// <summary>A ghost's client has connected. Returns the body for its session to take over, if any.</summary>
+    /// <summary>
+    /// Removes a ghost whose client has connected. Returns the body for its session to take over, if any.
+    /// </summary>
     public Session? Release(PeerId peer) => _ghosts.TryRemove(peer, out var ghost) ? ghost.Body : null;
 
-    /// <summary>A zone says that one of its players has left, or walked out of sight.</summary>
+    /// <summary>Removes a ghost whose zone reports that the player has left or moved out of range.</summary>
     public void Forget(ZoneId zone, PeerId peer)
     {
         if (_ghosts.GetValueOrDefault(peer)?.Zone == zone)

@@ -32,8 +32,8 @@ internal sealed partial class ZoneHost
     /// <summary>A player who was brought here for a call has this long to send it, or is sent back.</summary>
     private const int AwaitActionMs = 2_000;
 
-    // A game that writes in two zones when a player joins would send the player to and fro for ever.
-    private const int JoinsSentOnMax = 4;
+    // A game that writes in two zones when a player joins would redirect the player back and forth forever.
+    private const int JoinRedirectsMax = 4;
     private const int JoinsCountedMs = 10_000;
     private const int SideCellsLeast = 4;
     private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
@@ -57,7 +57,7 @@ internal sealed partial class ZoneHost
     private readonly List<Arrival> _arrivals = [];
     private readonly Dictionary<PeerId, Departure> _departures = [];
     private readonly Dictionary<PeerId, long> _stays = [];
-    private readonly Dictionary<PeerId, int> _joinsSentOn = [];
+    private readonly Dictionary<PeerId, int> _redirects = [];
     private readonly Dictionary<ZoneId, Neighbour> _neighbours = [];
     private volatile bool _isStopped;
     private long _sweptMs;
@@ -102,7 +102,7 @@ internal sealed partial class ZoneHost
     /// <summary>Players of other zones who can be seen here.</summary>
     public ZoneGhosts Ghosts { get; }
 
-    /// <summary>How busy the zone is, and what it has given up.</summary>
+    /// <summary>How busy the zone is, and its level of load shedding.</summary>
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
@@ -130,8 +130,8 @@ internal sealed partial class ZoneHost
     }
 
     /// <summary>Hands a joining player to the zone whose rows its join writes. False if it stays.</summary>
-    public bool TrySendOn(PeerId peer, ZoneId next) =>
-        (_joinsSentOn[peer] = _joinsSentOn.GetValueOrDefault(peer) + 1) <= JoinsSentOnMax && Depart(peer, next, _nowMs);
+    public bool TryRedirectJoin(PeerId peer, ZoneId next) =>
+        (_redirects[peer] = _redirects.GetValueOrDefault(peer) + 1) <= JoinRedirectsMax && Depart(peer, next, _nowMs);
 
     /// <summary>
     /// Whether a player is being handed off. Starts the handoff if it stands in another zone. Its calls wait meanwhile,
@@ -147,7 +147,7 @@ internal sealed partial class ZoneHost
             && Begin(session, _map.Of(cell))
         );
 
-    /// <summary>Takes a message from another zone. Any thread.</summary>
+    /// <summary>Receives a message from another zone. Any thread.</summary>
     /// <param name="bytes">The message.</param>
     /// <param name="done">Called when its effects are durable.</param>
     public void Receive(byte[] bytes, ZoneCallback done)
@@ -213,7 +213,7 @@ internal sealed partial class ZoneHost
             // The write has failed, so the player is still here.
             _departures.Remove(peer);
             if (departure.Session is { } session)
-                GoOnHere(session);
+                CancelHandoff(session);
         }
     }
 
@@ -233,7 +233,7 @@ internal sealed partial class ZoneHost
         if (nowMs - _sweptMs < GhostIntervalMs / 2 && _map.Version == _mapVersion)
             return;
         if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
-            _joinsSentOn.Clear();
+            _redirects.Clear();
         _sweptMs = nowMs;
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
@@ -245,7 +245,7 @@ internal sealed partial class ZoneHost
     /// <summary>Once a second, with the load of the zone's thread in percent.</summary>
     public void Measure(int threadPercent, long nowMs)
     {
-        // A zone that has just started is not calm because its players have not found it yet.
+        // A zone that has just started must not count as calm merely because its players have not arrived yet.
         var players =
             nowMs - _startedMs < ReconnectMs
                 ? _transactor.Sessions.Count
@@ -335,7 +335,7 @@ internal sealed partial class ZoneHost
         _mail.Later(now =>
         {
             if (session.IsOpen && !Depart(session.Peer, next, now))
-                GoOnHere(session);
+                CancelHandoff(session);
         });
         return true;
     }
@@ -354,7 +354,7 @@ internal sealed partial class ZoneHost
         if (transaction == 0)
         {
             _stays[peer] = nowMs + StayMs;
-            LogStays(_log, peer, "it has too much to take along");
+            LogStays(_log, peer, "its rows are too large to hand off");
             return false;
         }
 
@@ -365,7 +365,7 @@ internal sealed partial class ZoneHost
     }
 
     /// <summary>Cancels a handoff: the client reconnects here, and repeats its unanswered calls.</summary>
-    private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
+    private void CancelHandoff(Session session) => _moved(session, new Handoff { Path = PathOf(_map.Here.ToString()) });
 
     /// <summary>Resumes the handoffs that the next zone may not have received yet.</summary>
     private void Resume()
@@ -475,7 +475,7 @@ internal sealed partial class ZoneHost
     private void Take(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
     {
         var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
-        // A handoff that was taken before is never refused: its player would be in both zones.
+        // A handoff that was already accepted is never refused: its player would be in both zones.
         var isRepeated = _partition.Players.WhereIs(peer)?.Number >= handoff.Number;
         var outcome =
             (fits && _sessions.Count < _sessionsMax) || isRepeated
@@ -510,9 +510,11 @@ internal sealed partial class ZoneHost
         PendingReply Done
     );
 
-    /// <param name="session">Null: the player has none here, or an earlier run sent it on.</param>
-    /// <param name="number">Of the border that it crosses.</param>
-    /// <param name="transaction">When this is durable, the handoff may leave.</param>
+    /// <param name="session">
+    /// The player's session; null if it has none here, or if an earlier run handed it off.
+    /// </param>
+    /// <param name="number">The sequence number of this border crossing.</param>
+    /// <param name="transaction">The transaction that must be durable before the handoff is sent.</param>
     private sealed class Departure(Session? session, uint number, ulong transaction)
     {
         public Session? Session { get; } = session;

@@ -28,7 +28,7 @@ internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMes
                 .OrderBy(zone => zone.Name, StringComparer.Ordinal),
         ];
 
-    /// <summary>Once a second.</summary>
+    /// <summary>Records the zone's load. Call it once a second.</summary>
     public void Measure(int threadPercent, int players, long nowMs)
     {
         var before = shedder.Step;

@@ -54,7 +54,7 @@ internal sealed class ZoneMessenger(
             action(nowMs);
     }
 
-    /// <summary>Sends a message; one of the two actions follows, with the time.</summary>
+    /// <summary>Sends a message. One of the two callbacks is later called with the current time.</summary>
     public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
     {
         var here = partition.Map.Here;

@@ -55,7 +55,7 @@ internal sealed partial class ZoneRegions(
         var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), _map.Version);
         if (!fits || !zone.Regions.Accept(new RegionHandoff(ownership, handoff.Rows), nowMs))
         {
-            done.Send(new ZoneReply { Refusal = "its journal or its version of the game does not fit" });
+            done.Send(new ZoneReply { Refusal = "it cannot store the rows, or runs another game version" });
             return;
         }
 
@@ -141,7 +141,9 @@ internal sealed partial class ZoneRegions(
         }
     }
 
-    /// <summary>Asks one quadrant after the other, until one comes back: there may be no room for two.</summary>
+    /// <summary>
+    /// Asks the quadrants to merge one at a time, until one does, since there may be no capacity for two.
+    /// </summary>
     private void Recall(Queue<ZoneId> quadrants, int roomPercent)
     {
         _isRecalling = quadrants.TryDequeue(out var quadrant);

@@ -24,7 +24,7 @@ internal static class BotKinds
         {
             var known = kinds.Length == 0 ? "none" : string.Join(", ", kinds.Select(type => type.Name));
             return name is null
-                ? new Restless(0)
+                ? new RandomBot(0)
                 : throw new EgregoreEnvironmentException($"the game has no bot named {name}; it has {known}");
         }
 
@@ -34,7 +34,7 @@ internal static class BotKinds
                 kind.GetConstructor([game.GetType()])?.Invoke([game])
                 ?? kind.GetConstructor([])?.Invoke([])
                 ?? throw new EgregoreEnvironmentException(
-                    $"{kind.Name} needs a public constructor that takes nothing, or only the game"
+                    $"{kind.Name} needs a public constructor with no parameters, or only the game"
                 )
             );
         }
@@ -45,13 +45,13 @@ internal static class BotKinds
     }
 
     /// <summary>Changes its input at random every 20 ticks.</summary>
-    private sealed class Restless(ulong seed) : IClientBotFactory, IClientBot
+    private sealed class RandomBot(ulong seed) : IClientBotFactory, IClientBot
     {
         private readonly DeterministicRandom _random = new(seed);
         private int _tick;
 
         public IClientBot Create(Database rows, PeerId self, string name, Position home, ulong seed) =>
-            new Restless(seed);
+            new RandomBot(seed);
 
         public IEnumerable<ReducerCall> Think(
             ReadOnlySpan<byte> state,

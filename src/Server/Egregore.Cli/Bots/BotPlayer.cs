@@ -7,7 +7,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Cli.Bots;
 
-/// <summary>One of a <see cref="BotSwarm"/>: a client core like any other, which a mind plays.</summary>
+/// <summary>One bot of a <see cref="BotSwarm"/>: an ordinary client core that the game's bot class controls.</summary>
 internal sealed class BotPlayer : IAsyncDisposable
 {
     private readonly IMotion _motion;
@@ -21,11 +21,11 @@ internal sealed class BotPlayer : IAsyncDisposable
     private readonly IEnumerable<(PeerId, Position, bool)> _others;
 
     /// <param name="world">The game's definition; all bots may share it.</param>
-    /// <param name="newMind">Takes its cache and its id.</param>
+    /// <param name="newMind">Creates the bot's controller from its cache and its id.</param>
     /// <param name="asks">Whether it calls reducers.</param>
     /// <param name="motionClock">Maps the host's time to that of its motion; null: they are the same.</param>
     /// <param name="name">Its name.</param>
-    /// <param name="seed">Of its part of the mesh.</param>
+    /// <param name="seed">The random seed for its mesh node.</param>
     /// <param name="key">Its key, which it disposes of.</param>
     /// <param name="host">Its sockets.</param>
     /// <param name="nowMs">The host's clock.</param>

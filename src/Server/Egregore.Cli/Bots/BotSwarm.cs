@@ -7,11 +7,11 @@ using Egregore.World;
 
 namespace Egregore.Cli.Bots;
 
-/// <param name="Count">Bots.</param>
-/// <param name="WalkOnly">They move, and ask nothing of the server.</param>
-/// <param name="Side">Side of the square that they live in, in units of the game.</param>
-/// <param name="Seed">Of what they do.</param>
-/// <param name="Direct">They make direct links.</param>
+/// <param name="Count">The number of bots.</param>
+/// <param name="WalkOnly">Whether the bots only move, and call no reducers.</param>
+/// <param name="Side">The side length of the square that the bots stay in, in units.</param>
+/// <param name="Seed">The random seed for the bots' decisions.</param>
+/// <param name="Direct">Whether the bots open direct links.</param>
 /// <param name="Rooms">The number of rooms that the bots fill, round-robin; 0 for the main world.</param>
 /// <param name="Kind">The name of the class that plays them; null: the default.</param>
 /// <param name="MotionClock">Maps the host's time to that of the first bot's motion; null: they are the same.</param>
@@ -50,7 +50,7 @@ internal sealed record SwarmMetrics(
 }
 
 /// <summary>
-/// Many bots of one game on one thread: they log in one after the other, then all of them step at the game's tick.
+/// Runs many bots of one game on one thread. They log in one after the other, then all of them step at the game's tick.
 /// </summary>
 internal sealed partial class BotSwarm : IAsyncDisposable
 {
@@ -68,8 +68,9 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
 
-    /// <exception cref="RtcException">Direct links are asked for, and OpenSSL 3 is missing or no UDP port is to be
-    /// had.</exception>
+    /// <exception cref="RtcException">
+    /// Direct links are asked for, and OpenSSL 3 is missing or no UDP port is available.
+    /// </exception>
     public BotSwarm(Uri url, string library, SwarmOptions options)
     {
         if (options.Direct)
@@ -85,7 +86,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     }
 
     /// <summary>Runs until cancelled.</summary>
-    /// <exception cref="HttpRequestException">The server is not there, or refuses.</exception>
+    /// <exception cref="HttpRequestException">The server is unreachable, or refuses the login.</exception>
     public async Task RunAsync(Action<SwarmMetrics> report, CancellationToken cancel)
     {
         var seed = await new ServerLogin(_http).SeedAsync(cancel);

@@ -12,7 +12,7 @@ internal sealed class BotsCommand : Command
 
     private readonly Argument<string?> _url = new("url")
     {
-        Description = "Address of the server [default: the option Url]",
+        Description = "Address of the server [default: the Url option]",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<int> _count = new("--count")
@@ -28,7 +28,7 @@ internal sealed class BotsCommand : Command
     private readonly Option<bool> _walkOnly = new("--walk-only") { Description = "Move, but call no reducers" };
     private readonly Option<int> _side = new("--side")
     {
-        Description = "The side of the square around the origin that has the bots' homes, in units",
+        Description = "The side of the square around the origin in which the bots stay, in units",
         DefaultValueFactory = _ => 64,
     };
     private readonly Option<ulong> _seed = new("--seed")
@@ -51,7 +51,7 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<string?> _kind = new("--kind")
     {
-        Description = "The game's class that plays them [default: the class Bot, or else random inputs]",
+        Description = "The class that controls the bots [default: the Bot class, or else random inputs]",
     };
     private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 
@@ -80,7 +80,7 @@ internal sealed class BotsCommand : Command
             || result.GetValue(_count) is < 1 or > CountMax
         )
         {
-            Console.Error.WriteLine($"error: the url is http://HOST:PORT and --count is 1 to {CountMax}");
+            Console.Error.WriteLine($"error: the URL must be http://HOST:PORT and --count must be 1 to {CountMax}");
             return ExitCodes.Usage;
         }
 
@@ -108,7 +108,7 @@ internal sealed class BotsCommand : Command
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
-            // The asked time is over.
+            // The requested duration has elapsed.
         }
         catch (OperationCanceledException e) when (!limit.IsCancellationRequested)
         {

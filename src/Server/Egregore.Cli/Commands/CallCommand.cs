@@ -14,7 +14,7 @@ internal sealed class CallCommand : Command
 
     private readonly Argument<string> _reducer = new("reducer")
     {
-        Description = "Its name, such as grant or GrantCoins",
+        Description = "The reducer's name, such as grant or GrantCoins",
     };
     private readonly Argument<string[]> _arguments = new("arguments")
     {
@@ -85,7 +85,7 @@ internal sealed class CallCommand : Command
                     && !cancel.IsCancellationRequested
                 )
             {
-                problem = e is JsonException ? "the answer is not that of an Egregore server" : e.Message;
+                problem = e is JsonException ? "the response is not from an Egregore server" : e.Message;
             }
 
             if (attempt == AttemptsMax)

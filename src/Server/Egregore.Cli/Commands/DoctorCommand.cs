@@ -7,13 +7,15 @@ using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Commands;
 
-/// <summary><c>egregore doctor</c>: what is missing on this machine, what it is needed for and how to get it.</summary>
+/// <summary>
+/// <c>egregore doctor</c>: lists the tools missing on this machine, what needs them, and how to install them.
+/// </summary>
 internal sealed class DoctorCommand : Command
 {
     private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each check" };
 
     public DoctorCommand()
-        : base("doctor", "Say what is missing on this machine and how to get it")
+        : base("doctor", "Check this machine for missing tools, and show how to install them")
     {
         Add(_json);
         SetAction((ParseResult result, CancellationToken cancel) => RunAsync(result.GetValue(_json), cancel));
@@ -56,14 +58,14 @@ internal sealed class DoctorCommand : Command
             Library(
                 "OpenSSL 3",
                 ["libssl.so.3", "libssl.3.dylib", "libssl-3-x64.dll"],
-                "direct links of bots (else the server relays)",
+                "direct links between bots (otherwise the server relays)",
                 "apt-get install libssl3"
             ),
             await ToolAsync(
                 "bubblewrap",
                 "bwrap",
                 "--version",
-                "the walls of 'lend' (else its workers are ordinary processes, and WebAssembly is the only wall)",
+                "sandboxing 'lend' workers (otherwise WebAssembly is their only isolation)",
                 required: false,
                 "apt-get install bubblewrap",
                 _ => true,
@@ -93,7 +95,7 @@ internal sealed class DoctorCommand : Command
                 "flatc",
                 "flatc",
                 "--version",
-                "the wire's tests against the official compiler",
+                "wire format tests against the official compiler",
                 required: false,
                 "apt-get install flatbuffers-compiler",
                 _ => true,

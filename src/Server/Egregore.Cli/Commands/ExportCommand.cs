@@ -66,7 +66,7 @@ internal sealed class ExportCommand : Command
     {
         var marker = Path.Combine(folder, $".egregore-{target}");
         if (Directory.CreateDirectory(folder).EnumerateFileSystemInfos().Any() && !File.Exists(marker))
-            throw new IOException($"it is neither empty nor an earlier export for {target}; name a new folder");
+            throw new IOException($"it is neither empty nor an earlier export for {target}; specify a new folder");
         File.WriteAllText(marker, "`egregore export` overwrites the files in this folder.\n");
     }
 

@@ -25,7 +25,7 @@ internal sealed class MigrateCommand : Command
     };
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
-        Description = "Say what would happen, and change nothing; the server may be running",
+        Description = "Show what would happen without changing anything; the server may be running",
     };
 
     public MigrateCommand()

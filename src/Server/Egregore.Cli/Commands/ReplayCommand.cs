@@ -28,7 +28,7 @@ internal sealed class ReplayCommand : Command
     };
     private readonly Option<ulong?> _seed = new("--seed")
     {
-        Description = "The world's seed; the one kept beside the journal when left out",
+        Description = "The world's seed [default: the seed stored beside the journal]",
     };
     private readonly Option<string?> _incident = new("--incident")
     {
@@ -37,7 +37,7 @@ internal sealed class ReplayCommand : Command
     private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each journal" };
 
     public ReplayCommand()
-        : base("replay", "Run the journals of the main world and all rooms again, and compare; changes nothing")
+        : base("replay", "Replay the journals of the main world and all rooms, and verify the results (read-only)")
     {
         Add(_journal);
         Add(_game);
@@ -107,7 +107,7 @@ internal sealed class ReplayCommand : Command
     private static int Judge(string path, Game game)
     {
         if (WorldDefinition.Of(game).Motion is not { } rules)
-            throw new EgregoreEnvironmentException($"{game.Name} has no movement to judge");
+            throw new EgregoreEnvironmentException($"{game.Name} has no movement to verify");
         byte[] evidence;
         try
         {
@@ -167,7 +167,7 @@ internal sealed class ReplayCommand : Command
         if (report.WithoutStates > 0)
         {
             Console.WriteLine(
-                $"  {report.WithoutStates} of them taken as they are: this journal did not keep yet where players were"
+                $"  {report.WithoutStates} of them not verified: this older journal has no player positions"
             );
         }
         if (report.Damage is { } damage)
@@ -190,7 +190,7 @@ internal sealed class ReplayCommand : Command
         return File.Exists(journal)
             ? [journal, .. others.Where(File.Exists)]
             : throw new EgregoreEnvironmentException(
-                $"no journal at {path}; name its file, or the folder given to serve --data"
+                $"no journal at {path}; specify its file, or the folder given to serve --data"
             );
     }
 }

@@ -3,7 +3,7 @@ using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 
-/// <summary><c>egregore restore</c>: makes a data folder of a copy.</summary>
+/// <summary><c>egregore restore</c>: creates a data folder from a backup.</summary>
 internal sealed class RestoreCommand : Command
 {
     private readonly Argument<string> _from = new("from") { Description = "The copy's folder, or any data folder" };
@@ -13,11 +13,11 @@ internal sealed class RestoreCommand : Command
     };
     private readonly Option<DateTimeOffset?> _until = new("--until")
     {
-        Description = "Leave out what happened later, such as \"2030-12-24 18:00\" (this machine's time)",
+        Description = "Restore up to this time, such as \"2030-12-24 18:00\" (this machine's time)",
     };
     private readonly Option<bool> _dropRooms = new("--drop-rooms")
     {
-        Description = "With --until: lose the rooms that cannot be rolled back and have changed shared tables since",
+        Description = "With --until: discard the rooms that cannot be rolled back and have changed shared tables since",
     };
 
     public RestoreCommand()

@@ -49,7 +49,7 @@ internal static class SaveCommands
     {
         var file = new Argument<string>("file")
         {
-            Description = "From 'save', or a player's sealed file of this server",
+            Description = "A file from 'save', or a player's sealed save from this server",
         };
         var command = new Command("load", "Start a private room from a saved file, and print its code") { file };
         var server = new RunningServer(command);
@@ -94,7 +94,7 @@ internal static class SaveCommands
         }
         catch (JsonException e)
         {
-            throw new EgregoreEnvironmentException("the answer is not that of an Egregore server", e);
+            throw new EgregoreEnvironmentException("the response is not from an Egregore server", e);
         }
         catch (Exception e)
             when (e is HttpRequestException or IOException or UnauthorizedAccessException or TaskCanceledException

@@ -79,7 +79,7 @@ internal sealed class ServeCommand : Command
         var game = GameLibrary.Load(library);
         var options = ReadOptions(result, library);
         ulong? seed = options.Configuration![nameof(options.Seed)] is null ? null : options.Seed;
-        // A server with keys of its operator prints no secret into its log.
+        // A server with operator-supplied keys prints no secret into its log.
         var ownKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
         if (ownKey is not null)
             options = options with { ApiKeys = [ownKey] };

@@ -7,7 +7,7 @@ namespace Egregore.Cli.Commands;
 /// <summary>The flags of <c>egregore serve</c>. Each is a short form of <c>--set</c>.</summary>
 internal static class ServeFlags
 {
-    /// <summary>Asks for a free port. <see cref="ServeCommand"/> prefers the one after that of the address.</summary>
+    /// <summary>Asks for a free port. <see cref="ServeCommand"/> prefers the HTTP port plus one.</summary>
     public static readonly ServeFlag Lan = new(
         "--lan",
         "LanPort",
@@ -26,7 +26,7 @@ internal static class ServeFlags
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),
         new("--udp-port", "UdpPort", "The UDP port for datagrams and STUN"),
         new("--udp-host", "UdpHost", "The public address or name of the UDP port, if it is not the WebSocket's host"),
-        new("--no-udp", "Udp", "Open no UDP port: inputs take the WebSocket, and STUN is not answered", "false"),
+        new("--no-udp", "Udp", "Open no UDP port: inputs use the WebSocket, and STUN is not answered", "false"),
         List("--ice", "IceServers", "A STUN or TURN server, stun:HOST[:PORT] or turn:HOST[:PORT]") with
         {
             Aliases = ["--turn"],
@@ -44,9 +44,9 @@ internal static class ServeFlags
         List("--csp", "ContentSecurityPolicy", "More sources for the game's pages: \"img-src https://cdn.example\""),
         List("--proxy", "Proxies", "The address or network of a trusted reverse proxy"),
         List("--host-name", "HostNames", "Accept only logins for this host name, such as play.example"),
-        new("--sessions", "SessionsMax", "The limit of concurrent sessions"),
-        new("--per-address", "ConnectionsPerAddressMax", "The limit of sessions from one IP address"),
-        new("--rooms-per-address", "RoomsPerAddressMax", "The limit of rooms created from one IP address"),
+        new("--sessions", "SessionsMax", "The maximum number of concurrent sessions"),
+        new("--per-address", "ConnectionsPerAddressMax", "The maximum sessions per IP address"),
+        new("--rooms-per-address", "RoomsPerAddressMax", "The maximum rooms created per IP address"),
         new("--journal-mib", "JournalBytesMax", "The size limit of each world's and room's journal, in MiB")
         {
             Convert = text => [int.TryParse(text, out var mib) ? $"{(long)mib << 20}" : text],

@@ -43,7 +43,7 @@ internal sealed class StaticCommand : Command
     {
         var (pages, folder) = (result.GetValue(_pages)!, result.GetValue(_out)!);
         if (!File.Exists(Path.Combine(pages, StaticSite.Index)))
-            throw new EgregoreEnvironmentException($"{pages} has no {StaticSite.Index}: name its folder with --pages");
+            throw new EgregoreEnvironmentException($"{pages} has no {StaticSite.Index}: set its folder with --pages");
         var site = new StaticSite(pages, ParseServer(result.GetValue(_server)!)!);
         OutputFolder.Fill(folder, () => site.WriteTo(folder));
         foreach (var warning in site.Warnings)

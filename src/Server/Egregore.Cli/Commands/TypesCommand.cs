@@ -15,7 +15,7 @@ internal sealed class TypesCommand : Command
     private readonly Option<string?> _out = new("--out") { Description = "File to write [default: standard output]" };
 
     public TypesCommand()
-        : base("types", "Declare a game's tables, calls and players for TypeScript, and so for editors")
+        : base("types", "Generate TypeScript declarations for a game's tables, calls and players")
     {
         Add(_game);
         Add(_out);

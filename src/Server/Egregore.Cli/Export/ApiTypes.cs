@@ -9,7 +9,7 @@ namespace Egregore.Cli.Export;
 /// <summary>Maps a game's types to <see cref="ApiType"/>s, and gives each declared one a unique name.</summary>
 internal sealed class ApiTypes(string game)
 {
-    /// <summary>By their names in FlatBuffers.</summary>
+    /// <summary>The scalar types, keyed by their FlatBuffers names.</summary>
     public static readonly Dictionary<string, ScalarType> Scalars = new()
     {
         ["bool"] = new(typeof(bool), "bool", "bool"),
@@ -27,7 +27,7 @@ internal sealed class ApiTypes(string game)
 
     private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { game };
 
-    /// <summary>Each type follows those that it uses.</summary>
+    /// <summary>All types, in dependency order.</summary>
     public List<ApiType> All { get; } = [.. Scalars.Values, new StringType(), new PositionType()];
 
     public StructType OfRecord(Type type, TableSchema schema)

@@ -24,7 +24,7 @@ internal sealed partial class StaticSite(string pages, Uri server)
 
     private readonly HashSet<string> _files = ListFiles(pages);
 
-    /// <summary>What will probably fail on a portal.</summary>
+    /// <summary>Warnings about what will probably fail on a portal.</summary>
     public List<string> Warnings { get; } = [];
 
     public void WriteTo(string folder)
@@ -100,7 +100,9 @@ internal sealed partial class StaticSite(string pages, Uri server)
         }
     }
 
-    /// <summary>An address in a page: the game's own files stay beside it, and the server has the others.</summary>
+    /// <summary>
+    /// Resolves a URL in a page. The game's own files stay beside the page, and all others load from the server.
+    /// </summary>
     private string Resolve(string file, string address, string root)
     {
         var site = new Uri("https://site.invalid/");

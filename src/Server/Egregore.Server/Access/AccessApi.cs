@@ -11,7 +11,7 @@ internal static class AccessApi
                 TypedResults.Text(string.Concat(log.Newest(LinesMax).Select(line => line + "\n")), "application/jsonl")
             )
             .WithTags("access")
-            .WithSummary($"Who used which API key, and for what: the newest {LinesMax} lines of the audit log")
+            .WithSummary($"The newest {LinesMax} entries of the audit log of API key use")
             .Produces(StatusCodes.Status200OK, contentType: "application/jsonl")
             .ProducesProblem(StatusCodes.Status403Forbidden);
         audit.RequireApiKey(ApiRoles.Auditor);

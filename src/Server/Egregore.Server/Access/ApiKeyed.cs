@@ -10,13 +10,13 @@ public static class ApiKeyed
     private const int Cost = 10;
 
     /// <summary>
-    /// Answers only requests with an API key of that role (<c>Authorization: Bearer KEY</c>), and notes who asked. The
-    /// key is looked at before a byte of the body is read: bodies are large, and strangers many.
+    /// Accepts only requests with an API key of that role (<c>Authorization: Bearer KEY</c>), and audits them. The key
+    /// is checked before the body is read, so unauthenticated clients cannot make the server read large bodies.
     /// </summary>
-    /// <param name="endpoints">What the key protects, for the refusal.</param>
-    /// <param name="role">What the key must be good for.</param>
+    /// <param name="endpoints">The endpoints to protect.</param>
+    /// <param name="role">The required role.</param>
     /// <param name="takesCookie">
-    /// Whether a GET may carry the key in a cookie instead: for pages that are not ours, and cannot send the header.
+    /// Whether a GET may carry the key in a cookie instead: for third-party pages that cannot send the header.
     /// </param>
     /// <remarks>A request's address grants nothing: behind a proxy, every visitor comes from this machine.</remarks>
     public static void RequireApiKey(
@@ -40,7 +40,7 @@ public static class ApiKeyed
                     .Note(
                         key?.Name,
                         context.Connection.RemoteIpAddress?.ToString() ?? "",
-                        // What a stranger writes into an address does not get into the log.
+                        // The path of an unauthorized request is untrusted, so it is not logged.
                         isAllowed ? $"{context.Request.Method} {context.Request.Path}" : what,
                         isAllowed
                     );
@@ -56,7 +56,7 @@ public static class ApiKeyed
         return TypedResults
             .Problem(
                 key is not null
-                    ? $"The API key of {key.Name} is not for this: its role would be {role}."
+                    ? $"The API key of {key.Name} lacks the required role {role}."
                     : "This needs an API key: send Authorization: Bearer KEY, or add #key=KEY to a page's address. "
                         + "Keys come from the options ApiKeys and ApiKeysFile. Without any, 'serve' prints a link.",
                 statusCode: key is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden

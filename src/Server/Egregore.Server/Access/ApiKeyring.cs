@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Egregore.Server.Access;
 
-/// <summary>The API keys that count now: those of the options, and those of the operator's file. Thread-safe.</summary>
+/// <summary>The currently valid API keys, from the options and from the operator's key file. Thread-safe.</summary>
 internal sealed class ApiKeyring
 {
     private readonly IReadOnlyList<ApiKey> _fixed;
     private readonly ReloadedFile<ApiKey[]>? _file;
 
-    /// <exception cref="EgregoreEnvironmentException">The file has no keys, or wrong ones.</exception>
+    /// <exception cref="EgregoreEnvironmentException">The file has no keys, or invalid ones.</exception>
     public ApiKeyring(ServerOptions options, ILogger<ApiKeyring> log)
     {
         _fixed = options.ApiKeys;
@@ -19,7 +19,7 @@ internal sealed class ApiKeyring
         _file.Current();
     }
 
-    /// <summary>The key that this text is, or null. The time it takes says nothing about a secret.</summary>
+    /// <summary>Finds the key with this secret, or returns null. Its timing reveals nothing about any secret.</summary>
     public ApiKey? Find(string? text)
     {
         if (string.IsNullOrEmpty(text) || text.Length > 256)
@@ -62,7 +62,7 @@ internal sealed class ApiKeyring
         return keys.Length <= ApiKey.CountMax
             ? keys
             : throw new EgregoreEnvironmentException(
-                $"{path} has {keys.Length} API keys; it may have {ApiKey.CountMax}"
+                $"{path} has {keys.Length} API keys; the limit is {ApiKey.CountMax}"
             );
     }
 }

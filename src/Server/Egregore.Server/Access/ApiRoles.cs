@@ -4,13 +4,13 @@ namespace Egregore.Server.Access;
 [Flags]
 public enum ApiRoles : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No permissions.</summary>
     None = 0,
 
-    /// <summary>Look inside: rows that players do not see, nodes, the ledger, and who used which key.</summary>
+    /// <summary>Read hidden and private rows, nodes, the ledger, and the audit log.</summary>
     Auditor = 1,
 
-    /// <summary>Upload kernels, take them back, and submit tasks.</summary>
+    /// <summary>Upload and withdraw kernels, and submit tasks.</summary>
     Publisher = 2,
 
     /// <summary>Compute for the server as a trusted machine, which may receive secrets.</summary>
@@ -22,6 +22,6 @@ public enum ApiRoles : byte
     /// <summary>Call the reducers that the game offers as webhooks, with <c>POST /api/hooks/NAME</c>.</summary>
     Webhook = 16,
 
-    /// <summary>All of it.</summary>
+    /// <summary>All roles.</summary>
     Host = Auditor | Publisher | Worker | Caller | Webhook,
 }

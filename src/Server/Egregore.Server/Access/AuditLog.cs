@@ -5,11 +5,11 @@ using System.Text.Json.Serialization;
 namespace Egregore.Server.Access;
 
 /// <summary>One line of the audit log.</summary>
-/// <param name="At">When.</param>
+/// <param name="At">The time of the request.</param>
 /// <param name="Who">The API key's name; null for a request without a key.</param>
 /// <param name="From">The address.</param>
-/// <param name="What">What was asked for.</param>
-/// <param name="Allowed">Whether it was done.</param>
+/// <param name="What">The requested operation.</param>
+/// <param name="Allowed">Whether the request was allowed.</param>
 internal sealed record AuditEntry(DateTimeOffset At, string? Who, string From, string What, bool Allowed);
 
 /// <summary>
@@ -21,8 +21,8 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
     private const long FileBytesMax = 8 << 20;
     private const int KnownMax = 1_024;
 
-    // Strangers cannot push others out of the files: it would take them a month.
-    private const int StrangersPerMinuteMax = 2;
+    // At this rate, unauthenticated requests need a month to rotate other entries out of the files.
+    private const int AnonymousPerMinuteMax = 2;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -39,7 +39,7 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
 
     private string FilePathBefore => Path.Combine(options.DataFolder, "audit.1.jsonl");
 
-    /// <summary>Writes it down, unless the same was written a moment ago.</summary>
+    /// <summary>Writes an entry, unless an identical one was written recently.</summary>
     public void Note(string? who, string from, string what, bool isAllowed)
     {
         var entry = new AuditEntry(default, who, from, what, isAllowed);
@@ -54,7 +54,7 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
                 _minute = minute;
             }
 
-            if (!_thisMinute.Add(entry) || (who is null && ++_strangers > StrangersPerMinuteMax))
+            if (!_thisMinute.Add(entry) || (who is null && ++_strangers > AnonymousPerMinuteMax))
                 return;
             try
             {
@@ -69,7 +69,7 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
         }
     }
 
-    /// <summary>The newest lines, the last one last.</summary>
+    /// <summary>The newest lines, in chronological order.</summary>
     public string[] Newest(int count)
     {
         lock (_lock)
@@ -81,6 +81,6 @@ internal sealed partial class AuditLog(ServerOptions options, TimeProvider time,
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "not in the audit log: {Entry}: {Why}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "cannot write to the audit log: {Entry}: {Why}")]
     private static partial void LogMissed(ILogger log, string entry, string why);
 }

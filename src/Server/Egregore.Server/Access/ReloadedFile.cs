@@ -1,11 +1,9 @@
 namespace Egregore.Server.Access;
 
-/// <summary>
-/// What an operator keeps in a file, read again when the file changes: that needs no restart. Thread-safe.
-/// </summary>
+/// <summary>An operator's file that is reloaded when it changes, so that no restart is needed. Thread-safe.</summary>
 /// <param name="path">The file, or a link to it.</param>
-/// <param name="load">Reads it; throws <see cref="EgregoreEnvironmentException"/> where it is wrong.</param>
-/// <param name="log">Hears why what was read before stays in use.</param>
+/// <param name="load">Parses the file. Throws <see cref="EgregoreEnvironmentException"/> if it is invalid.</param>
+/// <param name="log">Logs why a reload failed.</param>
 internal sealed partial class ReloadedFile<T>(string path, Func<string, T> load, ILogger log)
     where T : class
 {
@@ -13,8 +11,8 @@ internal sealed partial class ReloadedFile<T>(string path, Func<string, T> load,
     private T? _current;
     private (string Target, DateTime WrittenUtc) _read;
 
-    /// <summary>What the file holds; what it held before while it is wrong.</summary>
-    /// <exception cref="EgregoreEnvironmentException">It was never right.</exception>
+    /// <summary>The file's content, or the last valid content while the file is invalid.</summary>
+    /// <exception cref="EgregoreEnvironmentException">The file has never been valid.</exception>
     public T Current()
     {
         lock (_lock)
@@ -51,6 +49,6 @@ internal sealed partial class ReloadedFile<T>(string path, Func<string, T> load,
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "what {Path} held before stays in use: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "still using the previous content of {Path}: {Problem}")]
     private static partial void LogKept(ILogger log, string path, string problem);
 }

@@ -12,7 +12,7 @@ public sealed class RunningServer
 
     private readonly Option<string?> _url = new("--url")
     {
-        Description = "The server's address [default: the option Url]",
+        Description = "The server's address [default: the Url option]",
     };
     private readonly Option<string?> _keyFile = new("--api-key-file")
     {
@@ -53,7 +53,7 @@ public sealed class RunningServer
             : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } given ? given.Trim()
             : (result.GetValue(_url) is null || url.IsLoopback) && File.Exists(own) ? SecretFile.Read(own)
             : throw new EgregoreEnvironmentException(
-                $"this needs an API key with the role {role}: set {KeyVariable}, use --api-key-file, or name the "
+                $"this needs an API key with the role {role}: set {KeyVariable}, use --api-key-file, or specify the "
                     + "data folder of a server on this machine with --data"
             );
         var handler = new RetryAfterHandler(delay =>

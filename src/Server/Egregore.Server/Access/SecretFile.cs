@@ -1,6 +1,6 @@
 namespace Egregore.Server.Access;
 
-/// <summary>A secret in a file of its own, which the list of processes does not show.</summary>
+/// <summary>Reads a secret from a file, which keeps it out of the process list.</summary>
 internal static class SecretFile
 {
     /// <exception cref="EgregoreEnvironmentException">The file cannot be read, or is empty.</exception>

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Egregore.Server.Api;
 
 /// <summary>Asks for a challenge.</summary>
-/// <param name="PublicKey">Raw P-256 point, 65 bytes, base64url (base64 is taken too).</param>
+/// <param name="PublicKey">Raw P-256 point, 65 bytes, base64url (base64 is also accepted).</param>
 public sealed record ChallengeRequest(string PublicKey);
 
 /// <summary>A challenge to sign: ECDSA P-256 with SHA-256 over <c>egregore login 2\nHOST\n</c> and its bytes.</summary>
@@ -12,19 +12,19 @@ public sealed record ChallengeResponse(string Challenge);
 
 /// <summary>Asks for a ticket.</summary>
 /// <param name="PublicKey">As in the challenge's request.</param>
-/// <param name="Challenge">As it was given.</param>
-/// <param name="Signature">64 bytes r||s, base64url (base64 is taken too).</param>
+/// <param name="Challenge">The challenge, exactly as the server returned it.</param>
+/// <param name="Signature">64 bytes r||s, base64url (base64 is also accepted).</param>
 /// <param name="Host">The server's host name as the client signed it; null: it signed the bare challenge.</param>
 public sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string? Host = null);
 
 /// <summary>A ticket for one Hello.</summary>
-/// <param name="Ticket">Goes into the first message on <c>/ws</c> and nowhere else.</param>
+/// <param name="Ticket">The ticket. Send it only in the first message on <c>/ws</c>.</param>
 /// <param name="Expires">The server's clock, in milliseconds since the Unix epoch.</param>
 /// <param name="Peer">The peer's id: 32 hexadecimal digits.</param>
 public sealed record TicketResponse(string Ticket, long Expires, string Peer);
 
-/// <summary>Whether a part is well.</summary>
-/// <param name="Status"><c>ok</c> or what is wrong.</param>
+/// <summary>The result of a health check.</summary>
+/// <param name="Status"><c>ok</c> or a description of the problem.</param>
 public sealed record HealthResponse(string Status)
 {
     /// <summary>What the operator should look into, although the server works; absent if there is nothing.</summary>

@@ -7,7 +7,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Api;
 
-/// <summary>Players object to penalties, and the operator decides.</summary>
+/// <summary>Routes for players to appeal against penalties, and for the operator to decide appeals.</summary>
 internal static class AppealApi
 {
     private const int TextLengthMax = 500;
@@ -18,7 +18,7 @@ internal static class AppealApi
         group
             .MapPost("/penalty", AskAsync)
             .WithCost(10)
-            .WithSummary("The penalty of the player with this ticket; with a text, an appeal against it")
+            .WithSummary("Returns the player's penalty, or appeals against it if a text is given")
             .Produces<PenaltyInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized)
@@ -27,7 +27,7 @@ internal static class AppealApi
             .MapGet("/appeals", (ReputationService reputation, TimeProvider time) =>
                 TypedResults.Ok(reputation.OpenAppeals(MsOf(time)))
             )
-            .WithSummary("Appeals that wait, the oldest first")
+            .WithSummary("Open appeals, oldest first")
             .RequireApiKey(ApiRoles.Auditor);
         group
             .MapPost("/appeals/{player}", Decide)
@@ -63,16 +63,16 @@ internal static class AppealApi
     ) =>
         PeerId.TryParse(player, out var peer) && reputation.TryDecide(peer, decision.IsGranted, MsOf(time))
             ? TypedResults.NoContent()
-            : Problem(StatusCodes.Status404NotFound, "No appeal of this player waits.");
+            : Problem(StatusCodes.Status404NotFound, "This player has no open appeal.");
 
     private static IResult Problem(int status, string text) => Results.Problem(text, statusCode: status);
 
     private static long MsOf(TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds();
 }
 
-/// <summary>A player asks about its penalty.</summary>
+/// <summary>A player's request to view or appeal against its penalty.</summary>
 /// <param name="Ticket">From <c>/api/session/ticket</c>; works once.</param>
-/// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null: the player only asks.</param>
+/// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null to only view the penalty.</param>
 public sealed record PenaltyRequest(string? Ticket, string? Appeal = null);
 
 /// <summary>The operator's answer to an appeal.</summary>

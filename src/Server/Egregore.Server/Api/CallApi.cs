@@ -46,14 +46,14 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
         }
 
         if (await ReadAsync(request) is not { } body)
-            return Problem(413, "too-large", $"The body may have {options.CallBytesMax} bytes (CallBytesMax).");
+            return Problem(413, "too-large", $"The body is limited to {options.CallBytesMax} bytes (CallBytesMax).");
         ReducerCall call;
         Func<ReadOnlyMemory<byte>, object?>? read;
         try
         {
             (call, read) = reducer.Bind(MembersOf(request, body, isWebhook), isWebhook ? body : null);
         }
-        // The second is for half of a surrogate pair in a JSON string.
+        // The second exception is thrown for an unpaired surrogate in a JSON string.
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {
             return Problem(400, "bad-arguments", e.Message);

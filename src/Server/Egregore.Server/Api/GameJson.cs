@@ -17,7 +17,7 @@ public static class GameJson
         {
             new JsonStringEnumConverter(),
             new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
-            // JSON's readers have 53 bits for a number.
+            // JSON parsers may keep only 53 bits of a number.
             new AsText<long>(number => number.ToString(CultureInfo.InvariantCulture), long.TryParse),
             new AsText<ulong>(number => number.ToString(CultureInfo.InvariantCulture), ulong.TryParse),
         },

@@ -12,10 +12,10 @@ internal static class HealthApi
     {
         var health = app.MapGroup("/health").WithTags("health");
         health.MapGet("", Ready).WithSummary("The same as ready");
-        health.MapGet("/live", () => TypedResults.Ok(new HealthResponse("ok"))).WithSummary("The process answers");
+        health.MapGet("/live", () => TypedResults.Ok(new HealthResponse("ok"))).WithSummary("The process is running");
         health
             .MapGet("/ready", Ready)
-            .WithSummary("Every world's loop runs and its journal takes groups; else 503")
+            .WithSummary("Every world's loop is running and its journal is writable; otherwise 503")
             .Produces<HealthResponse>()
             .Produces<HealthResponse>(StatusCodes.Status503ServiceUnavailable);
     }
@@ -25,7 +25,7 @@ internal static class HealthApi
         var statistics = main.World?.Statistics;
         var status =
             watchdog.Check() is { } problem ? problem
-            // Another node runs the main world; this one takes players of others.
+            // Another node runs the main world; this node serves players of other worlds.
             : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
             : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHealth.StuckMs

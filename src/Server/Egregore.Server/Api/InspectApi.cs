@@ -11,9 +11,9 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Api;
 
-/// <summary>What is in a game's world.</summary>
-/// <param name="Transaction">The last one; as long as it stays the same, rows do.</param>
-/// <param name="Tables">All of them, private ones too.</param>
+/// <summary>The tables and players of a world.</summary>
+/// <param name="Transaction">The last transaction. Rows do not change while it stays the same.</param>
+/// <param name="Tables">All tables, including private ones.</param>
 /// <param name="Players">At most 1,000.</param>
 public sealed record InspectedWorld(
     ulong Transaction,
@@ -23,10 +23,10 @@ public sealed record InspectedWorld(
 
 /// <summary>A table.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Key">The column that names a row.</param>
+/// <param name="Key">The column that identifies a row.</param>
 /// <param name="Columns">The fields of a row.</param>
 /// <param name="IsPrivate">Whether players are sent none of its rows.</param>
-/// <param name="Rows">How many there are.</param>
+/// <param name="Rows">The number of rows.</param>
 public sealed record InspectedTable(
     string Name,
     string Key,
@@ -42,9 +42,7 @@ public sealed record InspectedTable(
     public int? Visible { get; init; }
 }
 
-/// <summary>
-/// For the makers of a <see cref="Game"/>: who is in a world, and all its rows. Needs an API key.
-/// </summary>
+/// <summary>Lets the developers of a <see cref="Game"/> inspect a world's players and rows. Needs an API key.</summary>
 internal static class InspectApi
 {
     private const int RowsMax = 10_000;
@@ -84,7 +82,7 @@ internal static class InspectApi
             .MapGet("/{table}", (string table, string? room, string? @as, MainWorld main, GameRooms rooms) =>
                 RowsAsync(Find(room, main, rooms), tables.GetValueOrDefault(table), @as)
             )
-            .WithSummary($"The first {RowsMax} rows of a table by rising key: all, or those that the player `as` sees")
+            .WithSummary($"The first {RowsMax} rows of a table in key order: all, or those that the player `as` sees")
             .Produces<object[]>()
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status404NotFound);

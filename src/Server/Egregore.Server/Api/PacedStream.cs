@@ -1,6 +1,6 @@
 namespace Egregore.Server.Api;
 
-/// <summary>A response body that pays for each write before it passes it on.</summary>
+/// <summary>A response stream that charges each write to the client's rate limit before forwarding it.</summary>
 internal sealed class PacedStream(Stream inner, Func<int, CancellationToken, Task> pay) : Stream
 {
     public override bool CanRead => false;

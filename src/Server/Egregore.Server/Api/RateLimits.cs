@@ -29,7 +29,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     private const int RequestBytesPerUnit = 1_024;
 
     /// <summary>
-    /// The most that one request pays for. On a proxy's connection, the bytes may be another client's.
+    /// The maximum number of bytes charged to one request. On a proxy's connection, the bytes may be another client's.
     /// </summary>
     private const int RequestBytesMax = 32_768;
 
@@ -67,7 +67,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     /// <summary>The client's address, as quotas count it; see <see cref="AddressPrefix"/>.</summary>
     public static string AddressOf(HttpContext context) => AddressOf(context.Connection.RemoteIpAddress);
 
-    /// <summary>The same of a connection.</summary>
+    /// <summary>The quota address for a connection's remote IP address.</summary>
     public static string AddressOf(IPAddress? address)
     {
         address ??= IPAddress.None;
@@ -98,7 +98,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
 
         if (listChars > ListCharsMax)
         {
-            var text = $"Accept and the conditional headers may have {ListCharsMax} characters together";
+            var text = $"Accept and the conditional headers are limited to {ListCharsMax} characters in total";
             await RefuseAsync(context, StatusCodes.Status431RequestHeaderFieldsTooLarge, RefusalCode.TooLarge, text);
             return;
         }
@@ -129,7 +129,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
         return wait is not null && !cancel.IsCancellationRequested;
     }
 
-    /// <summary>Whether an address may try a room code. If not, right codes are refused as well.</summary>
+    /// <summary>Whether an address may try a room code. If not, correct codes are refused as well.</summary>
     public bool MayTryCode(string address) => _wrongCodes.Has(address, cost: 1);
 
     /// <summary>Counts a room code that does not exist.</summary>
@@ -178,7 +178,7 @@ internal sealed partial class RateLimits(ServerOptions options, TimeProvider tim
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "requests from {Address} are refused, because it exceeds RequestUnitsPerSecond. If it is a proxy, "
-            + "name it with --proxy"
+            + "specify it with --proxy"
     )]
     private static partial void LogRefused(ILogger log, string address);
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Api;
 
-/// <summary>Identity: a challenge, a signature, a ticket.</summary>
+/// <summary>The login routes: a client signs a challenge, and receives a ticket.</summary>
 internal static class SessionApi
 {
     public static void Map(RouteGroupBuilder api)
@@ -25,7 +25,7 @@ internal static class SessionApi
         session
             .MapPost("/ticket", TicketAsync)
             .WithCost(8)
-            .WithSummary("A single-use ticket for the WebSocket, against a signed challenge")
+            .WithSummary("A single-use ticket for the WebSocket, in exchange for a signed challenge")
             .Produces<TicketResponse>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized)
@@ -87,7 +87,7 @@ internal static class SessionApi
         return TypedResults.Problem(Texts.OfChallenge(result), statusCode: status);
     }
 
-    /// <summary>Exactly as many bytes as the destination has, from base64url or base64.</summary>
+    /// <summary>Decodes base64url or base64. Fails unless the result fills the destination exactly.</summary>
     public static bool TryDecode(string? text, Span<byte> destination)
     {
         if (text is null || text.Length > 2 * destination.Length)

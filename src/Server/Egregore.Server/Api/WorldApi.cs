@@ -10,16 +10,16 @@ using Microsoft.Extensions.Options;
 namespace Egregore.Server.Api;
 
 /// <summary>
-/// What the dashboard shows: sessions, the mesh and metrics, at once or as a stream. Only the world's description is
-/// public.
+/// The dashboard's routes: sessions, the mesh and metrics, as single responses or as a stream. Only the world's
+/// description is public.
 /// </summary>
 internal static class WorldApi
 {
     public static void Map(RouteGroupBuilder api)
     {
-        var main = api.MapGroup("").WithTags("world").WithMetadata(new OfMainWorld());
+        var main = api.MapGroup("").WithTags("world").WithMetadata(new MainWorldOnly());
         main.MapGet("/world", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.World))
-            .WithSummary("About the world");
+            .WithSummary("The world's description");
         var world = main.MapGroup("");
         world.RequireApiKey(ApiRoles.Auditor);
         world
@@ -34,10 +34,10 @@ internal static class WorldApi
             .WithSummary("The mesh as its peers report it");
         world
             .MapGet("/stats", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.Stats))
-            .WithSummary("Ticks, journal, messages and bytes a second");
+            .WithSummary("Ticks, journal, messages and bytes per second");
         world
             .MapGet("/zones", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.Zones))
-            .WithSummary("Zones that are awake, their load and what they have given up, at most 200");
+            .WithSummary("Zones that are awake, with their load and load shedding level; at most 200");
         world
             .MapGet("/modules", async (WorldStatistics statistics, CancellationToken cancel) =>
                 TypedResults.Ok((await statistics.LookAsync(cancel)).Modules)
@@ -50,7 +50,7 @@ internal static class WorldApi
             .WithSummary("The modules whose report has a dashboard panel, /modules/NAME/panel.js");
         world
             .MapGet("/incidents", (ReputationService reputation) => TypedResults.Ok(reputation.Incidents))
-            .WithSummary("Players who are said to have broken the rules, the newest first");
+            .WithSummary("Suspected rule violations, newest first");
         world
             .MapGet(
                 "/incidents/{id:int}/evidence",
@@ -59,10 +59,10 @@ internal static class WorldApi
                         ? TypedResults.File(evidence, "application/octet-stream", $"incident-{id}.accusation")
                         : TypedResults.NotFound()
             )
-            .WithSummary("Signed states that prove it: 'egregore replay --incident FILE' judges them again");
+            .WithSummary("An incident's signed evidence; verify it with 'egregore replay --incident FILE'");
         world
             .MapGet("/stream", StreamAsync)
-            .WithSummary("A report of all that once a second, as server-sent events named 'report'")
+            .WithSummary("The full report once a second, as server-sent events named 'report'")
             .Produces<WorldReport>(contentType: "text/event-stream");
     }
 
@@ -81,7 +81,7 @@ internal static class WorldApi
         {
             context.Response.ContentType = "text/event-stream";
             context.Response.Headers.CacheControl = "no-store";
-            // nginx would keep reports until a buffer is full.
+            // nginx would hold back reports until a buffer is full.
             context.Response.Headers["X-Accel-Buffering"] = "no";
             var report = await statistics.LookAsync(ended.Token);
             while (true)
@@ -100,7 +100,7 @@ internal static class WorldApi
         }
         catch (OperationCanceledException)
         {
-            // The reader went, or the server goes.
+            // The client has disconnected, or the server is stopping.
         }
     }
 }

@@ -6,7 +6,8 @@ namespace Egregore.Server.Hosting;
 
 /// <summary>
 /// Opens the connections of <c>ctx.Http</c>, so that a URL from a player cannot reach the server's own network. It
-/// checks the very addresses that it connects to, which covers redirects and names whose addresses change. Thread-safe.
+/// checks the actual addresses that it connects to, which covers redirects and names whose addresses change.
+/// Thread-safe.
 /// </summary>
 /// <param name="config">The game's settings. The host and port of each URL in them may have any address.</param>
 internal sealed class EffectConnections(IConfiguration? config)
@@ -33,7 +34,7 @@ internal sealed class EffectConnections(IConfiguration? config)
     private static readonly IPNetwork GlobalUnicast = IPNetwork.Parse("2000::/3");
     private static readonly IPNetwork Nat64 = IPNetwork.Parse("64:ff9b::/96");
 
-    // Only to ask which proxies the environment names.
+    // Used only to find out which proxies the environment configures.
     private static readonly Uri[] Outside = [new("http://example.com"), new("https://example.com")];
 
     public static bool IsPublic(IPAddress address)

@@ -4,7 +4,7 @@ namespace Egregore.Server.Hosting;
 
 /// <summary>The threads of a <see cref="WorldLoop"/>, which it may share with others.</summary>
 /// <param name="World">Runs reducers and ticks.</param>
-/// <param name="Journal">Waits for the disk.</param>
+/// <param name="Journal">Runs the blocking journal writes.</param>
 internal sealed record HostThreads(LoopThread World, LoopThread Journal) : IDisposable
 {
     /// <summary>Starts two threads that end with the one world that uses them.</summary>

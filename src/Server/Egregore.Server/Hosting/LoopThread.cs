@@ -22,12 +22,12 @@ internal sealed class LoopThread : IScheduler, IDisposable
         _thread.Start();
     }
 
-    /// <summary>Seats taken.</summary>
+    /// <summary>The number of loops on this thread.</summary>
     public int Count => _seats.Length;
 
     public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Seat(this, iteration, waitMs);
 
-    /// <summary>Ends the thread after the turn under way.</summary>
+    /// <summary>Ends the thread after the current iteration.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -84,8 +84,8 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
     /// <summary>One loop on the thread.</summary>
     /// <param name="thread">The thread.</param>
-    /// <param name="turn">One turn. It must not throw; while it runs, the others wait.</param>
-    /// <param name="waitMs">Milliseconds until a turn is due that nobody asked for; 0: now, -1: none is.</param>
+    /// <param name="turn">One iteration. It must not throw; while it runs, the others wait.</param>
+    /// <param name="waitMs">Milliseconds until the next scheduled iteration; 0 for now, -1 for none.</param>
     private sealed class Seat(LoopThread thread, Action turn, Func<int> waitMs) : IScheduledLoop
     {
         private readonly Lock _turn = new();
@@ -126,8 +126,8 @@ internal sealed class LoopThread : IScheduler, IDisposable
         }
 
         /// <summary>
-        /// The part of the time since the last call in which the thread worked, percent; less for a seat that took less
-        /// than an even share, since it is not the cause. In a turn only.
+        /// The thread's busy time since the last call, in percent. It is reduced for a loop that used less than an even
+        /// share, since that loop is not the cause. Call it only within an iteration.
         /// </summary>
         public int TakeLoadPercent()
         {
@@ -143,7 +143,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
         {
             if (WaitMs() != 0)
                 return;
-            // Before the turn: what is handed over from now on asks for another one.
+            // Cleared before the iteration, so that work queued from now on triggers another one.
             _woken = false;
             var started = Stopwatch.GetTimestamp();
             lock (_turn)

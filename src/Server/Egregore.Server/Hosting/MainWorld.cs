@@ -4,7 +4,7 @@ using Egregore.Server.Nodes;
 namespace Egregore.Server.Hosting;
 
 /// <summary>
-/// Starts and stops the main world with its application; where there are several nodes, when it is this one's to run.
+/// Starts and stops the main world with its application or, in a cluster, when it is assigned to this node.
 /// Stopping begins before the web server stops, so that it need not wait for sessions.
 /// </summary>
 /// <remarks>It starts only once. A process that loses the main world ends.</remarks>
@@ -17,7 +17,7 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
     /// <summary>The world; null: another node runs it, or none does yet.</summary>
     public WorldAuthority? World => _world;
 
-    /// <summary>Whether this server is alone, so that no world is elsewhere.</summary>
+    /// <summary>Whether this is a single server, which runs all worlds itself.</summary>
     public bool IsAlone => nodes is null;
 
     public void Start()

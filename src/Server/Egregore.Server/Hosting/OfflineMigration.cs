@@ -5,7 +5,9 @@ using Egregore.World.Journal;
 
 namespace Egregore.Server.Hosting;
 
-/// <summary>Does for all journals of a data folder at once what the server does for each one as it opens it.</summary>
+/// <summary>
+/// Migrates all journals of a data folder at once, as the server otherwise does when it opens each one.
+/// </summary>
 internal sealed class OfflineMigration : IDisposable
 {
     private const string JournalName = "world.db";
@@ -19,7 +21,7 @@ internal sealed class OfflineMigration : IDisposable
     {
         var main = Path.Combine(folder, JournalName);
         if (!File.Exists(main))
-            throw new JournalStoreException($"no journal at {main}; name the folder given to serve --data");
+            throw new JournalStoreException($"no journal at {main}; specify the folder given to serve --data");
         _main = isDryRun ? null : new SqliteJournalStore(main);
         var (definition, shared) = DefinitionsOf(game, seed);
         Add(null, SharedHost.JournalIn(folder), shared);
@@ -31,14 +33,14 @@ internal sealed class OfflineMigration : IDisposable
 
     public List<StoredWorld> Worlds { get; } = [];
 
-    /// <summary>What the journal of a world stores, and what the shared journal does.</summary>
+    /// <summary>The definitions for a world's journal and for the shared journal.</summary>
     public static (WorldDefinition Own, WorldDefinition Shared) DefinitionsOf(Game game, ulong seed) =>
         (
             WorldDefinition.Of(game, new WorldOptions { Seed = seed }),
             SharedData.Define((Game)Activator.CreateInstance(game.GetType())!, seed)
         );
 
-    /// <summary>A journal's name for a person, from its name as in <see cref="StoredWorld"/>.</summary>
+    /// <summary>A journal's display name, from its name as in <see cref="StoredWorld"/>.</summary>
     public static string TitleOf(string? name) =>
         name switch
         {
@@ -48,7 +50,7 @@ internal sealed class OfflineMigration : IDisposable
         };
 
     /// <summary>Migrates each world whose plan has steps. None of the plans may be refused.</summary>
-    /// <param name="warn">Takes a sentence for each journal that was damaged.</param>
+    /// <param name="warn">Receives a warning for each journal that was damaged.</param>
     public void Apply(Action<string> warn)
     {
         // After a crash, a room's last transactions may be only in the shared journal, which comes first.
@@ -75,7 +77,7 @@ internal sealed class OfflineMigration : IDisposable
         Worlds.Add(new StoredWorld(name, journal, definition, SchemaPlan.Preview(definition, store)));
     }
 
-    /// <param name="Name">Of a room or zone; empty for the main world, and null for the shared tables.</param>
+    /// <param name="Name">The name of a room or zone; empty for the main world, and null for the shared tables.</param>
     /// <param name="Journal">The path of its journal.</param>
     /// <param name="Definition">The tables that this journal stores.</param>
     /// <param name="Plan">What opening it would do.</param>

@@ -10,9 +10,7 @@ namespace Egregore.Server.Hosting;
 /// </summary>
 public sealed partial class ReputationStore : IDisposable
 {
-    /// <summary>
-    /// The pause after a write is this many times as long as the write, up to a limit.
-    /// </summary>
+    /// <summary>The pause after a write is this many times as long as the write, up to a limit.</summary>
     private const int PauseShare = 20,
         PauseMsMax = 60_000;
 
@@ -127,7 +125,7 @@ public sealed partial class ReputationStore : IDisposable
         }
         catch (JournalStoreException e)
         {
-            // A full disk: the game goes on, and the next write tries again.
+            // A full disk: the game continues, and the next write retries.
             if (!_failed)
                 LogFailed(_log, _what, _path, e.Message);
             _failed = true;
@@ -136,10 +134,10 @@ public sealed partial class ReputationStore : IDisposable
 
     private EgregoreEnvironmentException Refused(string why, Exception? inner)
     {
-        var text = $"{_what} cannot be read from {_path}: {why}; move the file away to begin without them";
+        var text = $"{_what} cannot be read from {_path}: {why}; move the file elsewhere to start without them";
         return inner is null ? new EgregoreEnvironmentException(text) : new EgregoreEnvironmentException(text, inner);
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{What} are not kept: {Path}: {Why}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{What} cannot be saved: {Path}: {Why}")]
     private static partial void LogFailed(ILogger log, string what, string path, string why);
 }

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Hosting;
 
-/// <summary>Brings a reducer call from outside to its world, on whichever node that runs. Thread-safe.</summary>
+/// <summary>Routes an external reducer call to its world, on whichever node the world runs. Thread-safe.</summary>
 internal sealed class WorldCalls(
     MainWorld main,
     GameRooms rooms,

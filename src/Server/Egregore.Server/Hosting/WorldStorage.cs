@@ -20,16 +20,16 @@ internal static class WorldStorage
     {
         var options = services.GetRequiredService<ServerOptions>();
         var definition = services.GetRequiredService<WorldDefinition>();
-        // A node takes the journal anew at each attempt: another one may have had it since the last.
+        // A node reopens the journal on each attempt, since another node may have used it in between.
         var store = services.GetService<INodes>()?.OpenJournal(HostedWorlds.Main)
             ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
-        // Before the main world takes the new schema: after a refusal, the previous version must still start.
+        // Before the main world adopts the new schema: after a refusal, the previous version must still start.
         var shared = services.GetRequiredService<SharedHost>();
         if (services.GetService<INodes>() is null)
         {
             RoomSchemas.Check(definition, store, options, log);
-            // The shared tables take it first.
+            // The shared tables adopt the new schema first.
             if (shared.Data is not null && SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
                 throw plan.ToException("its world");
         }

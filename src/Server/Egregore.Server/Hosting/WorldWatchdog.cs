@@ -7,7 +7,9 @@ namespace Egregore.Server.Hosting;
 /// <summary>Checks all worlds of this node periodically, so that a stall is logged without a health probe.</summary>
 internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvider time) : BackgroundService
 {
-    /// <summary>What is wrong with the main world, a room or a zone; null: nothing. Room codes are left out.</summary>
+    /// <summary>
+    /// Describes a problem of the main world, a room or a zone; null if all are healthy. Room codes are left out.
+    /// </summary>
     public string? Check()
     {
         var problem = main.World?.Health.Check();

@@ -13,7 +13,7 @@ public static class SigningKey
     private const string FileName = "truth.key";
 
     /// <summary>Loads the key, or creates it. The caller disposes of it.</summary>
-    /// <exception cref="EgregoreEnvironmentException">The file is there and holds no key.</exception>
+    /// <exception cref="EgregoreEnvironmentException">The file exists but contains no key.</exception>
     public static EcdsaP256 Load(ServerOptions options) =>
         options.ClusterKey is { } shared ? EcdsaP256.FromPrivateKey(shared) : Load(options.DataFolder);
 
@@ -35,7 +35,7 @@ public static class SigningKey
         }
         catch (CryptographicException e)
         {
-            throw new EgregoreEnvironmentException($"{path} holds no key; move it away, and a new one is made", e);
+            throw new EgregoreEnvironmentException($"{path} contains no key; remove it to generate a new one", e);
         }
         catch (IOException e)
         {

@@ -5,7 +5,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
-/// <summary>The worlds that this node runs, as <see cref="INodes"/> tells it to. Any thread.</summary>
+/// <summary>The worlds that this node runs, as directed by <see cref="INodes"/>. Any thread.</summary>
 public sealed class HostedWorlds
 {
     /// <summary>Names the main world; no room can have this name.</summary>
@@ -24,13 +24,17 @@ public sealed class HostedWorlds
         _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
     }
 
-    /// <summary>Opens a world's journal and starts the world in it; does nothing where it runs already.</summary>
+    /// <summary>
+    /// Opens a world's journal and starts the world in it. Does nothing if the world is already running.
+    /// </summary>
     /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
-    /// <exception cref="InvalidOperationException">This node stops, and another one has to run it.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// This node is stopping, so another node has to run the world.
+    /// </exception>
     public void Start(string world)
     {
         if (IsStopping)
-            throw new InvalidOperationException("this node stops");
+            throw new InvalidOperationException("this node is stopping");
         if (world == Main)
             _main.Start();
         else
@@ -41,7 +45,7 @@ public sealed class HostedWorlds
     public bool IsRunning(string world) =>
         !IsStopping && (world == Main ? _main.World is not null : _rooms.FindWorld(world) is not null);
 
-    /// <summary>Gives a zone a message of another one, or a room an order, and keeps it awake.</summary>
+    /// <summary>Delivers a message to a zone, or a command to a room, and keeps that world awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> TellAsync(string world, byte[] message)
@@ -84,10 +88,10 @@ public sealed class HostedWorlds
             ? [(Main, players), .. _rooms.Players()]
             : _rooms.Players();
 
-    /// <summary>The world in which a player is here; null: in none.</summary>
+    /// <summary>The world on this node that a player is in, or null.</summary>
     public string? FindPlayer(PeerId player) => Players().FirstOrDefault(world => world.Players.Contains(player)).World;
 
-    /// <summary>Whether this node ends: other nodes go on with its worlds.</summary>
+    /// <summary>Whether this node is stopping. Other nodes then take over its worlds.</summary>
     public bool IsStopping => _lifetime.ApplicationStopping.IsCancellationRequested;
 
     /// <summary>Stops a world gracefully. The main world stops only with its node.</summary>

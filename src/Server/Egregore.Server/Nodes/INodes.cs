@@ -6,15 +6,15 @@ using Egregore.World.Journal;
 namespace Egregore.Server.Nodes;
 
 /// <summary>
-/// The machines that share the worlds of one game. Without it, this server is alone and runs all worlds itself.
+/// The cluster of nodes that share a game's worlds. Without this service, a single server runs all worlds itself.
 /// </summary>
 /// <remarks>
-/// It decides where a world runs, and tells the node by <see cref="HostedWorlds"/>. Worlds are named as rooms are;
-/// <see cref="HostedWorlds.Main"/> is the main one.
+/// It decides where a world runs, and controls the node through <see cref="HostedWorlds"/>. Worlds are named as rooms
+/// are; <see cref="HostedWorlds.Main"/> is the main one.
 /// </remarks>
 public interface INodes
 {
-    /// <summary>The address of this one, as players reach it.</summary>
+    /// <summary>This node's address, as players reach it.</summary>
     string Here { get; }
 
     /// <summary>Addresses of the nodes that are up, as players reach them.</summary>
@@ -23,29 +23,31 @@ public interface INodes
     /// <summary>The PostgreSQL database that the nodes share, for modules with tables of their own.</summary>
     System.Data.Common.DbDataSource Database { get; }
 
-    /// <summary>Whether a page of that origin came from a node, perhaps from one that has ended since.</summary>
+    /// <summary>Whether a page of that origin came from a node, perhaps from one that has since stopped.</summary>
     bool HasServed(string origin);
 
-    /// <summary>The address of the node that runs a world; where none does, one starts it.</summary>
+    /// <summary>The address of the node that runs a world. If none does, one starts it.</summary>
     /// <exception cref="EgregoreEnvironmentException">No node could start it in time.</exception>
     Task<Uri> FindAsync(string world, CancellationToken cancel);
 
-    /// <summary>Brings a message to a zone, or an order to a room, which is started where it does not run.</summary>
-    /// <returns>Its reply, when that is done and kept.</returns>
+    /// <summary>
+    /// Delivers a message to a zone, or a command to a room. The world is started if it is not running.
+    /// </summary>
+    /// <returns>The reply, once the message's effects are durable.</returns>
     Task<byte[]> TellAsync(string world, byte[] message);
 
     /// <summary>The room list of all nodes.</summary>
     Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel);
 
-    /// <summary>Runs a reducer in a world, which is started where it does not run. It is sent only once.</summary>
+    /// <summary>Runs a reducer in a world, which is started if it is not running. The call is sent only once.</summary>
     /// <returns>An encoded <see cref="CallResult"/>, when the call is refused or durable.</returns>
     /// <exception cref="EgregoreEnvironmentException">No node has answered. The call may have run.</exception>
     Task<byte[]> CallAsync(string world, string reducer, byte[] arguments);
 
-    /// <summary>The world in which a player is, on whichever node; null: in none.</summary>
+    /// <summary>The world that a player is in, on any node, or null.</summary>
     Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel);
 
-    /// <summary>The matches of all nodes that take waiting players, as of about a second ago.</summary>
+    /// <summary>The matches of all nodes that accept waiting players, as of about a second ago.</summary>
     /// <exception cref="EgregoreEnvironmentException">No node answers.</exception>
     Task<IReadOnlyList<MatchVacancy>> VacanciesAsync();
 
@@ -60,17 +62,17 @@ public interface INodes
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     Task<long> RotateKeyAsync();
 
-    /// <summary>Maps the pages of what runs the cluster below a path.</summary>
+    /// <summary>Maps the cluster runtime's dashboard under a path.</summary>
     IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path);
 
-    /// <summary>Whether a world of that name was ever made.</summary>
+    /// <summary>Whether a world of that name was ever created.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
 
     /// <summary>Whether a room runs, or will be started without a player.</summary>
     Task<bool> IsAwakeAsync(string room, CancellationToken cancel);
 
-    /// <summary>Makes a room where there is none of that name. It may evict another one.</summary>
-    /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
+    /// <summary>Creates a room unless one of that name exists. It may evict another room.</summary>
+    /// <returns>False if there are too many rooms, or if the address has reached its quota.</returns>
     Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
 
     /// <summary>Stores when a room has to wake, unless another node has taken it over.</summary>
@@ -79,7 +81,9 @@ public interface INodes
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     void SetAlarm(string room, long? atMs);
 
-    /// <summary>Stores what a room that falls asleep is worth, unless another node has taken it over.</summary>
+    /// <summary>
+    /// Stores the retention class of a room that falls asleep, unless another node has taken it over.
+    /// </summary>
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     void SetRetention(string room, Retention retention);
 

@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace Egregore.Server.Nodes;
 
 /// <summary>Where a world runs.</summary>
-/// <param name="Node">Address of its node; null: here, since this server is alone.</param>
+/// <param name="Node">Address of its node; null on a single server.</param>
 /// <param name="Nodes">All nodes that are up; any of them can be asked.</param>
 internal sealed record WorldPlace(Uri? Node, IReadOnlyList<Uri> Nodes);
 
@@ -18,12 +18,12 @@ internal sealed record WorldPlace(Uri? Node, IReadOnlyList<Uri> Nodes);
 /// <param name="StartsMs">The Unix time from which the nodes use the new key, in milliseconds.</param>
 internal sealed record KeyRotation(long StartsMs);
 
-/// <summary>Says of an endpoint that only the main world's node can answer it.</summary>
-internal sealed record OfMainWorld;
+/// <summary>Marks an endpoint that only the main world's node can serve.</summary>
+internal sealed record MainWorldOnly;
 
 /// <summary>
-/// <c>GET /where</c> names the node of the main world, <c>GET /where/ROOM</c> that of a room: a WebSocket follows no
-/// redirect, so players ask before they connect.
+/// <c>GET /where</c> names the node of the main world, <c>GET /where/ROOM</c> that of a room: WebSockets do not follow
+/// redirects, so players ask before they connect.
 /// </summary>
 internal static class NodeApi
 {
@@ -37,7 +37,7 @@ internal static class NodeApi
         {
             var report = app.MapGet("/api/nodes", (CancellationToken cancel) => nodes.LookAsync(cancel))
                 .WithTags("world")
-                .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
+                .WithSummary("The cluster's nodes, their worlds, and recent moves between nodes")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
             report.RequireApiKey(ApiRoles.Auditor);
             app.MapPost("/api/nodes/rotate-key", async () => new KeyRotation(await nodes.RotateKeyAsync()))
@@ -59,7 +59,7 @@ internal static class NodeApi
         app.Use(
             async (context, next) =>
             {
-                if (main.World is null && context.GetEndpoint()?.Metadata.GetMetadata<OfMainWorld>() is not null)
+                if (main.World is null && context.GetEndpoint()?.Metadata.GetMetadata<MainWorldOnly>() is not null)
                 {
                     var node = await nodes.FindAsync(HostedWorlds.Main, context.RequestAborted);
                     if (main.World is null)
@@ -84,7 +84,7 @@ internal static class NodeApi
     /// <summary>The response to a client that wants to enter a world that does not run on this node.</summary>
     public static ProblemHttpResult Elsewhere() =>
         TypedResults.Problem(
-            "this world runs on another node, which /where names",
+            "this world runs on another node; see /where",
             statusCode: StatusCodes.Status421MisdirectedRequest
         );
 
@@ -113,7 +113,9 @@ internal static class NodeApi
         return TypedResults.Ok(new WorldPlace(node, nodes.All));
     }
 
-    /// <summary>An endpoint filter that tells clients to retry while the database or other nodes are away.</summary>
+    /// <summary>
+    /// An endpoint filter that tells clients to retry while the database or other nodes are unavailable.
+    /// </summary>
     public static async ValueTask<object?> AnswerOutageAsync(
         EndpointFilterInvocationContext invocation,
         EndpointFilterDelegate next

@@ -18,7 +18,7 @@ public static class RoomRules
     /// <summary>How long before its alarm a room is started, in milliseconds.</summary>
     public const int WakeEarlyMs = GameRoom.WakeEarlyMs;
 
-    /// <summary>The networks that an address counts in, each with its quota as a multiple of one host's.</summary>
+    /// <summary>The networks that an address belongs to, each with its quota as a multiple of one host's.</summary>
     public static IEnumerable<(string Prefix, double Weight)> NetworksOf(string address)
     {
         foreach (var network in AddressPrefix.Of(address))

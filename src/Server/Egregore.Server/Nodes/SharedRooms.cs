@@ -3,10 +3,10 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
-/// <summary>Rooms as players ask for them where any of several nodes may run them.</summary>
+/// <summary>Handles players' room requests in a cluster, where any node may run a room.</summary>
 internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
-    /// <summary>Creates a room whose name the server has drawn.</summary>
+    /// <summary>Creates a room whose name the server has generated.</summary>
     public async Task<RoomRefusal> CreateAsync(string room, string address, CancellationToken cancel) =>
         here.PlayersMax == 0 ? RoomRefusal.NotOffered : await MakeAsync(room, address, cancel);
 
@@ -15,7 +15,8 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
         nodes.AdmitsAsync(room, player, here.PlayersMax, cancel);
 
     /// <summary>
-    /// Whether somebody may enter a room of that name. With <paramref name="creates"/>, a missing public one is made.
+    /// Whether somebody may enter a room of that name. With <paramref name="creates"/>, a missing public one is
+    /// created.
     /// </summary>
     public async Task<RoomRefusal> CheckAsync(
         string room,

@@ -141,7 +141,7 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
             var range => $", {OptionBounds.Describe(range)}",
         };
 
-    /// <summary>Describes a type whose values are no secrets. Null for any other.</summary>
+    /// <summary>Describes a type whose values are not secrets. Null for any other.</summary>
     private static string? Expected(Type type) =>
         type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"
         : type == typeof(bool) ? "true or false"

@@ -48,7 +48,7 @@ internal sealed class BrowserAssembly
 
     public byte[] Bytes { get; }
 
-    /// <summary>Of <see cref="Bytes"/>.</summary>
+    /// <summary>The hash of <see cref="Bytes"/>.</summary>
     public string Hash { get; }
 
     /// <summary>The game's assembly, and the libraries that its remaining code uses.</summary>
@@ -60,7 +60,9 @@ internal sealed class BrowserAssembly
             (assembly == game ? Games : Libraries).GetValue(assembly, _ => new(assembly, assembly == game));
     }
 
-    /// <summary>The same as the server runs them, so also the libraries that only server code uses.</summary>
+    /// <summary>
+    /// The unstripped assemblies that the server runs, including libraries that only server code uses.
+    /// </summary>
     public static List<Assembly> CollectOriginals(Assembly game) =>
         Collect(game, static _ => true, static assembly => assembly.GetReferencedAssemblies());
 

@@ -17,7 +17,7 @@ internal sealed class EmbeddedPages(Assembly assembly) : IFileProvider
         .Where(name => name.Replace('\\', '/').StartsWith(Root + "/", StringComparison.Ordinal))
         .ToDictionary(name => name[Root.Length..].Replace('\\', '/'));
 
-    // Only the entity tag uses it, so it has to differ between builds, not to be true.
+    // Only the entity tag uses it, so it must differ between builds, but need not be a real time.
     private readonly DateTimeOffset _version = DateTimeOffset.FromUnixTimeSeconds(
         (uint)assembly.ManifestModule.ModuleVersionId.GetHashCode()
     );

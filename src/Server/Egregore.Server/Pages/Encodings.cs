@@ -1,6 +1,6 @@
 namespace Egregore.Server.Pages;
 
-/// <summary>Content encodings that the server has ready, and whether a client takes them.</summary>
+/// <summary>The precompressed content encodings, and whether a client accepts them.</summary>
 internal static class Encodings
 {
     public const string Brotli = "br",

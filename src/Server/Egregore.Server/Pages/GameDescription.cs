@@ -7,8 +7,8 @@ using Egregore.World;
 namespace Egregore.Server.Pages;
 
 /// <summary>
-/// A game as its pages see it (<c>/_egregore/game.json</c>): what is in a row, what a reducer takes, what moves a
-/// player. docs/guides/client.md shows how a page uses it.
+/// A game as its pages see it (<c>/_egregore/game.json</c>): its row fields, reducer parameters and motion.
+/// docs/guides/client.md shows how a page uses it.
 /// </summary>
 /// <param name="Name">The game's name.</param>
 /// <param name="Version">The game's version.</param>
@@ -16,15 +16,15 @@ namespace Egregore.Server.Pages;
 /// <param name="Files">Assemblies that a tab loads beside the engine's, under <c>/_egregore/game/</c>.</param>
 /// <param name="OnDemand">The assemblies that it loads only when the page loads a module.</param>
 /// <param name="Modules">The names of the game's modules.</param>
-/// <param name="Hash">Of these files: another one is another game.</param>
+/// <param name="Hash">The hash of these files, which identifies the game's build.</param>
 /// <param name="Seed">The world's seed, as decimal text: it does not fit a JSON number.</param>
-/// <param name="TickRateHz">Movement ticks a second.</param>
+/// <param name="TickRateHz">Movement ticks per second.</param>
 /// <param name="Flat">Whether positions have only x and y.</param>
 /// <param name="Motion">How a player moves.</param>
-/// <param name="Tables">Those that players are sent rows of.</param>
-/// <param name="Reducers">Those that players may call.</param>
-/// <param name="Queries">What a page can ask its own .NET.</param>
-/// <param name="Events">What reducers emit.</param>
+/// <param name="Tables">The tables whose rows players receive.</param>
+/// <param name="Reducers">The reducers that players may call.</param>
+/// <param name="Queries">The queries that a page can run in its own .NET runtime.</param>
+/// <param name="Events">The events that reducers emit.</param>
 internal sealed record GameDescription(
     string Name,
     int Version,
@@ -43,7 +43,7 @@ internal sealed record GameDescription(
     IReadOnlyList<EventDescription> Events
 )
 {
-    // What a reducer takes is the game's own affair, and not public.
+    // A reducer's argument types are not public.
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     /// <summary>The fields of the record that <c>OnCreate</c> takes; null if it takes none.</summary>
@@ -198,7 +198,9 @@ internal sealed record GameDescription(
     private static bool IsNameOf(string field, string property) =>
         field.Replace("_", "", StringComparison.Ordinal).Equals(property, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A name of FlatBuffers' scalars, <c>string</c>, <c>peer</c>, or an object that says more.</summary>
+    /// <summary>
+    /// A FlatBuffers scalar name, <c>string</c>, <c>peer</c>, or an object that describes a complex type.
+    /// </summary>
     private static object TypeOf(Type type)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;

@@ -6,12 +6,12 @@ using Egregore.World;
 namespace Egregore.Server.Pages;
 
 /// <summary>
-/// What a page needs of a <see cref="Game"/>: its description (<see cref="GameDescription"/>) and its assemblies,
-/// without the code that only the server runs.
+/// The files that a page needs for a <see cref="Game"/>: its description (<see cref="GameDescription"/>) and its
+/// assemblies, without the code that only the server runs.
 /// </summary>
 internal sealed class GameFiles
 {
-    /// <summary>Under which the description and the assemblies are served.</summary>
+    /// <summary>The path at which the description is served.</summary>
     public const string Description = "/_egregore/game.json";
     private const string AssembliesPrefix = "/_egregore/game/";
 
@@ -24,9 +24,11 @@ internal sealed class GameFiles
     private readonly Lazy<byte[]> _description;
 
     /// <param name="game">The game.</param>
-    /// <param name="world">What it registered.</param>
-    /// <param name="options">The server's: where the game's pages are.</param>
-    /// <exception cref="EgregoreEnvironmentException">They were published with another build of the game.</exception>
+    /// <param name="world">The game's definition.</param>
+    /// <param name="options">The server's options, which locate the game's pages.</param>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// The pages were published with a different build of the game.
+    /// </exception>
     public GameFiles(Game game, WorldDefinition world, ServerOptions options)
     {
         var modules = game.ActiveModules;

@@ -59,7 +59,7 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
-        // What browsers ask for where a page names no icon.
+        // Browsers request this path if a page specifies no icon.
         if (path == "/favicon.ico" && _gamePages?.GetFileInfo(path).Exists != true)
             path = "/icon.svg";
         if (path == GameFiles.Description)
@@ -179,7 +179,7 @@ internal sealed partial class PageFiles : IDisposable
         var tag = new EntityTagHeaderValue(
             $"\"{file.LastModified.ToUnixTimeMilliseconds():x}-{file.Length:x}{encoding}\""
         );
-        // The tag says the same, and a page loads dozens of files at its start.
+        // The ETag makes this header redundant, and a page loads dozens of files at its start.
         context.Response.OnStarting(
             static response => Task.FromResult(((HttpResponse)response).Headers.Remove("Last-Modified")),
             context.Response
@@ -221,7 +221,7 @@ internal sealed partial class PageFiles : IDisposable
             <style>body{font:16px/1.6 system-ui,sans-serif;max-width:40rem;margin:15vh auto;padding:0 1rem;
             color:#dde;background:#14161c}code{background:#262a35;padding:.1em .4em;
             border-radius:4px}a{color:#8cf}</style>
-            <h1>The world is up, its pages are not built</h1>
+            <h1>The server is running, but its pages are not built</h1>
             <p>World <code>{{System.Net.WebUtility.HtmlEncode(
                 _options.World
             )}}</code> answers at <code>/ws</code> and <code>/api</code>, but there is no page in its pages folder.</p>

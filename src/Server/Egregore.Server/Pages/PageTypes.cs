@@ -12,7 +12,7 @@ namespace Egregore.Server.Pages;
 /// </summary>
 public static class PageTypes
 {
-    /// <summary>What every world has: web/npm/api.d.ts.</summary>
+    /// <summary>The declarations common to all games: web/npm/api.d.ts.</summary>
     private const string Common = "api.d.ts";
 
     /// <summary>Declares the module <c>egregore</c>, and <c>/egregore.js</c> as the same.</summary>
@@ -47,7 +47,7 @@ public static class PageTypes
                     .Select(field => $"readonly {CamelCase(field.Name)}: {NumberOf(field.Type)};"),
             ]
         );
-        // An empty interface would take anything.
+        // An empty interface would accept anything.
         Interface(
             "Input",
             motion.InputFields.Count == 0
@@ -167,7 +167,7 @@ public static class PageTypes
 
     private static string NumberOf(string scalar) => scalar is "long" or "ulong" ? "bigint" : "number";
 
-    /// <summary>As web/src/client/description.ts has it.</summary>
+    /// <summary>Matches web/src/client/description.ts.</summary>
     internal static string CamelCase(string name)
     {
         var words = name.Split('_', StringSplitOptions.RemoveEmptyEntries);
@@ -213,7 +213,7 @@ public static class PageTypes
         /// <summary>A value in a row.</summary>
         public string Read(Type type, bool isKey = false) => Of(type, isKey, isGiven: false);
 
-        /// <summary>A value that a page hands in.</summary>
+        /// <summary>A value that a page passes in.</summary>
         public string Given(Type type, bool isKey = false) => Of(type, isKey, isGiven: true);
 
         public override string ToString() => string.Concat(_types.Values);

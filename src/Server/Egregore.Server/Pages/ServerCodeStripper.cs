@@ -24,7 +24,7 @@ internal sealed class ServerCodeStripper
     private readonly HashSet<MethodDefinition> _rules;
     private readonly ILookup<string, MethodDefinition> _overrides;
 
-    /// <summary>The members that are no candidates. Each stays if its type does.</summary>
+    /// <summary>The members that are not candidates. Each stays if its type does.</summary>
     private ILookup<TypeDefinition?, IMemberDefinition>? _others;
 
     private ServerCodeStripper(ModuleDefinition module, bool isGame)

@@ -8,14 +8,14 @@ using Egregore.World.Journal;
 namespace Egregore.Server.Rooms;
 
 /// <summary>
-/// One room: a world of the server's game. Awake it runs on threads that it shares with other rooms; asleep it is its
-/// journal alone. Any thread.
+/// One room: a world of the server's game. While awake, it runs on threads shared with other rooms. While asleep, only
+/// its journal exists. Any thread.
 /// </summary>
 /// <param name="name">Its name, also its code.</param>
-/// <param name="address">Of the client that created it; empty: unknown.</param>
+/// <param name="address">The address of the client that created it; empty if unknown.</param>
 /// <param name="waker">Starts its world.</param>
 /// <param name="usedMs">When it last had a player; null for a new room without a journal.</param>
-/// <param name="nowMs">Now: from this time on, players can reach it.</param>
+/// <param name="nowMs">The current time, from which players can reach the room.</param>
 internal sealed partial class GameRoom(string name, string address, RoomWaker waker, long? usedMs, long nowMs)
 {
     /// <summary>A file in its folder that holds <see cref="Address"/>.</summary>
@@ -40,7 +40,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Its name, also its code.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The address whose share of rooms it is in.</summary>
+    /// <summary>The address whose room quota it counts against.</summary>
     public string Address { get; } = address;
 
     /// <summary>Whether its world runs.</summary>
@@ -63,7 +63,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// </summary>
     public long? AlarmMs { get; set; }
 
-    /// <summary>While it sleeps: what it is worth. Set it before others see the room.</summary>
+    /// <summary>Its retention class while it sleeps. Set it before others see the room.</summary>
     public Retention Retention
     {
         get => Address == EgregoreWorlds.Address ? Retention.Kept : field;
@@ -74,7 +74,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     public long EmptySinceMs => Volatile.Read(ref _emptySinceMs);
 
     /// <summary>
-    /// Whether it may make way for a new room. One with a scheduled call or an undelivered effect is awake or has an
+    /// Whether it may be evicted for a new room. One with a scheduled call or an undelivered effect is awake or has an
     /// alarm. One that was never used waits for its creator, and ends by itself.
     /// </summary>
     public bool IsEvictable =>
@@ -86,12 +86,12 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Players who have a seat, connected or not.</summary>
     public int Players => Peers.Length;
 
-    /// <summary>Who they are.</summary>
+    /// <summary>The ids of the players who have a seat.</summary>
     public PeerId[] Peers => Volatile.Read(ref _awake) is { } awake ? Seats?.Players ?? awake.Sessions.Peers : [];
 
     /// <summary>Wakes it if it sleeps, for a player who is about to enter.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
-    /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot migrate its rows.</exception>
     public void Wake(long nowMs)
     {
         lock (_gate)
@@ -118,7 +118,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
-    /// <summary>As <see cref="Wake"/>, but logs why it cannot run, and returns false.</summary>
+    /// <summary>Like <see cref="Wake"/>, but logs why it cannot run, and returns false.</summary>
     public bool TryWake(long nowMs)
     {
         // The reason is in the log before anybody is refused.
@@ -130,7 +130,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 Wake(nowMs);
                 return true;
             }
-            // Also a module's CreateWorld: one room must not stop the server.
+            // This also catches errors in a module's CreateWorld: one room must not stop the server.
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 var isBug = e is not (JournalStoreException or SchemaRefusedException or EgregoreEnvironmentException);
@@ -142,8 +142,8 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     }
 
     /// <summary>
-    /// Wakes it if need be, and keeps it awake until <see cref="Leave"/>; null: it was deleted meanwhile, it is
-    /// unavailable, or only <see cref="Wake"/> may wake it.
+    /// Wakes the room if necessary, and keeps it awake until <see cref="Leave"/>. Returns null if it has been deleted,
+    /// is unavailable, or if only <see cref="Wake"/> may wake it.
     /// </summary>
     public MessageRouter? Enter(long nowMs)
     {
@@ -156,7 +156,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
-    /// <summary>The other end of <see cref="Enter"/>.</summary>
+    /// <summary>Releases a call of <see cref="Enter"/>.</summary>
     public void Leave(long nowMs)
     {
         lock (_gate)
@@ -191,13 +191,14 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     }
 
     /// <summary>
-    /// Lets it sleep, and then end, when nobody was in it for some time. One that is closed, or that nobody ever used,
-    /// ends when it falls asleep, and one whose creation was refused ends at once. Wakes it for its scheduled calls.
+    /// Puts the room to sleep, and later ends it, once it has been empty for some time. One that is closed, or that
+    /// nobody ever used, ends when it falls asleep, and one whose creation was refused ends at once. Wakes it for its
+    /// scheduled calls.
     /// </summary>
     /// <param name="sleepAfterMs">How long until it sleeps.</param>
-    /// <param name="retention">Says how long until it ends.</param>
-    /// <param name="nowMs">Now.</param>
-    /// <returns>Whether it has ended: nobody can enter it again, and its journal is of no use.</returns>
+    /// <param name="retention">Determines how long until it ends.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <returns>Whether it has ended: nobody can enter it again, and its journal can be deleted.</returns>
     public bool Rest(long sleepAfterMs, RoomRetention retention, long nowMs)
     {
         lock (_gate)
@@ -292,7 +293,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     [LoggerMessage(Level = LogLevel.Warning, Message = "its folder cannot be written: {Why}")]
     private static partial void LogUnmarked(ILogger log, string why);
 
-    /// <summary>What a room has while its world runs.</summary>
+    /// <summary>The resources of a room while its world runs.</summary>
     public sealed class Awake(WorldAuthority host, IJournalStore store) : IDisposable
     {
         public WorldAuthority World { get; } = host;

@@ -17,16 +17,16 @@ internal enum RoomRefusal : byte
     /// <summary>The game has no rooms.</summary>
     NotOffered,
 
-    /// <summary>Not a room's name.</summary>
+    /// <summary>The name is not a valid room name.</summary>
     BadName,
 
-    /// <summary>A room that only the server could have made, and did not.</summary>
+    /// <summary>The name is one that only the server can create, and no such room exists.</summary>
     Unknown,
 
     /// <summary>It has no free seat.</summary>
     Full,
 
-    /// <summary>The server has as many rooms as it may.</summary>
+    /// <summary>The server has reached its room limit.</summary>
     TooMany,
 
     /// <summary>Another node runs it, or none does.</summary>
@@ -45,8 +45,8 @@ internal enum RoomRefusal : byte
 /// <see cref="RoomRetention"/> sets, or when a new room needs its slot.
 /// </summary>
 /// <remarks>
-/// The name says what a room is: <c>p-…</c> is private (found by its code alone), <c>m-…</c> was made by a match (and
-/// is thrown away once it is empty), any other is public and kept. The server draws the names <c>r-CODE</c>.
+/// A room's name determines its kind: <c>p-…</c> is private (reachable only by its code), <c>m-…</c> is a match
+/// (deleted once it is empty), and any other room is public and stored. The server generates the names <c>r-CODE</c>.
 /// </remarks>
 internal sealed partial class GameRooms(
     RoomWaker waker,
@@ -65,7 +65,7 @@ internal sealed partial class GameRooms(
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         SweepSeldom = TimeSpan.FromSeconds(5);
 
-    // No two that look alike.
+    // Codes omit characters that look alike.
     private const string CodeDigits = "23456789";
     private const string CodeLetters = CodeDigits + "abcdefghjkmnpqrstuvwxyz";
 
@@ -79,15 +79,16 @@ internal sealed partial class GameRooms(
     private readonly AddressSlots _stored = new(int.MaxValue, options.RoomsPerAddressMax);
     private readonly AddressSlots _matches = new(int.MaxValue, options.RoomsPerAddressMax);
 
-    /// <summary>Players of one room at once.</summary>
+    /// <summary>The maximum number of players in one room.</summary>
     public int PlayersMax => waker.PlayersMax;
 
     /// <summary>Whether all rooms run here.</summary>
     public bool IsAlone => waker.IsAlone;
 
     /// <summary>
-    /// At most <see cref="ServerOptions.RoomsListedMax"/> public rooms of this node in which somebody plays, unless the
-    /// game hides them. The addresses of their first players take turns, so that none fills the list.
+    /// At most <see cref="ServerOptions.RoomsListedMax"/> public rooms of this node that have players, unless the
+    /// game hides them. Rooms are picked round-robin by their first player's address, so that no address fills the
+    /// list.
     /// </summary>
     public IReadOnlyList<RoomInfo> Listed()
     {
@@ -154,11 +155,13 @@ internal sealed partial class GameRooms(
         }
     }
 
-    /// <summary>The public room of that name, made where it is missing, or a private one by its code.</summary>
+    /// <summary>
+    /// Finds a private room by its code, or a public room by its name. A missing public room is created.
+    /// </summary>
     /// <param name="name">Its name, or code.</param>
     /// <param name="address">The client's address: addresses share the quota of new rooms.</param>
     /// <param name="room">The room.</param>
-    /// <param name="creates">False: a missing room is unknown.</param>
+    /// <param name="creates">If false, a missing room is not created.</param>
     public RoomRefusal Find(string name, string address, out GameRoom? room, bool creates = true)
     {
         room = null;
@@ -206,7 +209,7 @@ internal sealed partial class GameRooms(
         return room?.Visit(NowMs);
     }
 
-    /// <summary>Ends it on this node; another may run it from now on.</summary>
+    /// <summary>Stops a room on this node, so that another node may run it.</summary>
     public void Stop(string name)
     {
         GameRoom? room;
@@ -235,7 +238,7 @@ internal sealed partial class GameRooms(
         return true;
     }
 
-    /// <summary>Whether only the server makes rooms of such a name.</summary>
+    /// <summary>Whether only the server may create rooms with such a name.</summary>
     public static bool IsMadeByServer(string name) =>
         IsPrivate(name)
         || IsForMatch(name)
@@ -254,7 +257,7 @@ internal sealed partial class GameRooms(
     /// <summary>A code that nobody can guess.</summary>
     public static string NewName(bool isPrivate) => Code(isPrivate ? PrivatePrefix : PublicPrefix);
 
-    /// <summary>The same for a match.</summary>
+    /// <summary>An unguessable name for a match.</summary>
     public static string NewMatchName() => Code(MatchPrefix);
 
     /// <summary>Names and codes are typed by hand, so case and surrounding spaces do not count.</summary>
@@ -308,7 +311,7 @@ internal sealed partial class GameRooms(
             return _rooms.TryGetValue(name, out var room) && (room.IsAwake || !Directory.Exists(waker.FolderOf(name)));
     }
 
-    /// <summary>Ends when rooms were looked after the next time.</summary>
+    /// <summary>Completes after the next sweep of the rooms.</summary>
     internal Task NextSweepAsync() => Volatile.Read(ref _swept).Task;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -339,7 +342,7 @@ internal sealed partial class GameRooms(
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
         var isWithinQuota = QuotaOf(name).Look(address) == SlotResult.Taken;
-        var hasSlot = (isWithinQuota && _places.Look(address) == SlotResult.Taken) || TryMakeWay(name, address);
+        var hasSlot = (isWithinQuota && _places.Look(address) == SlotResult.Taken) || TryFreeSlot(name, address);
         room = hasSlot ? Keep(name, address, usedMs: null) : null;
         return room is null ? RoomRefusal.TooMany : RoomRefusal.None;
     }
@@ -351,7 +354,7 @@ internal sealed partial class GameRooms(
     /// to ask for a name that others have chosen, so a room with such a name is its own only once it is abandoned.
     /// </summary>
     /// <remarks>The cluster's <c>NewRooms</c> has the same rule in SQL.</remarks>
-    private bool TryMakeWay(string name, string address)
+    private bool TryFreeSlot(string name, string address)
     {
         var abandonedBeforeMs = NowMs - RoomRetention.AbandonedMs;
         var evictable = _rooms.Values.Where(room => room.IsEvictable && !IsZone(room.Name)).ToList();
@@ -408,7 +411,7 @@ internal sealed partial class GameRooms(
         return room;
     }
 
-    /// <summary>Rooms that an earlier run of the server kept.</summary>
+    /// <summary>Loads the rooms that an earlier run of the server stored.</summary>
     private void Recall()
     {
         if (!Directory.Exists(waker.RoomsFolder))
@@ -457,7 +460,7 @@ internal sealed partial class GameRooms(
                 lock (_gate)
                     Delete(room);
             }
-            // One room's trouble (a disk, a bug) is not the others'.
+            // A failure in one room, such as a disk error or a bug, must not affect the others.
 #pragma warning disable CA1031
             catch (Exception exception)
 #pragma warning restore CA1031
@@ -497,7 +500,7 @@ internal sealed partial class GameRooms(
         Forget(room.Name);
     }
 
-    /// <summary>Whether it is no room, but a part of the server's own world.</summary>
+    /// <summary>Whether a name belongs to a zone of the main world instead of a room.</summary>
     public static bool IsZone(string name) => ZoneId.TryParse(name, out _);
 
     public static bool IsPrivate(string name) => name.StartsWith(PrivatePrefix, StringComparison.Ordinal);

@@ -18,7 +18,7 @@ internal sealed record SearchRequest(string? Ticket, string? Search, byte[]? Opt
 
 /// <summary>The state of a search.</summary>
 /// <param name="Room">The match in which a seat is reserved; null: ask again within 10 s.</param>
-/// <param name="Reason">What holds the search up, for the player; null if it only lacks suitable players.</param>
+/// <param name="Reason">What delays the search, for the player; null if it only lacks suitable players.</param>
 internal sealed record SearchReply(string? Room, string? Reason = null);
 
 /// <summary>Matchmaking, by long polling. A player is matched only while its request is open.</summary>
@@ -32,7 +32,7 @@ internal static class MatchApi
             .WithCost(10)
             .WithTags("rooms")
             .WithSummary("Searches for a match, for up to 15 s; closing the request cancels the search")
-            .WithMetadata(new OfMainWorld())
+            .WithMetadata(new MainWorldOnly())
             .Produces<SearchReply>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized)

@@ -8,12 +8,12 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>Asks for a room: by name or code, or a new one.</summary>
-/// <param name="Room">Name of a public room, made where it is missing, or the code of a private one.</param>
-/// <param name="Private">True: a new room that only its code opens.</param>
+/// <summary>A request to enter a room by name or code, or to create one.</summary>
+/// <param name="Room">Name of a public room, which is created if it is missing, or the code of a private one.</param>
+/// <param name="Private">Whether to create a private room, which is reachable only by its code.</param>
 /// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
-/// <param name="Create">True: a new public room, whose name the server draws.</param>
-/// <param name="Spectate">True: the client will only watch, so a missing room is not made.</param>
+/// <param name="Create">Whether to create a public room with a generated name.</param>
+/// <param name="Spectate">Whether the client will only watch, so that a missing room is not created.</param>
 public sealed record RoomRequest(
     string? Room = null,
     bool Private = false,
@@ -24,14 +24,14 @@ public sealed record RoomRequest(
 
 /// <summary>A room; its WebSocket is <c>/ws/NAME</c>.</summary>
 /// <param name="Room">Its name, also its code.</param>
-/// <param name="Players">Who is in it now.</param>
-/// <param name="PlayersMax">Who may be.</param>
+/// <param name="Players">The current number of players.</param>
+/// <param name="PlayersMax">The maximum number of players.</param>
 public sealed record RoomInfo(string Room, int Players, int PlayersMax)
 {
-    /// <summary>In the room list: how many watch it.</summary>
+    /// <summary>In the room list: the number of spectators.</summary>
     public int Spectators { get; init; }
 
-    /// <summary>In the room list: how many may.</summary>
+    /// <summary>In the room list: the maximum number of spectators.</summary>
     public int SpectatorsMax { get; init; }
 
     /// <summary>In the room list: whether it refuses new players.</summary>
@@ -48,7 +48,7 @@ public sealed record RoomInfo(string Room, int Players, int PlayersMax)
 /// </param>
 public sealed record PlayerPlace(string? Room);
 
-/// <summary>The lobby, and the way into a room.</summary>
+/// <summary>The routes that list, find and enter rooms.</summary>
 internal static class RoomApi
 {
     /// <summary>
@@ -59,10 +59,10 @@ internal static class RoomApi
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
         var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(NodeApi.AnswerOutageAsync);
-        rooms.MapGet("", ListAsync).WithSummary("Public rooms in which somebody is");
+        rooms.MapGet("", ListAsync).WithSummary("Public rooms that have players");
         rooms
             .MapPost("", AskAsync)
-            .WithSummary("A room to enter")
+            .WithSummary("Finds or creates a room to enter")
             .WithCost(20)
             .Produces<RoomInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
@@ -72,7 +72,7 @@ internal static class RoomApi
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         api.MapGet("/players/{id}", FindAsync)
             .WithTags("rooms")
-            .WithSummary("Where a player is, by id")
+            .WithSummary("Finds a player's room by the player's id")
             .Produces<PlayerPlace>()
             .ProducesProblem(StatusCodes.Status404NotFound);
         // A client that enters may wake a room.
@@ -105,7 +105,7 @@ internal static class RoomApi
             : here.FindPlayer(player);
         return world switch
         {
-            null => TypedResults.Problem("that player is not here", statusCode: StatusCodes.Status404NotFound),
+            null => TypedResults.Problem("that player is not online", statusCode: StatusCodes.Status404NotFound),
             _ when world == HostedWorlds.Main || GameRooms.IsZone(world) => TypedResults.Ok(new PlayerPlace("")),
             _ => TypedResults.Ok(new PlayerPlace(GameRooms.IsListed(world) ? world : null)),
         };
@@ -197,7 +197,7 @@ internal static class RoomApi
         );
         if (found is { IsUnavailable: false } && !SocketEndpoint.IsHandshake(context.Request))
         {
-            // Only a socket wakes a room. Anything else asks why it got none.
+            // Only a WebSocket handshake wakes a room. Any other request is asking why a handshake failed.
             await sockets.ExplainAsync(context, services.Slots);
             return;
         }
@@ -273,7 +273,7 @@ internal static class RoomApi
                 StatusCodes.Status503ServiceUnavailable,
                 "too-many-rooms",
                 "the server has reached its limit of rooms (RoomsMax), or of rooms from this address "
-                    + "(RoomsPerAddressMax), and no idle room can make way"
+                    + "(RoomsPerAddressMax), and no idle room can be evicted"
             ),
         };
 

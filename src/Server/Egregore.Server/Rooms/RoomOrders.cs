@@ -6,7 +6,7 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>Creates rooms and gives them orders, on this server or on any node. Thread-safe.</summary>
+/// <summary>Creates rooms and sends them commands, on this server or on any node. Thread-safe.</summary>
 internal sealed partial class RoomOrders(
     GameRooms rooms,
     HostedWorlds worlds,
@@ -23,11 +23,11 @@ internal sealed partial class RoomOrders(
 
     private readonly SemaphoreSlim _placements = new(PlacementsAtOnceMax);
 
-    /// <summary>Creates a room whose name the server has drawn.</summary>
+    /// <summary>Creates a room whose name the server has generated.</summary>
     public async Task<RoomRefusal> CreateAsync(string name, string address, CancellationToken cancel) =>
         shared is null ? rooms.Create(name, address, out _) : await shared.CreateAsync(name, address, cancel);
 
-    /// <summary>Starts a room that exists, and gives it an order. A failure on the way becomes a refusal.</summary>
+    /// <summary>Starts a room that exists, and sends it a command. A delivery failure becomes a refusal.</summary>
     public async Task<RoomAnswer> SendAsync(string room, RoomOrder order)
     {
         try

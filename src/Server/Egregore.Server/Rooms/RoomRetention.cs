@@ -2,7 +2,9 @@ using Egregore.Authority;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>What a sleeping room is worth. The numbers are stored.</summary>
+/// <summary>
+/// The retention class of a sleeping room, which decides how long it is stored. The numbers are stored.
+/// </summary>
 public enum Retention : short
 {
     /// <summary>Players have only joined it, and only when it was new.</summary>
@@ -34,7 +36,7 @@ public sealed partial class RoomRetention(
     private volatile string? _warning;
     private DateTimeOffset _warnedAt;
 
-    /// <summary>Null while there is much space for new rooms.</summary>
+    /// <summary>A capacity warning; null while there is enough space for new rooms.</summary>
     public string? Warning => _warning;
 
     internal static Retention Of(WorldAuthority room) =>
@@ -54,7 +56,7 @@ public sealed partial class RoomRetention(
             }
         );
 
-    /// <summary>Takes the number of stored rooms, and its limit. One caller at a time.</summary>
+    /// <summary>Records the number of stored rooms, and their limit. One caller at a time.</summary>
     public void Report(long count, long max)
     {
         _warning =

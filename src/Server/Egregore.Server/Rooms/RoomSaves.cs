@@ -46,14 +46,14 @@ internal sealed partial class RoomSaves(
             : throw new InvalidOperationException($"The room cannot be saved: {answer.Text}.");
     }
 
-    /// <summary>The same as the next method, with an operator's plain or sealed file.</summary>
+    /// <summary>Starts a private room from an operator's plain or sealed file.</summary>
     public Task<string> LoadAsync(ReadOnlySpan<byte> file, string address, CancellationToken cancel) =>
         LoadAsync(format.Read(file, takesPlain: true), loader: default, address, cancel);
 
     /// <summary>Starts a private room from a save, and returns its code once that is durable.</summary>
     /// <param name="save">Authenticated, or from an operator.</param>
     /// <param name="loader">The player's device; none for an operator.</param>
-    /// <param name="address">The address whose share of rooms it counts for.</param>
+    /// <param name="address">The address whose room quota the new room counts against.</param>
     /// <param name="cancel">Cancels the wait for the cluster.</param>
     /// <exception cref="InvalidDataException">
     /// The save is damaged, or this version of the game cannot read it.

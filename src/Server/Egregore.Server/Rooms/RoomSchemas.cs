@@ -14,7 +14,7 @@ internal static partial class RoomSchemas
     private const int ListedMax = 5;
 
     /// <summary>Reads only. The caller holds the lock of <paramref name="main"/>, the main world's journal.</summary>
-    /// <exception cref="SchemaRefusedException">This version of the game cannot take over a room or zone.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot migrate a room or zone.</exception>
     public static void Check(WorldDefinition definition, IJournalStore main, ServerOptions options, ILogger log)
     {
         var rooms = Path.Combine(options.DataFolder, "rooms");

@@ -3,8 +3,8 @@ using Egregore.Server.Hosting;
 namespace Egregore.Server.Rooms;
 
 /// <summary>
-/// The threads that rooms share: one for each core runs worlds, and <see cref="JournalsMax"/> wait for the disk, which
-/// takes many writes at once as fast as one. They start when rooms need them.
+/// The threads that rooms share. One per core runs worlds, and <see cref="JournalsMax"/> write journals, since a disk
+/// completes many concurrent writes as fast as one. Threads start on demand.
 /// </summary>
 internal sealed class RoomThreads : IDisposable
 {
@@ -14,14 +14,14 @@ internal sealed class RoomThreads : IDisposable
     private readonly LoopThread?[] _worlds = new LoopThread?[Environment.ProcessorCount];
     private readonly LoopThread?[] _journals = new LoopThread?[JournalsMax];
 
-    /// <summary>Those with the fewest rooms.</summary>
+    /// <summary>Returns the threads that have the fewest rooms.</summary>
     public HostThreads Next()
     {
         lock (_gate)
             return new HostThreads(Next(_worlds, "room worlds"), Next(_journals, "room journals"));
     }
 
-    /// <summary>After all rooms have stopped.</summary>
+    /// <summary>Call it after all rooms have stopped.</summary>
     public void Dispose()
     {
         foreach (var thread in _worlds.Concat(_journals))

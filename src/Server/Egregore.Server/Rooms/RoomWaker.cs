@@ -22,7 +22,7 @@ internal sealed partial class RoomWaker(
     INodes? nodes = null
 ) : IDisposable
 {
-    /// <summary>What a room that wakes has to read again at most, about.</summary>
+    /// <summary>Roughly the maximum number of journal bytes that a waking room has to replay.</summary>
     private const long SnapshotEveryBytes = 1 << 20;
 
     /// <summary>
@@ -38,7 +38,7 @@ internal sealed partial class RoomWaker(
 
     private readonly RoomThreads _threads = new();
 
-    /// <summary>Players of one room at once, as the game says; 0: the game has no rooms.</summary>
+    /// <summary>The game's maximum number of players per room; 0 if the game has no rooms.</summary>
     public int PlayersMax { get; } = game.PlayersMax;
 
     public int SpectatorsMax { get; } = game.SpectatorsMax;
@@ -52,7 +52,7 @@ internal sealed partial class RoomWaker(
     /// <summary>The folder of a room's journal.</summary>
     public string FolderOf(string room) => Path.Combine(RoomsFolder, room);
 
-    /// <summary>The folder of all of them.</summary>
+    /// <summary>The folder that contains all rooms.</summary>
     public string RoomsFolder { get; } = Path.Combine(options.DataFolder, "rooms");
 
     /// <summary>An instance of the game that no world uses yet.</summary>
@@ -135,7 +135,7 @@ internal sealed partial class RoomWaker(
         }
     }
 
-    /// <summary>Stores what a room that falls asleep is worth, and then its alarm.</summary>
+    /// <summary>Stores the retention class of a room that falls asleep, and then its alarm.</summary>
     public void SetAsleep(string room, Retention retention, long? alarmMs)
     {
         var file = Path.Combine(FolderOf(room), RetentionFile);
@@ -175,10 +175,10 @@ internal sealed partial class RoomWaker(
     /// <summary>Deletes a closed room from the cluster's database. A single server has only its folder.</summary>
     public void DeleteShared(string room) => nodes?.DeleteRoom(room);
 
-    /// <summary>The same for a room that was never created, unless another node has taken it over since.</summary>
+    /// <summary>Deletes a room that was never created, unless another node has since taken it over.</summary>
     public void DeleteBlank(IJournalStore journal) => nodes?.DeleteOwnJournal(journal);
 
-    /// <summary>After all rooms have stopped.</summary>
+    /// <summary>Call it after all rooms have stopped.</summary>
     public void Dispose() => _threads.Dispose();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "the time at which to wake it cannot be stored: {Why}")]

@@ -19,7 +19,7 @@ namespace Egregore.Server.Rooms;
 /// <param name="SavedAtMs">Milliseconds since the Unix epoch.</param>
 internal sealed record SlotInfo(int Slot, long Id, string Owner, string Title, long SavedAtMs);
 
-/// <summary>The private room that a save has become.</summary>
+/// <summary>The private room that was started from a save.</summary>
 internal sealed record LoadedRoom(string Room);
 
 /// <summary>Save slots and files. Players send a new ticket in a header, and operators an API key.</summary>
@@ -36,11 +36,11 @@ internal static class SaveApi
             .AddEndpointFilter(NodeApi.AnswerOutageAsync)
             .AddEndpointFilter(ExplainAsync);
         saves.MapGet("", ListAsync).WithSummary("The player's save slots").Produces<SlotInfo[]>();
-        saves.MapGet("/{slot:int}", DownloadAsync).WithSummary("One of them as a sealed file");
+        saves.MapGet("/{slot:int}", DownloadAsync).WithSummary("Downloads a save slot as a sealed file");
         saves
             .MapPost("/load", LoadAsync)
             .WithCost(300)
-            .WithSummary("Starts a private room from one of them, or from the sealed file in the body")
+            .WithSummary("Starts a private room from a save slot, or from the sealed file in the body")
             .Produces<LoadedRoom>();
         saves
             .MapGet("/rooms/{room}", async (string room, RoomSaves rooms, CancellationToken cancel) =>

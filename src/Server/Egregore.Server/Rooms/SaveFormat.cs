@@ -13,7 +13,7 @@ namespace Egregore.Server.Rooms;
 /// </summary>
 internal sealed class SaveFormat(ServerOptions options)
 {
-    /// <summary>At least what a file takes more than its save.</summary>
+    /// <summary>An upper bound on the bytes that the file format adds to a save.</summary>
     public const int OverheadBytes = 64;
 
     private const int NonceBytes = 12;

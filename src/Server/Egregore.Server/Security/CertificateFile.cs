@@ -13,7 +13,7 @@ internal sealed class CertificateFile(string path, TimeProvider time, ILogger<Ce
     private readonly ReloadedFile<SslStreamCertificateContext> _file = new(path, path => Load(path, time), log);
 
     /// <summary>The certificate and its chain for a connection that begins now.</summary>
-    /// <exception cref="EgregoreEnvironmentException">There is none yet.</exception>
+    /// <exception cref="EgregoreEnvironmentException">No valid certificate has been loaded yet.</exception>
     public SslStreamCertificateContext Current() => _file.Current();
 
     private static SslStreamCertificateContext Load(string path, TimeProvider time)
@@ -32,7 +32,7 @@ internal sealed class CertificateFile(string path, TimeProvider time, ILogger<Ce
         catch (Exception e) when (e is CryptographicException or InvalidOperationException or ArgumentException)
         {
             throw new EgregoreEnvironmentException(
-                $"{path} holds no certificate with its key; it must be a PEM file with both, or a PFX file without a "
+                $"{path} has no certificate with its key; it must be a PEM file with both, or a PFX file without a "
                     + "password",
                 e
             );
@@ -44,7 +44,7 @@ internal sealed class CertificateFile(string path, TimeProvider time, ILogger<Ce
         var all = new X509Certificate2Collection();
         all.ImportFromPem(text);
         using var own = X509Certificate2.CreateFromPem(text, text);
-        // Windows speaks TLS only with a key that came from a PFX.
+        // Windows supports TLS only with a key that came from a PFX.
         all[0] = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pfx), null);
         return all;
     }

@@ -11,7 +11,7 @@ namespace Egregore.Server.Security;
 /// </summary>
 internal static class CrossOrigin
 {
-    /// <summary>What a game's page asks for, besides files.</summary>
+    /// <summary>The routes that a game's page requests, other than files.</summary>
     private static readonly PathString[] PlayerRoutes =
     [
         "/where",
@@ -61,7 +61,7 @@ internal static class CrossOrigin
     private static bool IsForPlayers(HttpContext context) =>
         context.GetEndpoint() is null || PlayerRoutes.Any(route => context.Request.Path.StartsWithSegments(route));
 
-    /// <summary>Checks what changes something, and the requests with which a page begins to join.</summary>
+    /// <summary>Checks requests that change state, and the requests with which a page begins to join.</summary>
     private static string? OriginRefusal(OriginPolicy origins, HttpRequest request) =>
         HttpMethods.IsPost(request.Method)
         || request.Path == GameFiles.Description

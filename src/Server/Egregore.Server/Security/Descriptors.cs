@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Egregore.Server.Security;
 
-/// <summary>Open files that the system allows this process. Each connection is one.</summary>
+/// <summary>The process's limit on open file descriptors. Each connection uses one.</summary>
 internal static class Descriptors
 {
-    /// <summary>The journal, pages, libraries and what else is open.</summary>
+    /// <summary>Descriptors reserved for the journal, pages, libraries and other files.</summary>
     private const int Own = 256;
 
     /// <summary>
-    /// How many connections may be given away when players and plain requests have theirs: a system with few must not
-    /// have them all taken by helpers.
+    /// The number of connections left after reserving those for players and HTTP requests. On a system with a low
+    /// limit, helpers must not use them all.
     /// </summary>
     public static int Left(ServerOptions options, int wanted)
     {

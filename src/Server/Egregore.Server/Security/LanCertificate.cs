@@ -15,7 +15,7 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
 {
     private const string FileName = "lan.pfx";
 
-    /// <summary>Browsers take no certificate for longer than 398 days.</summary>
+    /// <summary>Browsers reject certificates that are valid for more than 398 days.</summary>
     private const int Days = 397,
         RenewedDaysBefore = 30;
 
@@ -23,8 +23,7 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
     private X509Certificate2? _certificate;
 
     /// <summary>
-    /// This machine's addresses in the networks that it is in, the one with a way out first; where there is none, its
-    /// own.
+    /// This machine's LAN addresses, those with a gateway first. Without any, returns the loopback address.
     /// </summary>
     public static IReadOnlyList<IPAddress> Addresses()
     {
@@ -44,7 +43,9 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
     }
 
     /// <summary>The certificate for a connection that begins now.</summary>
-    /// <exception cref="EgregoreEnvironmentException">The file holds none, or cannot be written.</exception>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// The file contains no certificate, or cannot be written.
+    /// </exception>
     public X509Certificate2 Current()
     {
         lock (_lock)
@@ -85,7 +86,7 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
         }
         catch (CryptographicException e)
         {
-            throw new EgregoreEnvironmentException($"{path} holds no certificate; delete it, and a new one is made", e);
+            throw new EgregoreEnvironmentException($"{path} has no certificate; delete it to generate a new one", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -19,7 +19,7 @@ internal sealed partial class OriginPolicy(
     /// <summary>The origin of a sandboxed frame or a local file.</summary>
     public const string Opaque = "null";
 
-    /// <summary>Origins that the log names, each once: anybody can send any.</summary>
+    /// <summary>The maximum number of distinct origins that are logged, since clients can send any origin.</summary>
     private const int LoggedMax = 16;
 
     /// <summary>Domains that public DNS never serves: RFC 6761, RFC 6762, RFC 8375, and ICANN's private use.</summary>
@@ -40,25 +40,25 @@ internal sealed partial class OriginPolicy(
             && uri is { Host.Length: > 0, PathAndQuery: "/", UserInfo: "", Fragment: "" }
         );
 
-    /// <summary>Why the request's origin is refused, for the player; null: it is allowed. Logs the refusal.</summary>
+    /// <summary>Why the request's origin is refused, for the player; null if it is allowed. Logs the refusal.</summary>
     public string? Refusal(HttpRequest request)
     {
         var origin = request.Headers.Origin;
         if (origin.Count == 0)
             return null;
         if (origin.Count > 1 || origin[0] is not { Length: > 0 and <= 256 } text || !IsOrigin(text))
-            return "This server takes no players from pages without an address.";
+            return "This server does not accept players from pages without an address.";
         if (IsAllowed(text) || IsOwn(text, request.Host))
             return null;
         var page = Normalize(text);
         if (IsNew(page))
             LogRefused(log, page, request.Host.ToUriComponent());
         var what = page == Opaque ? "sandboxed frames or local files" : page;
-        return $"This server takes no players from {what}. Its operator can let them in with --origin {page}.";
+        return $"This server does not accept players from {what}. Its operator can allow them with --origin {page}.";
     }
 
     /// <summary>
-    /// Why the request's host name is refused; null: it is allowed. This stops DNS rebinding, in which a site points
+    /// Why the request's host name is refused; null if it is allowed. This stops DNS rebinding, in which a site points
     /// its own name at this machine, so that its pages count as the server's own.
     /// </summary>
     /// <remarks>Call it after the forwarded headers were applied.</remarks>
@@ -68,7 +68,7 @@ internal sealed partial class OriginPolicy(
         // Over TLS, the browser has checked the name against the certificate.
         if (request.IsHttps || !CanBeRebound(host.Host) || _hosts.Contains(new HostString(host.Host).ToUriComponent()))
             return null;
-        // A page can forge X-Forwarded-For, but its Host then names the very port that the request came to.
+        // A page can forge X-Forwarded-For, but its Host then names the same port that the request arrived on.
         var isProxied =
             request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalForHeaderName)
             && (host.Port ?? 80) != context.Connection.LocalPort;
@@ -78,7 +78,7 @@ internal sealed partial class OriginPolicy(
         if (IsNew(origin))
             LogUnknownHost(log, host.Host, origin);
         return $"This server does not answer to the name {host.Host}. Its operator can allow it with --origin "
-            + $"{origin}, or name the proxy in front with --proxy.";
+            + $"{origin}, or specify the reverse proxy with --proxy.";
     }
 
     /// <summary>Whether an origin other than the server's own is allowed.</summary>
@@ -95,7 +95,7 @@ internal sealed partial class OriginPolicy(
             StringComparison.OrdinalIgnoreCase
         );
 
-    /// <summary>Only a name in public DNS can be: no IP address, and no name without a dot.</summary>
+    /// <summary>Only public DNS names can be rebound, which excludes IP addresses and names without a dot.</summary>
     private static bool CanBeRebound(string host) =>
         host.Contains('.')
         && !IPAddress.TryParse(host, out _)
@@ -111,15 +111,15 @@ internal sealed partial class OriginPolicy(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "players at {Origin} are turned away, because the request was for {Host}: serve with --origin "
+        Message = "players at {Origin} are refused, because the request was for {Host}: serve with --origin "
             + "{Origin}, or have the proxy pass on the Host header"
     )]
     private static partial void LogRefused(ILogger log, string origin, string host);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "requests for the name {Host} are refused: if it is yours, serve with --origin {Origin}, or name the "
-            + "proxy in front with --proxy"
+        Message = "requests for the name {Host} are refused: if it is yours, serve with --origin {Origin}, or specify "
+            + "the reverse proxy with --proxy"
     )]
     private static partial void LogUnknownHost(ILogger log, string host, string origin);
 }

@@ -6,9 +6,10 @@ using Microsoft.Net.Http.Headers;
 namespace Egregore.Server.Security;
 
 /// <summary>
-/// Headers of every answer. By default, pages may run WebAssembly and workers from blobs and talk to their own server;
-/// nothing is loaded from elsewhere and nobody frames them. <c>connect-src 'self'</c> covers the WebSocket of the same
-/// origin. The options widen this for the game's pages, never for the operator's or for a module's protected pages.
+/// The security headers of every response. By default, pages may run WebAssembly and workers from blobs and talk to
+/// their own server; nothing is loaded from elsewhere and no site may frame them. <c>connect-src 'self'</c> covers the
+/// WebSocket of the same origin. The options widen this for the game's pages, never for the operator's or for a
+/// module's protected pages.
 /// </summary>
 internal sealed class SecurityHeaders
 {
@@ -24,7 +25,7 @@ internal sealed class SecurityHeaders
         + "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
     /// <summary>
-    /// Where a world may run on any of several nodes, its page may connect to all servers: nodes come and go while it
+    /// In a cluster, a world may run on any node, so its page may connect to all servers: nodes come and go while it
     /// is open. Scripts still come from its own server only.
     /// </summary>
     private const string NodeSources = "connect-src http: https: ws: wss:";
@@ -59,7 +60,7 @@ internal sealed class SecurityHeaders
             if (!IsSource(ancestor) || !(ancestor is "*" or "'self'" || ancestor.Contains(':')))
             {
                 yield return new(
-                    $"FrameAncestors (--frame-ancestor) holds '{ancestor}'; it must be an origin such as "
+                    $"FrameAncestors (--frame-ancestor) contains '{ancestor}'; it must be an origin such as "
                         + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *",
                     [nameof(options.FrameAncestors)]
                 );
@@ -71,7 +72,7 @@ internal sealed class SecurityHeaders
             if (directive[0] == FrameAncestors)
             {
                 yield return new(
-                    $"ContentSecurityPolicy (--csp) holds {FrameAncestors}; use FrameAncestors (--frame-ancestor)",
+                    $"ContentSecurityPolicy (--csp) contains {FrameAncestors}; use FrameAncestors (--frame-ancestor)",
                     [nameof(options.ContentSecurityPolicy)]
                 );
             }
@@ -79,7 +80,7 @@ internal sealed class SecurityHeaders
             if (!directive[0].All(c => char.IsAsciiLetterLower(c) || c == '-') || !directive.All(IsSource))
             {
                 yield return new(
-                    $"ContentSecurityPolicy (--csp) holds '{string.Join(' ', directive)}'; it must be a directive "
+                    $"ContentSecurityPolicy (--csp) contains '{string.Join(' ', directive)}'; it must be a directive "
                         + "and its sources, such as img-src https://cdn.example",
                     [nameof(options.ContentSecurityPolicy)]
                 );
@@ -102,11 +103,11 @@ internal sealed class SecurityHeaders
     }
 
     /// <summary>
-    /// Takes back what only a document heeds, for a file that can never be one. A page loads dozens of them at its
-    /// start, and the headers of each would be 500 bytes.
+    /// Removes the headers that apply only to documents from a file that can never be a document. A page loads dozens
+    /// of them at its start, and the headers of each would be 500 bytes.
     /// </summary>
-    /// <param name="response">Its headers were applied.</param>
-    /// <param name="contentType">The file's; any that is not known keeps all headers.</param>
+    /// <param name="response">A response that already has the security headers.</param>
+    /// <param name="contentType">The file's content type. An unknown type keeps all headers.</param>
     public static void ReduceTo(HttpResponse response, string contentType)
     {
         var isScript = contentType.StartsWith("text/javascript", StringComparison.Ordinal);
@@ -117,7 +118,7 @@ internal sealed class SecurityHeaders
         headers.Remove(HeaderNames.XFrameOptions);
         headers.Remove("Cross-Origin-Opener-Policy");
         headers.Remove("Permissions-Policy");
-        // A script can be a worker's, which has the policies that came with it.
+        // A script may run as a worker, which uses the policies of its own response.
         if (isScript)
             return;
         headers.Remove(HeaderNames.ContentSecurityPolicy);

@@ -12,14 +12,14 @@ public interface ISocketHandler
     /// <summary>Handles a message within the limits. The payload is untrusted, and valid during the call.</summary>
     void OnMessage(Kind kind, ReadOnlySpan<byte> payload);
 
-    /// <summary>Follows the messages that have arrived together. Flush other sockets here.</summary>
+    /// <summary>Called after a batch of messages has been handled. Flush other sockets here.</summary>
     void OnMessagesRead();
 
     /// <summary>The last call for this socket.</summary>
     void OnClosed();
 }
 
-/// <summary>A WebSocket of <see cref="ModuleSockets.MapSocket"/>, whose client is no player. Thread-safe.</summary>
+/// <summary>A WebSocket of <see cref="ModuleSockets.MapSocket"/>, whose client is not a player. Thread-safe.</summary>
 /// <remarks>
 /// It is closed unless the client presents a ticket within the server's time for a hello. After that, the server
 /// answers its pings and unpacks its batches. It is also closed if the client is idle, or does not read.
@@ -42,7 +42,7 @@ public sealed class ModuleSocket
 
     internal bool IsAuthenticated { get; private set; }
 
-    /// <summary>Queues a message. It leaves at <see cref="Flush"/>, or after the socket's own next messages.</summary>
+    /// <summary>Queues a message. It is sent at <see cref="Flush"/>, or after the socket's own next messages.</summary>
     public void Send(Kind kind, ReadOnlySpan<byte> payload) => _connection.Send(kind, 0, payload);
 
     /// <summary>Sends the queued messages, without blocking.</summary>

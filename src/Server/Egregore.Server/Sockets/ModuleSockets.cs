@@ -93,9 +93,9 @@ public static class ModuleSockets
             void Watch(object? _)
             {
                 if (!socket.IsAuthenticated)
-                    connection.Close(RefusalCode.Unauthenticated, "no hello in time", CloseStatus.Policy);
+                    connection.Close(RefusalCode.Unauthenticated, "timed out waiting for a hello", CloseStatus.Policy);
                 else if (NowMs - connection.LastReceivedMs > Limits.IdleSeconds * 1_000L)
-                    connection.Close(RefusalCode.None, "silent too long", CloseStatus.GoingAway);
+                    connection.Close(RefusalCode.None, "idle timeout", CloseStatus.GoingAway);
             }
         }
 

@@ -11,9 +11,9 @@ namespace Egregore.Server.Sockets;
 /// then closes the connection if the message is the server's, and drops it if it is a peer's.
 /// </summary>
 /// <remarks>
-/// Thread-safe. Where the connection is a socket on a poll loop the flush writes to it without waiting: through
-/// Kestrel's pipe it cost 9 us of processor time and 5 us this way, at 4,000 sends a second. Elsewhere (TLS, other
-/// systems than Linux) the pipe is used.
+/// Thread-safe. If the socket is on a poll loop, a flush writes to it directly. At 4,000 sends per second, that costs 5
+/// us of CPU time per send, against 9 us through Kestrel's pipe. With TLS, and on systems other than Linux, the pipe is
+/// used.
 /// </remarks>
 internal sealed class Outbox
 {
@@ -33,7 +33,7 @@ internal sealed class Outbox
     /// The connection's socket, or null if a layer such as TLS lies above it. Nothing else may send on it.
     /// </param>
     /// <param name="output">The connection's pipe.</param>
-    /// <param name="bytesMax">Bytes that may wait.</param>
+    /// <param name="bytesMax">The maximum number of queued bytes.</param>
     public Outbox(PollSocket? socket, PipeWriter output, int bytesMax)
     {
         _socket = socket;
@@ -53,7 +53,7 @@ internal sealed class Outbox
     /// </summary>
     public long BytesQueued { get; private set; }
 
-    /// <summary>Bytes that wait for the transport to take them.</summary>
+    /// <summary>The number of queued bytes that the transport has not accepted yet.</summary>
     public int BytesWaiting
     {
         get
@@ -137,7 +137,7 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Sends what is queued, unless a send is under way: then its end does.</summary>
+    /// <summary>Sends the queued frames. If a send is in progress, they follow when it completes.</summary>
     public void Flush()
     {
         lock (_lock)
@@ -185,7 +185,7 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>The slow way: the socket's buffer is full, or there is a pipe.</summary>
+    /// <summary>The slow path: the socket's buffer is full, or there is a pipe.</summary>
     private async Task SendAsync(byte[] sending, ReadOnlyMemory<byte> rest)
     {
         try

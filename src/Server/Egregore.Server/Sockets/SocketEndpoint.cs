@@ -16,8 +16,8 @@ namespace Egregore.Server.Sockets;
 /// itself. No extension and no subprotocol.
 /// </summary>
 /// <remarks>
-/// ASP.NET Core's WebSocket would do, at a price: a receive costs it two more asynchronous layers, and a send one lock,
-/// one flush and one system call for each message; here a tick's messages leave in one.
+/// ASP.NET Core's WebSocket is slower: each receive passes through two more asynchronous layers, and each message costs
+/// a lock, a flush and a system call. Here, all of a tick's messages are sent in one system call.
 /// </remarks>
 internal sealed class SocketEndpoint(
     OriginPolicy origins,
@@ -37,10 +37,10 @@ internal sealed class SocketEndpoint(
         && request.Headers.SecWebSocketVersion == "13"
         && IsKey(request.Headers.SecWebSocketKey);
 
-    /// <summary>Takes one request for a host's sockets.</summary>
+    /// <summary>Handles one request for a host's sockets.</summary>
     public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Slots, host);
 
-    /// <summary>Answers a request that is no handshake with the reason why a handshake would be refused.</summary>
+    /// <summary>Answers a request that is not a handshake with the reason why a handshake would be refused.</summary>
     public Task ExplainAsync(HttpContext context, AddressSlots slots) => HandleAsync(context, slots, host: null);
 
     private async Task HandleAsync(HttpContext context, AddressSlots slots, IConnectionHost? host)
@@ -114,7 +114,7 @@ internal sealed class SocketEndpoint(
         context.Features.Get<HttpConnections.Place>()?.Leave();
         var transport = context.Features.GetRequiredFeature<IConnectionTransportFeature>().Transport;
         var lifetime = context.Features.GetRequiredFeature<IConnectionLifetimeFeature>();
-        // No send of ours can come before the 101 has left: the client says hello first.
+        // The server cannot send before the 101 response is out, because the client sends its hello first.
         var poll = context.Features.Get<ITlsConnectionFeature>() is null
             ? context.Features.Get<PollConnection>()
             : null;

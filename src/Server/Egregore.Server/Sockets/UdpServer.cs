@@ -153,7 +153,7 @@ internal sealed partial class UdpServer : IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "UDP port {Wanted} cannot be opened: {Problem}. Players are told of port {Port} instead; "
+        Message = "UDP port {Wanted} cannot be opened: {Problem}. Using port {Port} instead; "
             + "if a firewall blocks it, choose one with --udp-port"
     )]
     private static partial void LogOtherPort(ILogger log, int wanted, string problem, int port);
@@ -161,7 +161,7 @@ internal sealed partial class UdpServer : IDisposable
     [LoggerMessage(Level = LogLevel.Warning, Message = "inputs travel over WebSockets, not as datagrams: {Problem}")]
     private static partial void LogNoDatagrams(ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "a datagram broke its connection's reader")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a datagram")]
     private static partial void LogFault(ILogger log, Exception exception);
 
     private sealed class Path(UdpServer server, string name, Connection connection, IConnectionHost host)
@@ -185,7 +185,7 @@ internal sealed partial class UdpServer : IDisposable
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                // A bug that one client's message has met must not end the thread that serves all.
+                // A bug triggered by one client's message must not end the thread that serves all clients.
                 LogFault(server._log, e);
                 _connection.Close(RefusalCode.Malformed, "internal error", CloseStatus.InternalError);
             }

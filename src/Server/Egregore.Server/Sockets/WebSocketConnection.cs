@@ -89,15 +89,15 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         }
     }
 
-    /// <summary>Takes bytes of the stream, which it unmasks in place.</summary>
+    /// <summary>Processes received bytes, and unmasks them in place.</summary>
     public void Received(Span<byte> data)
     {
         try
         {
             if (_closing)
             {
-                // A socket closed with unread bytes resets, and the peer would never see why: what comes is thrown away
-                // until the peer ends too.
+                // Closing a socket with unread bytes resets it, and the peer would never see the reason. So incoming
+                // bytes are discarded until the peer closes too.
                 if (data.Length is >= 6 and <= 131 && (data[0] & 0x0F) == WebSocketFrame.Close)
                     _ended.TrySetResult();
                 return;
@@ -109,7 +109,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // A bug of ours, met by one peer's message: that connection ends, the others go on.
+            // A server bug triggered by one peer's message ends only that connection.
             LogFault(_log, e);
             Close(RefusalCode.Malformed, "internal error", CloseStatus.InternalError);
         }
@@ -136,8 +136,8 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
     public override void Flush() => _outbox.Flush();
 
     /// <summary>
-    /// Says why, with a refusal and a close frame, and ends the connection once that is sent and the peer has answered,
-    /// or after a short while.
+    /// Sends a refusal and a close frame. The connection ends once they are sent and the peer has responded, or after a
+    /// short timeout.
     /// </summary>
     public override void Close(RefusalCode code, string text, CloseStatus status)
     {
@@ -191,7 +191,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
                         or ConnectionAbortedException
             )
         {
-            // The transport failed under us: the same as the peer going away.
+            // A transport failure is treated like a disconnect.
         }
 
         Ended();
@@ -258,7 +258,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         buffer = null;
     }
 
-    /// <returns>Bytes of whole frames.</returns>
+    /// <returns>The number of bytes consumed by complete frames.</returns>
     private int Process(Span<byte> data)
     {
         var used = 0;
@@ -281,7 +281,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
                     ServerMeter.Refused(RefusalCode.TooLarge);
                     Close(
                         RefusalCode.TooLarge,
-                        $"a message may have {_options.MessageBytesMax} bytes",
+                        $"the message limit is {_options.MessageBytesMax} bytes",
                         CloseStatus.TooLarge
                     );
                     return data.Length;
@@ -337,7 +337,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
                 Close(RefusalCode.None, "", payload.Length >= 2 ? CloseStatus.Normal : CloseStatus.GoingAway);
                 break;
             case WebSocketFrame.Text:
-                Close(RefusalCode.Malformed, "messages are binary", CloseStatus.Unsupported);
+                Close(RefusalCode.Malformed, "messages must be binary", CloseStatus.Unsupported);
                 break;
             default:
                 Close(RefusalCode.Malformed, "fragments out of order", CloseStatus.ProtocolError);
@@ -350,7 +350,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         if (_fragmentBytes + payload.Length > _options.MessageBytesMax)
         {
             ServerMeter.Refused(RefusalCode.TooLarge);
-            Close(RefusalCode.TooLarge, $"a message may have {_options.MessageBytesMax} bytes", CloseStatus.TooLarge);
+            Close(RefusalCode.TooLarge, $"the message limit is {_options.MessageBytesMax} bytes", CloseStatus.TooLarge);
             return;
         }
 
@@ -369,6 +369,6 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         ArrayPool<byte>.Shared.Return(whole);
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "a message broke its connection's reader")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a message")]
     private static partial void LogFault(ILogger log, Exception exception);
 }

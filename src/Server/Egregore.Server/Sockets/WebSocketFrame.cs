@@ -51,10 +51,10 @@ internal static class WebSocketFrame
 
     /// <summary>Reads one frame at the start of <paramref name="data"/> and unmasks its payload in place.</summary>
     /// <param name="data">Bytes received.</param>
-    /// <param name="payloadBytesMax">The longest payload that is taken.</param>
+    /// <param name="payloadBytesMax">The longest payload that is accepted.</param>
     /// <param name="opcode">The frame's opcode.</param>
     /// <param name="final">Whether this is the message's last frame.</param>
-    /// <param name="payload">On <see cref="FrameStatus.Frame"/> the payload, inside of <paramref name="data"/>.</param>
+    /// <param name="payload">On <see cref="FrameStatus.Frame"/> the payload, inside <paramref name="data"/>.</param>
     /// <param name="frameBytes">On <see cref="FrameStatus.Frame"/> the bytes of the whole frame.</param>
     public static FrameStatus TryRead(
         Span<byte> data,

@@ -100,7 +100,7 @@ public sealed class Sql
         : null;
 
     private static PeerId ParseId(string text) =>
-        PeerId.TryParse(text, out var id) ? id : throw new InvalidDataException($"'{text}' is no player's id");
+        PeerId.TryParse(text, out var id) ? id : throw new InvalidDataException($"'{text}' is not a player id");
 
     private static class Shape<T>
     {

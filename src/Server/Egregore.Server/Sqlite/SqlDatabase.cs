@@ -72,13 +72,13 @@ public sealed class SqlDatabase : IDisposable
         return connection;
     }
 
-    /// <summary>Reads from one snapshot, beside the writes.</summary>
+    /// <summary>Reads from one snapshot, concurrently with writes.</summary>
     /// <exception cref="DbException">The database has failed.</exception>
-    /// <exception cref="TimeoutException">Too many reads wait.</exception>
+    /// <exception cref="TimeoutException">Too many reads are queued.</exception>
     public async Task<T> ReadAsync<T>(Func<Sql, T> read)
     {
         if (!await _readers.WaitAsync(ReadWaitMs))
-            throw new TimeoutException("Too many reads wait for the database.");
+            throw new TimeoutException("Too many reads are waiting for the database.");
         try
         {
             T result = default!;
@@ -104,14 +104,14 @@ public sealed class SqlDatabase : IDisposable
 
     /// <summary>Runs an atomic write, and completes when it is durable. An exception undoes this write only.</summary>
     /// <exception cref="DbException">The database has failed. The write may have been stored.</exception>
-    /// <exception cref="TimeoutException">Too many writes wait.</exception>
+    /// <exception cref="TimeoutException">Too many writes are queued.</exception>
     public Task WriteAsync(Action<Sql> write)
     {
         var waiting = new Write(write);
         lock (_gate)
         {
             if (_waiting.Count >= WritesWaitingMax)
-                throw new TimeoutException("Too many writes wait for the database.");
+                throw new TimeoutException("Too many writes are waiting for the database.");
             _waiting.Add(waiting);
             if (_isWriting)
                 return waiting.Task;

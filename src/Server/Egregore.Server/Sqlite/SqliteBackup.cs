@@ -30,7 +30,7 @@ public static class SqliteBackup
 
     /// <summary>Copies a journal and verifies the copy. A file that SQLite cannot read is copied as it is.</summary>
     /// <returns>What is wrong with the journal, or null.</returns>
-    /// <exception cref="JournalStoreException">The copy has failed for another reason than damage.</exception>
+    /// <exception cref="JournalStoreException">The copy has failed for a reason other than damage.</exception>
     public static string? CopyJournal(string from, string to)
     {
         var had = LastGroupOf(from);
@@ -41,8 +41,8 @@ public static class SqliteBackup
         return problem;
     }
 
-    /// <summary>Removes what a journal has from a time on. No server may have it open.</summary>
-    /// <returns>False: it does not reach back that far, and nothing was changed.</returns>
+    /// <summary>Removes a journal's records from a given time onwards. No server may have it open.</summary>
+    /// <returns>False if it does not reach back that far, and nothing was changed.</returns>
     /// <exception cref="JournalStoreException">It cannot be read or written.</exception>
     public static bool Rewind(string path, DateTimeOffset until)
     {
@@ -64,12 +64,14 @@ public static class SqliteBackup
     }
 
     /// <summary>
-    /// Where several journals end at one instant, while a server writes them. It reads their ends until they are the
-    /// same twice in a row (the double collect of Afek et al., 1993), so the server never waits.
+    /// Finds where several journals end at a single instant, while a server writes them. It reads their ends until they
+    /// are the same twice in a row (the double collect of Afek et al., 1993), so the server never waits.
     /// </summary>
     /// <param name="paths">Lists the journals; new ones may appear.</param>
     /// <returns>The number of the next group, by path.</returns>
-    /// <exception cref="JournalStoreException">One cannot be read, or they never stood still.</exception>
+    /// <exception cref="JournalStoreException">
+    /// A journal cannot be read, or the journals never stopped changing.
+    /// </exception>
     public static IReadOnlyDictionary<string, long> FindEnds(Func<IEnumerable<string>> paths)
     {
         var open = new Dictionary<string, Database>(StringComparer.Ordinal);

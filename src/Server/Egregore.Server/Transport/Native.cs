@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Egregore.Server.Transport;
 
 /// <summary>
-/// The six calls of Linux' C library that the poll loop makes. See epoll(7), recv(2), send(2), eventfd(2).
+/// The six Linux libc functions that the poll loop calls. See epoll(7), recv(2), send(2), eventfd(2).
 /// </summary>
 internal static partial class Native
 {

@@ -32,8 +32,8 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
 
     /// <param name="socket">The accepted socket.</param>
     /// <param name="loop">The loop that reads it.</param>
-    /// <param name="patient">The loop that reads it once it was taken over by a session that can wait.</param>
-    /// <param name="id">Names it.</param>
+    /// <param name="patient">The loop that reads it after a session that tolerates batching has taken it over.</param>
+    /// <param name="id">The connection's id.</param>
     public PollConnection(Socket socket, PollLoop loop, PollLoop patient, string id)
         : base(id)
     {
@@ -58,10 +58,10 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     }
 
     /// <summary>
-    /// Gives the socket to <paramref name="handler"/>: first what has come already, then what comes. Nobody may read
-    /// the pipe any more.
+    /// Gives the socket to <paramref name="handler"/>, which first receives the buffered bytes and then all new ones.
+    /// The pipe must not be read afterwards.
     /// </summary>
-    /// <param name="handler">Who takes it.</param>
+    /// <param name="handler">The new handler.</param>
     /// <param name="prompt">Whether each message is read at once, instead of in a batch with other sockets.</param>
     public void TakeOver(IPollHandler handler, bool prompt) => Socket.HandOver(handler, prompt ? _loop : _patient, () =>
         {
@@ -103,7 +103,7 @@ internal sealed class PollConnection : DefaultConnectionContext, IPollHandler
     void IPollHandler.Ended()
     {
         _input.Writer.Complete();
-        // Who waits for the token must not hold up the loop.
+        // The token's callbacks must not block the loop.
         ThreadPool.UnsafeQueueUserWorkItem(
             static source =>
             {

@@ -8,13 +8,13 @@ namespace Egregore.Server.Transport;
 
 /// <summary>
 /// One thread that waits for many sockets with level-triggered epoll, and reads each ready socket with one system call
-/// a round. When rounds follow each other within milliseconds, a batching loop sleeps between them, since a wake-up
+/// per round. When rounds follow each other within milliseconds, a batching loop sleeps between them, since a wake-up
 /// costs more than a read.
 /// </summary>
 /// <remarks>
-/// Why not .NET's own engine: for each message that costs an epoll event, a hand-over to the pool, whose threads spin
-/// for more, a read and a second read that finds nothing. At 4,000 messages a second each way it took twice the
-/// processor time of this.
+/// .NET's own socket engine costs more per message: an epoll event, a dispatch to the thread pool, whose threads spin
+/// waiting for more work, a read, and a second read that finds nothing. At 4,000 messages per second in each direction,
+/// it used twice the CPU time of this loop.
 /// </remarks>
 internal sealed partial class PollLoop : IDisposable
 {
@@ -35,8 +35,8 @@ internal sealed partial class PollLoop : IDisposable
 
     /// <param name="name">Names its thread.</param>
     /// <param name="patienceMs">How long messages may wait to be batched; 0 turns batching off.</param>
-    /// <param name="log">Takes faults.</param>
-    /// <exception cref="Win32Exception">The system gives no epoll.</exception>
+    /// <param name="log">Logs exceptions from handlers.</param>
+    /// <exception cref="Win32Exception">The epoll instance cannot be created.</exception>
     public PollLoop(string name, int patienceMs, ILogger log)
     {
         _patienceMs = patienceMs;
@@ -69,7 +69,7 @@ internal sealed partial class PollLoop : IDisposable
         Wake();
     }
 
-    /// <summary>Begins to watch; any thread.</summary>
+    /// <summary>Starts polling a socket. Any thread.</summary>
     public void Add(PollSocket socket, uint interest)
     {
         lock (_lock)
@@ -87,12 +87,12 @@ internal sealed partial class PollLoop : IDisposable
         Control(Native.ControlAdd, socket, interest);
     }
 
-    /// <summary>Watches for something else; any thread.</summary>
+    /// <summary>Changes the events that a socket is polled for. Any thread.</summary>
     public void Modify(PollSocket socket, uint interest) => Control(Native.ControlModify, socket, interest);
 
     /// <summary>
-    /// Ends watching. On the loop's thread only: no event of the round under way can then be taken for a later
-    /// socket's.
+    /// Stops polling a socket. Call it only on the loop's thread, so that no event of the current round is attributed
+    /// to a later socket.
     /// </summary>
     public void Remove(PollSocket socket)
     {
@@ -114,7 +114,7 @@ internal sealed partial class PollLoop : IDisposable
     private void Control(int operation, PollSocket socket, uint interest)
     {
         Span<byte> epollEvent = stackalloc byte[Native.EventBytes];
-        // A socket that is gone already is not watched any more.
+        // Errors are ignored, since a closed socket is no longer polled anyway.
         _ = Native.EpollControl(_epoll, operation, socket.Handle, Event(epollEvent, interest, (ulong)socket.Slot));
     }
 
@@ -154,7 +154,7 @@ internal sealed partial class PollLoop : IDisposable
     }
 
     /// <summary>
-    /// A fault met by one connection's bytes ends that connection, not the loop and with it the process.
+    /// An exception caused by one connection's data ends that connection, not the loop and the process.
     /// </summary>
     private void Ready(PollSocket socket, uint events, Span<byte> scratch)
     {

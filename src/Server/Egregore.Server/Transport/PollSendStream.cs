@@ -1,7 +1,7 @@
 namespace Egregore.Server.Transport;
 
 /// <summary>
-/// The writing side of a <see cref="PollSocket"/> as a stream, for the pipe that HTTP's answers are written to.
+/// The writing side of a <see cref="PollSocket"/> as a stream, for the pipe that HTTP responses are written to.
 /// </summary>
 internal sealed class PollSendStream(PollSocket socket) : Stream
 {
@@ -28,8 +28,8 @@ internal sealed class PollSendStream(PollSocket socket) : Stream
         {
             cancellationToken.ThrowIfCancellationRequested();
             var sent = socket.Send(buffer.Span);
-            // Nobody takes the rest; the reader hears of the end. An exception here would keep Kestrel from forgetting
-            // the connection, and it would wait for it when it stops.
+            // The connection is gone: the rest is discarded, and the reader is notified. An exception here would keep
+            // Kestrel from releasing the connection, and it would wait for it at shutdown.
             if (sent < 0)
                 return;
             buffer = buffer[sent..];

@@ -5,7 +5,7 @@ namespace Egregore.Server.Transport;
 
 /// <summary>
 /// A connected socket on a <see cref="PollLoop"/>. Its handler gets the received bytes. Sending never blocks, and
-/// <see cref="WritableAsync"/> waits until the socket takes more.
+/// <see cref="WritableAsync"/> waits until the socket accepts more.
 /// </summary>
 /// <remarks>
 /// The .NET socket stays unregistered with .NET's own engine: no asynchronous operation of it may be used.
@@ -37,13 +37,15 @@ internal sealed class PollSocket
 
     public SafeSocketHandle Handle => _socket.SafeHandle;
 
-    /// <summary>The loop's own number for it.</summary>
+    /// <summary>The socket's index in its loop.</summary>
     public int Slot { get; set; }
 
     public void Start() => _loop.Add(this, Interest);
 
-    /// <summary>Sends what the system takes now.</summary>
-    /// <returns>Bytes taken, 0: none now, wait for <see cref="WritableAsync"/>; -1: the connection is gone.</returns>
+    /// <summary>Sends as many bytes as the system accepts without blocking.</summary>
+    /// <returns>
+    /// The number of bytes sent. If 0, wait for <see cref="WritableAsync"/>. -1 if the connection is closed.
+    /// </returns>
     public int Send(ReadOnlySpan<byte> data)
     {
         while (true)
@@ -66,7 +68,7 @@ internal sealed class PollSocket
         }
     }
 
-    /// <summary>Ends when the system takes bytes again, or the connection is gone.</summary>
+    /// <summary>Completes when the socket is writable again, or the connection is closed.</summary>
     public Task WritableAsync()
     {
         lock (_lock)
@@ -90,11 +92,11 @@ internal sealed class PollSocket
 
     /// <summary>
     /// Hands the socket to another handler, on the loop's thread: <paramref name="before"/> runs there first, and
-    /// nothing comes in between.
+    /// no data is delivered in between.
     /// </summary>
     /// <param name="handler">The new handler.</param>
     /// <param name="to">The loop that reads it after the next few messages.</param>
-    /// <param name="before">What is done first.</param>
+    /// <param name="before">Runs before the handler changes.</param>
     public void HandOver(IPollHandler handler, PollLoop to, Action before) =>
         _loop.Post(() =>
         {
@@ -122,7 +124,7 @@ internal sealed class PollSocket
             }
         });
 
-    /// <summary>Breaks the connection off: the handler hears of its end.</summary>
+    /// <summary>Aborts the connection. The handler is notified that it has ended.</summary>
     public void Abort()
     {
         try
@@ -131,11 +133,11 @@ internal sealed class PollSocket
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It is gone already.
+            // The socket is already closed.
         }
     }
 
-    /// <summary>Ends watching and closes the socket.</summary>
+    /// <summary>Stops polling and closes the socket.</summary>
     public Task CloseAsync()
     {
         var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -150,7 +152,7 @@ internal sealed class PollSocket
         {
             if (loop != _loop)
             {
-                // It was handed over meanwhile; a loop's sockets leave it on its own thread.
+                // The socket has moved to another loop meanwhile, and must be removed on that loop's thread.
                 PostClose(closed);
                 return;
             }
@@ -171,7 +173,7 @@ internal sealed class PollSocket
         });
     }
 
-    /// <summary>Called by the loop when the system reports something.</summary>
+    /// <summary>Called by the loop when the system reports an event.</summary>
     public void Ready(uint events, Span<byte> scratch)
     {
         if ((events & (Native.EpollOut | Native.EpollError | Native.EpollHangUp)) != 0)
@@ -232,7 +234,7 @@ internal sealed class PollSocket
         {
             if (_removed)
                 return;
-            // A hang-up is reported whether asked for or not: a socket that ended is watched no more.
+            // epoll always reports a hang-up, so a socket that has ended must no longer be polled.
             _loop.Remove(this);
             _removed = true;
             _ended = true;

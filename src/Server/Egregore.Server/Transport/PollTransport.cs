@@ -16,15 +16,16 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
 
     private const int AcceptPauseMs = 100;
 
-    // How long players' messages may wait for each other. An input is late if it is read after its tick.
-    private const int PatienceMs = 1;
+    // How long players' messages may wait to be batched. An input is late if it is read after its tick.
+    private const int BatchDelayMs = 1;
 
     private readonly PollLoop[] _loops;
     private readonly PollLoop _prompt;
     private int _next;
 
     /// <summary>
-    /// One loop up to eight cores: it reads 100,000 messages a second and more; the world's loop is full before.
+    /// One loop is enough for up to eight cores: it reads over 100,000 messages per second, and the world's loop
+    /// saturates first.
     /// </summary>
     public PollTransport(ILogger<PollTransport> log)
     {
@@ -32,7 +33,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
         [
             .. Enumerable
                 .Range(0, Math.Clamp(Environment.ProcessorCount / 8, 1, 8))
-                .Select(i => new PollLoop($"poll {i}", PatienceMs, log)),
+                .Select(i => new PollLoop($"poll {i}", BatchDelayMs, log)),
         ];
         _prompt = new PollLoop("poll prompt", patienceMs: 0, log);
     }
@@ -99,11 +100,11 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
                 catch (SocketException e)
                     when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
                 {
-                    // It went while it waited to be accepted; the next may be better.
+                    // The client disconnected before it was accepted. Continue with the next one.
                 }
                 catch (SocketException)
                 {
-                    // Out of descriptors, most likely: others will be given back.
+                    // Most likely out of file descriptors. Wait until some are released.
                     await Task.Delay(AcceptPauseMs, cancellationToken);
                 }
             }

@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace Egregore.World;
 
 /// <summary>
-/// The methods whose calls the build weaves into a game's code (<c>Egregore.Weaver</c>). They count against the
-/// innermost <see cref="StepScope"/> of their thread. Outside of a scope, nothing has a limit.
+/// The methods that the build inserts calls to in a game's code (<c>Egregore.Weaver</c>). They count against the
+/// innermost <see cref="StepScope"/> of their thread. Outside a scope, no limits apply.
 /// </summary>
 /// <remarks>A <c>site</c> names a method and its line, as in <c>Spin (Game.cs:42)</c>.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -93,7 +93,7 @@ public static class StepCounter
         }
     }
 
-    /// <summary>Follows a library call that may have allocated much.</summary>
+    /// <summary>Follows a library call that may have allocated a lot of memory.</summary>
     public static void Allocated(string site) => Frame.CheckBytes(0, site);
 
     /// <summary>Precedes a <c>stackalloc</c>.</summary>
@@ -103,7 +103,7 @@ public static class StepCounter
         {
             Frame.Fail(site, $"needs {bytes:N0} bytes of the stack; the limit is 65,536. Use an array");
         }
-        // Rounded up, because the stack grows until the method returns, also in a loop.
+        // Rounded up, because the stack grows until the method returns, even in a loop.
         _s_depth += (int)((bytes + 1023) / 1024);
         CheckDepth(site);
     }
@@ -151,11 +151,13 @@ public static class StepCounter
         }
     }
 
-    /// <summary>As <see cref="Chained"/>, for an operator that sorts.</summary>
+    /// <summary>Like <see cref="Chained"/>, for an operator that sorts.</summary>
     public static IOrderedEnumerable<T> Ordered<T>(IOrderedEnumerable<T> source, string site) =>
         source is not CheckedOrder<T> && ChecksOperator() ? new CheckedOrder<T>(source, site) : source;
 
-    /// <summary>Precedes a library call that may be slow, so that a loop cannot make many after its time.</summary>
+    /// <summary>
+    /// Precedes a library call that may be slow, so that a loop cannot keep making such calls after its time limit.
+    /// </summary>
     public static void CheckTime(string site) => Check(site);
 
     /// <summary>Whether a <c>catch</c> may run. None does once the budget is exceeded.</summary>

@@ -14,7 +14,7 @@ internal sealed class StepFrame(StepFrame? outer)
     private const int FirstCheckSteps = 64;
     private const int CheckSteps = 256;
 
-    // What all finally blocks together may take after an overrun.
+    // The total steps that all finally blocks may take after an overrun.
     private const int CleanUpSteps = 10_000;
     private const long NotRead = long.MinValue;
 
@@ -30,7 +30,7 @@ internal sealed class StepFrame(StepFrame? outer)
 
     public StepFrame? Outer => outer;
 
-    /// <summary>Null: nothing has a limit.</summary>
+    /// <summary>The scope's budget; null if it has no limits.</summary>
     public StepBudget? Budget { get; private set; }
 
     /// <summary>The first exception for an exceeded limit.</summary>
@@ -39,7 +39,7 @@ internal sealed class StepFrame(StepFrame? outer)
     /// <summary>Whether the cleanup after an overrun has exceeded a limit too.</summary>
     public bool IsAborted { get; private set; }
 
-    /// <summary>The lazy LINQ operators that this scope has called.</summary>
+    /// <summary>The number of lazy LINQ operators that this scope has called.</summary>
     public uint Operators { get; set; }
 
     public long Steps => _counted + _granted - StepCounter.Fuel;
@@ -48,7 +48,9 @@ internal sealed class StepFrame(StepFrame? outer)
     public double ElapsedMs =>
         _startTimestamp == NotRead ? 0 : _clock!.GetElapsedTime(_startTimestamp).TotalMilliseconds;
 
-    /// <summary>The engine has waited for something, which must not count against the game's code.</summary>
+    /// <summary>
+    /// Restarts the clock after the engine has waited, because that time must not count against the game's code.
+    /// </summary>
     public void RestartClock()
     {
         _startTimestamp = NotRead;

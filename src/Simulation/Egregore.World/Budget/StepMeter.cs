@@ -32,7 +32,7 @@ public sealed class StepMeter
     internal static bool IsWoven(Type type) => type.Assembly.GetType("<StepBudget>") is not null;
 
     /// <summary>Begins code that runs for each row, player or tick, with a hundredth of the steps.</summary>
-    /// <param name="throttle">Belongs to that code.</param>
+    /// <param name="throttle">The throttle for that code.</param>
     /// <exception cref="StepBudgetException">It has exceeded the budget so often that it has to pause.</exception>
     public StepScope BeginShort(StepThrottle throttle) =>
         throttle.Cause is { } cause && Clock is not null && throttle.IsClosed(NowMs)

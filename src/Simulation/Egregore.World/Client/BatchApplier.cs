@@ -124,7 +124,9 @@ internal sealed class BatchApplier(Database db, int rowsMax, bool skipsSimulated
         }
     }
 
-    /// <summary>A table's patches count only if all of them fit, and the resulting rows match the checksum.</summary>
+    /// <summary>
+    /// A table's patches are applied only if all of them fit, and the resulting rows match the checksum.
+    /// </summary>
     private void ReadPatches(Table table, TableDeltaView delta)
     {
         var first = _patched.Count;

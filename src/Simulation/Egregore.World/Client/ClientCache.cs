@@ -29,10 +29,10 @@ public sealed class ClientCache
     private uint _request;
     private Replica? _replica;
 
-    /// <summary>An empty cache.</summary>
+    /// <summary>Creates an empty cache.</summary>
     /// <param name="definition">The same game as the server's.</param>
-    /// <param name="self">The peer whose cache it is: the sender of its predictions.</param>
-    /// <param name="options">Bounds.</param>
+    /// <param name="self">The local peer, which is the sender in predictions.</param>
+    /// <param name="options">The cache's limits.</param>
     public ClientCache(WorldDefinition definition, PeerId self, ClientCacheOptions? options = null)
     {
         _options = options ?? new ClientCacheOptions();
@@ -50,13 +50,15 @@ public sealed class ClientCache
     /// <summary>The rows as the screen shows them: confirmed ones with pending predictions on top.</summary>
     public Database Db => Simulation.Db;
 
-    /// <summary>Which rows the server is asked for.</summary>
+    /// <summary>The subscriptions that select which rows the server sends.</summary>
     public ClientSubscriptions Subscriptions { get; }
 
     /// <summary>Runs the predictions.</summary>
     public Simulation Simulation { get; }
 
-    /// <summary>The motion states that predictions see. The host puts in its own and those of its neighbours.</summary>
+    /// <summary>
+    /// The motion states that predictions see. The host supplies the local player's state and those of nearby players.
+    /// </summary>
     public Avatars States => Simulation.Avatars;
 
     /// <summary>The server's last transaction in the cache, for the next Hello; 0 during a resync.</summary>
@@ -69,13 +71,15 @@ public sealed class ClientCache
     /// </summary>
     public long SmoothTimeMs { get; private set; }
 
-    /// <summary>Bytes of all Deltas so far, applied or not. It grows while a large batch arrives.</summary>
+    /// <summary>
+    /// The total size of all Deltas received, whether or not they were applied. It grows while a large batch arrives.
+    /// </summary>
     public long ReceivedBytes { get; private set; }
 
-    /// <summary>Longest arguments that the server takes, in bytes. A longer call is never sent.</summary>
+    /// <summary>The maximum argument size that the server accepts, in bytes. A larger call is never sent.</summary>
     public int ArgumentBytesMax { get; set; } = int.MaxValue;
 
-    /// <summary>The calls whose answer or rows have not arrived yet.</summary>
+    /// <summary>The number of calls whose result or rows have not arrived yet.</summary>
     public int PendingCount => _pending.Count;
 
     /// <summary>
@@ -98,7 +102,7 @@ public sealed class ClientCache
         return _replica = new Replica(Db, _self) { Failed = OnReplicaFailed };
     }
 
-    /// <summary>Tells the watchers what has changed since the last call.</summary>
+    /// <summary>Notifies the watchers of the changes since the last call.</summary>
     /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
     public void RaiseChanges(long smoothTimeMs = 0)
     {
@@ -124,20 +128,20 @@ public sealed class ClientCache
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Add(changed);
 
-    /// <summary>The same for a table that <see cref="Database.Table{TRow, TKey}()"/> finds by its types.</summary>
+    /// <summary>Watches a table that <see cref="Database.Table{TRow, TKey}()"/> finds by its types.</summary>
     public void Watch<TRow, TKey>(Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> =>
         ((TableWatch<TRow, TKey>)_watches[Db.Table<TRow, TKey>().Definition.Ordinal]).Add(changed);
 
-    /// <summary>The same for a table whose types the caller does not know.</summary>
-    /// <param name="table">One of the cache's definition.</param>
+    /// <summary>Watches a table whose types the caller does not know.</summary>
+    /// <param name="table">A table of the cache's world definition.</param>
     /// <param name="changed">
     /// Gets a row's bytes, and whether it exists. For a deleted row, these are its last bytes.
     /// </param>
     public void Watch(TableDefinition table, Action<byte[], bool> changed) => _watches[table.Ordinal].Add(changed);
 
-    /// <summary>Whether a row is shown ahead of the server (or, deleted by a prediction, not shown any more).</summary>
+    /// <summary>Whether a prediction has written or deleted a row, and the server has not confirmed that yet.</summary>
     public bool IsProvisional<TRow, TKey>(TableDefinition<TRow, TKey> table, TKey key)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
@@ -160,14 +164,15 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Starts a reducer call. A predicted one shows at once. <see cref="NextToSend"/> returns it when it may be sent.
+    /// Starts a reducer call. A predicted call takes effect locally at once. <see cref="NextToSend"/> returns it when
+    /// it may be sent.
     /// </summary>
     /// <param name="reducer">Its name.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="worldTimeMs">The server's clock, as the client estimates it.</param>
     /// <param name="tick">The motion tick at whose start it should run; 0: the next one.</param>
     /// <returns>Null when <see cref="ClientCacheOptions.PendingMax"/> calls have no answer yet.</returns>
-    /// <exception cref="ArgumentException">No such reducer with these arguments.</exception>
+    /// <exception cref="ArgumentException">There is no reducer with this name and argument type.</exception>
     public CallRequest? Act<TArgs>(string reducer, TArgs arguments, long worldTimeMs, uint tick = 0)
         where TArgs : class, IFlatTable<TArgs>
     {
@@ -178,8 +183,8 @@ public sealed class ClientCache
         return Begin(definition, arguments, arguments.ToArray(), worldTimeMs, tick);
     }
 
-    /// <summary>The same for arguments that are bytes already.</summary>
-    /// <exception cref="ArgumentException">No such reducer, or these are not its arguments.</exception>
+    /// <summary>Starts a reducer call whose arguments are already encoded.</summary>
+    /// <exception cref="ArgumentException">The reducer does not exist, or the arguments do not match it.</exception>
     public CallRequest? Act(
         ReducerCall call,
         long worldTimeMs,
@@ -192,7 +197,7 @@ public sealed class ClientCache
         // Arguments that are too long to be read are rejected like any others over the limit.
         if (definition is null || (arguments is null && call.Arguments.Length <= ushort.MaxValue))
         {
-            throw new ArgumentException($"No reducer {call.Reducer} with such arguments.", nameof(call));
+            throw new ArgumentException($"No reducer {call.Reducer} accepts these arguments.", nameof(call));
         }
         return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen);
     }
@@ -228,20 +233,21 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// The server refused a subscription (Refusal.subscription): it is not asked for again, and a resync that waits for
-    /// its first rows waits no longer. Rows of an earlier subscription under the same id go on until the session ends.
+    /// Handles a subscription that the server refused (Refusal.subscription). It is not requested again, and a resync
+    /// stops waiting for its first rows. An earlier subscription with the same id keeps receiving rows until the
+    /// session ends.
     /// </summary>
-    /// <returns>None, or why the rows that waited were refused.</returns>
+    /// <returns>None, or the reason why the buffered rows were rejected.</returns>
     public RefusalCode SubscriptionRefused(uint id)
     {
-        // A batch that is still coming is applied at its end.
+        // A batch that is still arriving is applied when it is complete.
         return Subscriptions.Remove(id) && _resync && !Subscriptions.IsAwaited && !_batchIsOpen
             ? ApplyBatch(_batchTransaction)
             : RefusalCode.None;
     }
 
-    /// <summary>A payload from the server of kind Delta or CallResult.</summary>
-    /// <returns>None, or why it was refused; the cache is as before then.</returns>
+    /// <summary>Handles a Delta or CallResult payload from the server.</summary>
+    /// <returns>None, or the reason for rejecting it, in which case the cache is unchanged.</returns>
     public RefusalCode Receive(Kind kind, ReadOnlySpan<byte> payload) =>
         kind switch
         {
@@ -255,8 +261,8 @@ public sealed class ClientCache
     /// resumed, the cache waits for all their first rows before it changes. <see cref="NextToSend"/> returns the
     /// unanswered calls again; in a new session, those that were sent end with an unknown outcome.
     /// </summary>
-    /// <param name="sameSession">Welcome.session is the one the Hello named.</param>
-    /// <param name="resumed">Welcome.resumed.</param>
+    /// <param name="sameSession">Whether Welcome.session is the session that the Hello requested.</param>
+    /// <param name="resumed">The value of Welcome.resumed.</param>
     public IReadOnlyList<(Kind Kind, byte[] Payload)> Connected(bool sameSession, bool resumed)
     {
         _batch.Clear();
@@ -288,7 +294,9 @@ public sealed class ClientCache
         return send;
     }
 
-    /// <summary>Continues the calls of a thin client under their numbers. They are not predicted.</summary>
+    /// <summary>
+    /// Continues the calls of a thin client with their original request numbers. They are not predicted.
+    /// </summary>
     /// <exception cref="ArgumentException">The game has no such reducer.</exception>
     public void TakeOver(Takeover session)
     {
@@ -303,11 +311,11 @@ public sealed class ClientCache
     }
 
     /// <summary>Takes the oldest unsent call, and marks it as sent.</summary>
-    /// <param name="inFlightMax">Calls that may be sent and unanswered at once.</param>
+    /// <param name="inFlightMax">The maximum number of sent calls that await a result.</param>
     /// <param name="rate">Each call takes one token.</param>
     /// <param name="bytes">Each call takes a token for each byte of its arguments.</param>
     /// <param name="nowMs">The clock of both buckets.</param>
-    /// <returns>Null: none waits, or it is too early.</returns>
+    /// <returns>Null if no call is waiting, or a limit prevents sending yet.</returns>
     public CallRequest? NextToSend(int inFlightMax, ref TokenBucket rate, ref TokenBucket bytes, long nowMs)
     {
         foreach (var action in _pending)
@@ -335,7 +343,7 @@ public sealed class ClientCache
         return null;
     }
 
-    /// <summary>Queues the unanswered calls again. None runs twice.</summary>
+    /// <summary>Queues the unanswered calls again. No call runs twice.</summary>
     public void SendAgain() => _pending.ForEach(static action => action.IsInFlight = false);
 
     /// <summary>Settles the calls whose arguments exceed <see cref="ArgumentBytesMax"/> as refused.</summary>
@@ -405,7 +413,7 @@ public sealed class ClientCache
         }
         if (result.Transaction > (_resync ? 0 : Transaction))
         {
-            // Confirmed, but its rows come with a later Delta: the prediction stands in for them until then.
+            // The call is confirmed, but its rows arrive in a later Delta. The prediction stays in place until then.
             _pending[at].Transaction = result.Transaction;
             _pending[at].Result = result;
             return RefusalCode.None;
@@ -454,7 +462,7 @@ public sealed class ClientCache
         var code = applier.Apply(_batch, _resync);
         foreach (var table in applier.Unread)
         {
-            Subscriptions.AskWhole(table.Definition.Name);
+            Subscriptions.RequestFullRows(table.Definition.Name);
         }
         _batch.Clear();
         _batchBytes = 0;
@@ -497,7 +505,7 @@ public sealed class ClientCache
             Simulation.Commit();
             action.Changes.AddRange(Db.Changes);
         }
-        // A prediction that fails (a refusal, rows that are not here) shows nothing; the server's answer decides.
+        // A failed prediction (a rejection, or missing rows) has no effect. The server's result decides.
 #pragma warning disable CA1031
         catch (Exception exception)
 #pragma warning restore CA1031
@@ -555,16 +563,16 @@ public sealed class ClientCache
         /// <summary>The server's transaction once it is confirmed.</summary>
         public ulong Transaction { get; set; }
 
-        /// <summary>The confirmation, kept until the rows are here.</summary>
+        /// <summary>The confirmation, kept until the rows have arrived.</summary>
         public CallResult? Result { get; set; }
 
-        /// <summary>Whether it ever left, and so may have run.</summary>
+        /// <summary>Whether it was ever sent, and so may have run.</summary>
         public bool WasSent { get; set; }
 
-        /// <summary>Whether it left on this connection.</summary>
+        /// <summary>Whether it was sent on this connection.</summary>
         public bool IsInFlight { get; set; }
 
-        /// <summary>Players' states as the first prediction was given them; null before it.</summary>
+        /// <summary>The motion states that the first prediction saw; null until it has run.</summary>
         public byte[]? States { get; set; }
 
         /// <summary>Whether an exception of its prediction was reported.</summary>

@@ -25,14 +25,17 @@ public sealed class ClientSubscriptions
     internal bool IsAwaited => _awaited.Count > 0;
 
     /// <summary>
-    /// The number of tables for which a patch did not fit. The server sends their rows whole from then on.
+    /// The number of tables for which a patch did not fit. The server sends their full rows from then on.
     /// </summary>
     public int UnreadTables => _unread.Count;
 
-    /// <summary>Remembers a Subscribe for a reconnect. The same id again replaces it; a cancel forgets it.</summary>
+    /// <summary>
+    /// Records a Subscribe, to resend after a reconnect. A later one with the same id replaces it, and a cancel removes
+    /// it.
+    /// </summary>
     /// <returns>
-    /// What the host sends: the Subscribe with the schema of the table's rows, so that the server sends what changes in
-    /// them as patches.
+    /// The message for the host to send. It includes the table's schema, so that the server can send changes as
+    /// patches.
     /// </returns>
     public Subscribe Add(Subscribe subscribe)
     {
@@ -53,14 +56,14 @@ public sealed class ClientSubscriptions
             _awaited.Remove(subscribe.Id);
             if (_known.Remove(subscribe.Id, out var known))
             {
-                TellKnown(known.TableName);
+                UpdateKnownAreas(known.TableName);
             }
         }
         return subscribe;
     }
 
     /// <summary>
-    /// Whether all rows of a subscription, as it was asked for last, are in the cache. Until then, a missing row may
+    /// Whether all rows of a subscription, as last requested, are in the cache. Until then, a missing row may
     /// still arrive.
     /// </summary>
     public bool IsComplete(uint subscription) =>
@@ -71,8 +74,8 @@ public sealed class ClientSubscriptions
         _subscriptions.FindAll(known => _unanswered.Contains(known.Id) || _awaited.Contains(known.Id));
 
     /// <summary>
-    /// After <see cref="ClientCache.Receive"/>: what to send because patches did not fit, or nothing. All rows of these
-    /// tables come again.
+    /// Returns the subscriptions to resend because patches did not fit, if any. Call it after
+    /// <see cref="ClientCache.Receive"/>. The server then resends all rows of these tables.
     /// </summary>
     public IReadOnlyList<Subscribe> TakeAgain()
     {
@@ -85,7 +88,7 @@ public sealed class ClientSubscriptions
         return again;
     }
 
-    /// <summary>Forgets a refused subscription. Returns whether a resync has waited for it.</summary>
+    /// <summary>Removes a refused subscription. Returns whether a resync was waiting for it.</summary>
     internal bool Remove(uint id)
     {
         _subscriptions.RemoveAll(known => known.Id == id);
@@ -104,22 +107,22 @@ public sealed class ClientSubscriptions
             _cancelled.Clear();
         if (isResync)
             _awaited.UnionWith(_subscriptions.Select(subscribe => subscribe.Id));
-        // Also in a session that goes on: the last ones may have been lost with the connection. What the server has
-        // already costs nothing.
+        // Resend even in a resumed session, because the last subscriptions may have been lost with the connection.
+        // Those that the server already has cost nothing.
         var send = new List<(Kind, byte[])>();
         foreach (var subscribe in _cancelled.Concat(_subscriptions))
             send.Add((Kind.Subscribe, subscribe.ToArray()));
         return send;
     }
 
-    /// <summary>A subscription's first rows have arrived, but are not applied yet.</summary>
+    /// <summary>Called when a subscription's first rows have arrived but are not applied yet.</summary>
     internal void OnAnswered(uint id)
     {
         _answered.Add(id);
         _awaited.Remove(id);
     }
 
-    /// <summary>All rows that have arrived are in the tables.</summary>
+    /// <summary>Called when all received rows have been applied to the tables.</summary>
     internal void OnApplied()
     {
         _unanswered.ExceptWith(_answered);
@@ -128,14 +131,14 @@ public sealed class ClientSubscriptions
             if (!_answered.Contains(subscribe.Id))
                 continue;
             _known[subscribe.Id] = subscribe;
-            TellKnown(subscribe.TableName);
+            UpdateKnownAreas(subscribe.TableName);
         }
 
         _answered.Clear();
     }
 
-    /// <summary>A patch did not fit a table's rows, so all of them have to come again.</summary>
-    internal void AskWhole(string table)
+    /// <summary>Requests all rows of a table again, because a patch did not fit.</summary>
+    internal void RequestFullRows(string table)
     {
         if (!_unread.Add(table))
         {
@@ -152,7 +155,7 @@ public sealed class ClientSubscriptions
     }
 
     /// <summary>Tells a table which of its cells are complete.</summary>
-    private void TellKnown(string name)
+    private void UpdateKnownAreas(string name)
     {
         if (_db.Find(name) is { } table)
         {

@@ -8,7 +8,7 @@ internal abstract class TableWatch
     /// <summary>Finds the changes since the last call.</summary>
     public abstract void Collect();
 
-    /// <summary>Calls the listeners with them. They may read the cache, and start calls.</summary>
+    /// <summary>Calls the listeners with the collected changes. They may read the cache, and start calls.</summary>
     public abstract void Raise();
 
     /// <summary>See <see cref="ClientCache.Watch(TableDefinition, Action{byte[], bool})"/>.</summary>
@@ -22,7 +22,7 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
     private readonly Queue<(TRow? Before, TRow? After)> _changes = new();
     private Action<TRow?, TRow?>? _changed;
 
-    // Null while nobody listens.
+    // Null while there are no listeners.
     private OrderedMap<TKey, TRow>? _collected;
 
     public override void Collect()

@@ -10,7 +10,7 @@ namespace Egregore.World.Feeds;
 /// </summary>
 internal sealed class BlockArena(int blockBytesMax)
 {
-    // Row table: vtable, alignment, offset, vector length and its alignment, and the vector's entry.
+    // The overhead of a row table: vtable, alignment, offset, vector length and its alignment, and the vector's entry.
     private const int RowOverheadBytes = 40;
     private const int RowsMax = 1000;
 
@@ -29,9 +29,11 @@ internal sealed class BlockArena(int blockBytesMax)
     /// <param name="name">The table's name.</param>
     /// <param name="rows">Slices of <paramref name="arena"/>: rows, then keys.</param>
     /// <param name="upserts">How many of them are rows.</param>
-    /// <param name="arena">Where the slices lie.</param>
-    /// <param name="reset">Whether the client drops what is not in the batch; then at least one block is made.</param>
-    /// <param name="blocks">Where the blocks are added.</param>
+    /// <param name="arena">The buffer that contains the slices.</param>
+    /// <param name="reset">
+    /// Whether the client drops the rows that are not in the batch. If so, at least one block is produced.
+    /// </param>
+    /// <param name="blocks">Receives the blocks.</param>
     public void Encode(
         string name,
         ReadOnlySpan<(int Offset, int Length)> rows,

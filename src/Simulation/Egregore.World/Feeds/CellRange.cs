@@ -11,7 +11,7 @@ internal readonly record struct CellRange(long LowX, long HighX, long LowZ, long
 
     public static CellRange All => new(int.MinValue, int.MaxValue, int.MinValue, int.MaxValue);
 
-    /// <summary>The number of cells. Not for <see cref="All"/>.</summary>
+    /// <summary>The number of cells. Not valid for <see cref="All"/>.</summary>
     public long Count => (HighX - LowX + 1) * (HighZ - LowZ + 1);
 
     public static CellRange Around(Cell center, long radius) =>

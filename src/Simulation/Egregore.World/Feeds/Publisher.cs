@@ -2,11 +2,11 @@ using Egregore.Wire;
 
 namespace Egregore.World.Feeds;
 
-/// <summary>The feeds of all tables. It takes durable changes, and sends each session one batch a flush.</summary>
+/// <summary>The feeds of all tables. It collects durable changes, and sends each session one batch per flush.</summary>
 internal sealed class Publisher
 {
     /// <summary>
-    /// After so many transactions without a Delta a session gets an empty one, so that it can resume from there.
+    /// After this many transactions without a Delta, a session gets an empty one, so that it can resume from there.
     /// </summary>
     private const ulong SilentTransactionsMax = 4096;
 
@@ -47,7 +47,8 @@ internal sealed class Publisher
     public long SmoothTimeMs { get; set; }
 
     /// <summary>
-    /// The cells whose rows a peer may receive, or null while its position is unknown. Unset, there is no such bound.
+    /// The cells whose rows a peer may receive, or null while its position is unknown. If it is not set, no such limit
+    /// applies.
     /// </summary>
     public Func<PeerId, CellRange?>? ViewOf { get; set; }
 
@@ -65,7 +66,7 @@ internal sealed class Publisher
         session.Subscriptions.Clear();
     }
 
-    /// <summary>Takes a durable change.</summary>
+    /// <summary>Records a durable change.</summary>
     public void Record(ulong transaction, in RowChange change)
     {
         var feed = _feeds[change.Table.Definition.Ordinal];
@@ -87,8 +88,8 @@ internal sealed class Publisher
     }
 
     /// <summary>
-    /// A subscription begins, moves (a filter for an id that is there) or ends (null) with the next flush that the
-    /// session's budget allows.
+    /// Queues a subscription change for the next flush that the session's budget allows. A new id starts a
+    /// subscription, an existing id replaces its filter, and a null filter ends it.
     /// </summary>
     public static void Subscribe(SessionFeed session, uint id, TableFeed feed, object? filter)
     {
@@ -219,7 +220,7 @@ internal sealed class Publisher
     }
 
     /// <summary>
-    /// Keeps each subscription at those of its wanted cells that lie in the session's view. It loses cells at once, and
+    /// Restricts each subscription to the requested cells that lie in the session's view. It loses cells at once, and
     /// gains cells when the budget allows. An honest client's area lies within its view, except after a teleport.
     /// </summary>
     private void FollowView(FlushContext context, SessionFeed session, ulong transaction, long nowMs)
@@ -290,14 +291,15 @@ internal sealed class Publisher
         }
         if (next == old)
         {
-            // Asked for again after a reconnect: it goes on. The client may not have heard that its rows are there.
+            // A subscription that is repeated after a reconnect continues. The client may have missed the confirmation
+            // that its rows are complete.
             if (next is not null && (session.AnswersAgain || pending.Supersedes))
             {
                 Send(session, transaction, (ushort)pending.Id);
             }
             return true;
         }
-        // A cancel may name any table, but reads the one that it leaves.
+        // A cancel may name any table, but it reads the table of the subscription that it ends.
         if (session.Budget?.TryAdmit((next ?? old)!.Feed, IsStep(old, next), nowMs) == false)
         {
             return false;
@@ -347,7 +349,7 @@ internal sealed class Publisher
             }
             next.Feed.Listen(session, next.Filter, old?.Filter);
             next.Feed.Difference(context, session, old?.Filter, next.Filter);
-            // Also without a difference: the client learns that all rows are there.
+            // Send even if nothing differs, so that the client learns that it has all rows.
             Send(session, transaction, initial);
             EndBatches();
         }
@@ -362,7 +364,7 @@ internal sealed class Publisher
         }
     }
 
-    /// <summary>Sends a session's blocks as one batch, in as many messages as its size takes.</summary>
+    /// <summary>Sends a session's blocks as one batch, in as many messages as its size requires.</summary>
     private void Send(SessionFeed session, ulong transaction, ushort initial)
     {
         if (!session.Connected || session.ResumeFrom is not null)

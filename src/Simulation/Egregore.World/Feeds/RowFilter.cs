@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Feeds;
 
-/// <summary>Which rows of a table a subscription wants.</summary>
+/// <summary>Selects the rows of a table for a subscription.</summary>
 internal abstract class RowFilter<TRow>
 {
     public abstract bool Matches(TRow row);
@@ -10,7 +10,7 @@ internal abstract class RowFilter<TRow>
     /// <summary>The rows in memory that match.</summary>
     public abstract IEnumerable<TRow> Rows();
 
-    /// <summary>Whether another filter of the same table wants the same rows.</summary>
+    /// <summary>Whether another filter of the same table selects the same rows.</summary>
     public abstract override bool Equals(object? obj);
 
     public abstract override int GetHashCode();

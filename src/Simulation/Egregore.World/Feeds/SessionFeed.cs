@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Feeds;
 
-/// <summary>What one session is subscribed to, and what waits to be sent to it in this flush.</summary>
+/// <summary>What one session is subscribed to, and what is queued to be sent to it in this flush.</summary>
 internal sealed class SessionFeed(ulong session, PeerId viewer)
 {
     public ulong Session { get; } = session;
@@ -12,7 +12,9 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>Nothing is sent while it is false.</summary>
     public bool Connected { get; set; } = true;
 
-    /// <summary>Whether its client runs a rollback room's simulation, and so emits the events of that itself.</summary>
+    /// <summary>
+    /// Whether its client runs a rollback room's simulation, and so emits the simulated events itself.
+    /// </summary>
     public bool Simulates { get; set; }
 
     /// <summary>For a delayed spectator, who gets no events: the tables that look empty. Otherwise null.</summary>
@@ -53,13 +55,13 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>Whether a subscription may not match <see cref="View"/> yet.</summary>
     public bool IsViewPending { get; set; }
 
-    /// <summary>By id, in the order of their arrival.</summary>
+    /// <summary>The session's subscriptions, one per id, in order of arrival.</summary>
     public List<Subscription> Subscriptions { get; } = [];
 
     /// <summary>Changes of subscriptions that wait for a flush or for the budget, at most one for each id.</summary>
     public List<PendingSubscribe> Pending { get; } = [];
 
-    /// <summary>Null: no limit.</summary>
+    /// <summary>The session's subscription budget; null for no limit.</summary>
     public SubscriptionBudget? Budget { get; set; }
 
     public List<Block> Blocks { get; } = [];
@@ -95,14 +97,14 @@ internal sealed record Subscription(uint Id, TableFeed Feed, object Filter, Cell
 /// <summary>A change of a subscription that has not been applied yet.</summary>
 /// <param name="Id">The subscription's number.</param>
 /// <param name="Feed">The table's feed.</param>
-/// <param name="Filter">Its new RowFilter; null: it ends.</param>
+/// <param name="Filter">Its new RowFilter, or null to end the subscription.</param>
 /// <param name="Supersedes">Whether it replaced a different change, so that the client awaits an answer.</param>
 internal readonly record struct PendingSubscribe(uint Id, TableFeed Feed, object? Filter, bool Supersedes);
 
 /// <summary>A row's patch, as slices of a feed's buffer.</summary>
 /// <param name="Key">The row's key.</param>
 /// <param name="Runs">A RowPatch; empty where there is none.</param>
-/// <param name="Row">The row as it becomes.</param>
+/// <param name="Row">The row after the change.</param>
 internal readonly record struct Patch(
     (int Offset, int Length) Key,
     (int Offset, int Length) Runs,
@@ -110,8 +112,8 @@ internal readonly record struct Patch(
 );
 
 /// <summary>An encoded TableDelta in the flush's arena.</summary>
-/// <param name="Offset">Where it begins; a multiple of 8.</param>
-/// <param name="Length">Bytes.</param>
+/// <param name="Offset">Its start offset; a multiple of 8.</param>
+/// <param name="Length">Its length in bytes.</param>
 /// <param name="Table">The table's offset within it.</param>
-/// <param name="Rows">Row tables in it.</param>
+/// <param name="Rows">The number of row tables in it.</param>
 internal readonly record struct Block(int Offset, int Length, int Table, int Rows);

@@ -4,13 +4,13 @@ namespace Egregore.World.Feeds;
 
 /// <summary>
 /// Bounds the work that one player causes by changing subscriptions and by resuming. The cost is known only afterwards,
-/// so work is admitted unless the budget is in debt. What every player needs is free at intervals: loading a table,
-/// moving an area by a step, and catching up.
+/// so work is admitted unless the budget is in debt. Work that every player needs is periodically free of charge:
+/// loading a table, moving an area by a step, and catching up.
 /// </summary>
 /// <remarks>The host keeps it from one session of a player to the next. Times are world times.</remarks>
 internal sealed class SubscriptionBudget(int bytesPerSecond, long freeLoadMs, long freeStepMs)
 {
-    /// <summary>The price of reading a row or a cell, which may send nothing.</summary>
+    /// <summary>The cost of reading a row or a cell, which may send nothing.</summary>
     public const int BytesPerRead = 16;
 
     private const int BurstSeconds = 16;
@@ -19,7 +19,7 @@ internal sealed class SubscriptionBudget(int bytesPerSecond, long freeLoadMs, lo
     private TokenBucket _bytes = new(bytesPerSecond, BurstSeconds * bytesPerSecond, 0);
     private bool _isFree;
 
-    /// <summary>Whether a piece of work may be done now. If so, <see cref="Charge"/> follows it.</summary>
+    /// <summary>Whether a piece of work may be done now. If so, call <see cref="Charge"/> after the work.</summary>
     /// <param name="feed">The table; null for a catch-up, which covers all tables.</param>
     /// <param name="isStep">Whether an area moves by a few cells only.</param>
     /// <param name="nowMs">The time.</param>

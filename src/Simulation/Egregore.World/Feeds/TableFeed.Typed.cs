@@ -4,8 +4,8 @@ namespace Egregore.World.Feeds;
 
 /// <summary>
 /// The feed of one table. Changes of a batch are coalesced by key (first before, last after). Public tables are encoded
-/// once for each channel; tables with row-level visibility once for each viewer, and the rows a viewer was sent are
-/// kept.
+/// once for each channel; tables with row-level visibility once for each viewer, and the feed remembers the rows that
+/// each viewer was sent.
 /// </summary>
 internal sealed partial class TableFeed<TRow, TKey> : TableFeed
     where TRow : class, IFlatTable<TRow>
@@ -61,7 +61,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
             if (index.Name == name)
             {
                 var filter = index.Filter(request.Key, i);
-                reason = filter is null ? $"the key's bytes are none of index {index.Name}" : "";
+                reason = filter is null ? $"the bytes are not a valid key of index {index.Name}" : "";
                 return filter;
             }
         }
@@ -191,7 +191,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
         var upserts = 0;
         if (now is not null)
         {
-            // From one area to the next only the cells of one and not of the other are walked.
+            // When an area moves, visit only the cells that are in one area but not in the other.
             var gained = now is AreaFilter<TRow, TKey> area
                 ? area.RowsOutside(old as AreaFilter<TRow, TKey>)
                 : now.Rows();
@@ -334,7 +334,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
                 _all.Remove(session);
                 break;
             case AreaFilter<TRow, TKey> area:
-                // An area that moved by a cell has most of the cells that it had.
+                // An area that moved by a cell still covers most of its previous cells.
                 foreach (var cell in area.CellsOutside(other as AreaFilter<TRow, TKey>))
                 {
                     if (add)
@@ -351,7 +351,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
                 index.Listen(_indexes, session, add);
                 break;
             default:
-                throw new InvalidOperationException("A filter of another table.");
+                throw new InvalidOperationException("The filter belongs to a different table.");
         }
     }
 
@@ -367,7 +367,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
         return false;
     }
 
-    /// <summary>Rows in memory, with what is not durable undone.</summary>
+    /// <summary>Returns the rows in memory, with the changes that are not durable yet undone.</summary>
     private IEnumerable<TRow> Durable(FlushContext context, IEnumerable<TRow> rows, RowFilter<TRow> filter)
     {
         OrderedMap<TKey, Before>? undone = null;
@@ -455,7 +455,7 @@ internal sealed partial class TableFeed<TRow, TKey> : TableFeed
 
         public void Add(ChangeBatch batch, int entry, bool delete) => _slices.Add(Encode(batch, entry, delete));
 
-        /// <summary>Adds a row's patch. False if the row has to be sent whole.</summary>
+        /// <summary>Adds a row's patch. False if the row has to be sent in full.</summary>
         public bool TryAddPatch(ChangeBatch batch, int entry)
         {
             if (!_patchOf.TryGetValue(entry, out var patch))

@@ -5,8 +5,9 @@ namespace Egregore.World.Feeds;
 /// its owner's views only; a visibility rule runs for every view.
 /// </content>
 /// <remarks>
-/// A rule runs while the changes that are not durable yet are undone. Otherwise it would judge a durable row by later
-/// tables, and could reveal a row that the same transaction has deleted, or act on a call that is then rolled back.
+/// A rule runs while the changes that are not durable yet are undone. Otherwise it would evaluate a durable row against
+/// newer table state, and could reveal a row that the same transaction has deleted, or act on a call that is then
+/// rolled back.
 /// </remarks>
 internal sealed partial class TableFeed<TRow, TKey>
 {
@@ -151,7 +152,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         context.RedoInFlight();
     }
 
-    /// <summary>Sends what a view's entries of the batch change for its viewer.</summary>
+    /// <summary>Sends a viewer the changes that result from its view's entries in the batch.</summary>
     private void SendEntries(FlushContext context, PrivateView view)
     {
         var upserts = 0;
@@ -181,7 +182,9 @@ internal sealed partial class TableFeed<TRow, TKey>
         view.Entries.Clear();
     }
 
-    /// <summary>Judges all subscribed rows for a session that has changed its subscriptions, or lost rows.</summary>
+    /// <summary>
+    /// Re-evaluates all subscribed rows for a session that has changed its subscriptions, or lost rows.
+    /// </summary>
     /// <remarks>
     /// A player can measure what this costs its <see cref="SubscriptionBudget"/>. So the cost must not depend on how
     /// many hidden rows match a filter: the player could search an index or the map for them.
@@ -279,7 +282,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         {
             return _table.IsVisibleTo(viewer, row, _ruleThrottle);
         }
-        // A bug of the game must neither stop the world nor reveal a row.
+        // A bug in the game must neither stop the world nor reveal a row.
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             _output.VisibilityFailed(Definition.Name, exception);
@@ -295,7 +298,9 @@ internal sealed partial class TableFeed<TRow, TKey>
     {
         public SessionFeed Session { get; } = session;
 
-        /// <summary>False while the session is away or has not caught up. It then gets all of its rows again.</summary>
+        /// <summary>
+        /// False while the session is disconnected or has not caught up. It then gets all of its rows again.
+        /// </summary>
         public bool IsLive => Session.Connected && Session.ResumeFrom is null;
 
         public List<RowFilter<TRow>> Filters { get; } = [];
@@ -303,7 +308,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         /// <summary>The entries of the batch that may concern the viewer, in ascending order.</summary>
         public List<int> Entries { get; } = [];
 
-        /// <summary>What the viewer was sent.</summary>
+        /// <summary>The rows that the viewer was sent.</summary>
         public OrderedMap<TKey, TRow> Sent { get; set; } = new();
 
         public bool Wants(TRow row)

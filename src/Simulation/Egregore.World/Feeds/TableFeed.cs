@@ -3,13 +3,17 @@ using Egregore.Wire;
 namespace Egregore.World.Feeds;
 
 /// <summary>
-/// What a flush hands to the feeds: where blocks are encoded, and the changes that are executed but not durable.
+/// The context that a flush passes to the feeds: the arena for encoded blocks, and the changes that are executed but
+/// not durable.
 /// </summary>
 internal sealed class FlushContext(BlockArena arena, IReadOnlyList<RowChange> inFlight)
 {
     public BlockArena Arena { get; } = arena;
 
-    /// <summary>In the order of execution. The tables without these changes are the durable state.</summary>
+    /// <summary>
+    /// The changes that are not durable yet, in execution order. The tables without these changes are the durable
+    /// state.
+    /// </summary>
     public IReadOnlyList<RowChange> InFlight { get; } = inFlight;
 
     /// <summary>The rows and cells that were read for single sessions, whether or not they were sent.</summary>
@@ -59,20 +63,22 @@ internal abstract class TableFeed
 
     /// <summary>Adds a subscription. <see cref="Difference"/> sends its first rows.</summary>
     /// <param name="session">The subscriber.</param>
-    /// <param name="filter">Its rows.</param>
+    /// <param name="filter">The filter that selects its rows.</param>
     /// <param name="other">The subscription's previous filter, or null.</param>
     public abstract void Listen(SessionFeed session, object filter, object? other);
 
     /// <summary>Removes a subscription.</summary>
     /// <param name="session">The subscriber.</param>
-    /// <param name="filter">Its rows.</param>
+    /// <param name="filter">The filter that selects its rows.</param>
     /// <param name="other">The subscription's next filter, or null.</param>
     public abstract void Unlisten(SessionFeed session, object filter, object? other);
 
     /// <summary>Encodes the batch and adds its blocks to the sessions.</summary>
     public abstract void Publish(FlushContext context);
 
-    /// <summary>A table has changed. If the visibility rule has read it, all rows are judged again.</summary>
+    /// <summary>
+    /// Called when a table has changed. If the visibility rule has read it, all rows are re-evaluated.
+    /// </summary>
     public abstract void OnTableChanged(TableDefinition table);
 
     public abstract void EndBatch();
@@ -89,13 +95,14 @@ internal abstract class TableFeed
     public abstract void Resync(FlushContext context, SessionFeed session);
 
     /// <summary>
-    /// Adds blocks with what changed; private tables and sessions that are too far behind are sent anew.
+    /// Adds blocks with the missed changes. For private tables, and for sessions that are too far behind, all rows are
+    /// resent.
     /// </summary>
     public abstract void Resume(FlushContext context, SessionFeed session, IEnumerable<RowChange> missed);
 
-    /// <summary>The rows that a session may see and has subscribed to, by rising key.</summary>
+    /// <summary>The rows that a session may see and has subscribed to, in ascending key order.</summary>
     public abstract IEnumerable<object> RowsSeenBy(SessionFeed session);
 
-    /// <summary>A session is gone.</summary>
+    /// <summary>Releases the state of a session that has ended.</summary>
     public abstract void Forget(SessionFeed session);
 }

@@ -3,11 +3,12 @@ using System.ComponentModel;
 namespace Egregore.World.Interest;
 
 /// <summary>
-/// Quantizes the rest of a motion state for snapshots: velocity, heading and flags. A game's <see cref="IMotionRules"/>
+/// Quantizes the parts of a motion state other than its position, for snapshots: velocity, heading and flags. A game's
+/// <see cref="IMotionRules"/>
 /// may implement it. Otherwise, snapshots carry whole states (<see cref="UncompressedStates"/>).
 /// </summary>
 /// <remarks>
-/// Pure, allocates nothing, the same on every host.
+/// Implementations must be pure, allocate nothing, and give the same result on every host.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateCompression
@@ -15,26 +16,28 @@ public interface IStateCompression
     /// <summary>The constant size of the packed part, 0 to 64 bytes.</summary>
     int PackedBytes { get; }
 
-    /// <summary>Packs what is not the position.</summary>
+    /// <summary>Packs everything except the position.</summary>
     /// <param name="state">A state that the rules accepted, <see cref="IMotionRules.StateSizeBytes"/> long.</param>
     /// <param name="look">Receives <see cref="PackedBytes"/> bytes.</param>
     void Pack(ReadOnlySpan<byte> state, Span<byte> look);
 
     /// <summary>Restores a state. The bytes are untrusted, and any content must give some state.</summary>
-    /// <param name="position">Where the body is.</param>
+    /// <param name="position">The player's position.</param>
     /// <param name="look">The packed part, <see cref="PackedBytes"/> long.</param>
     /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state);
 }
 
-/// <summary>For games that do not pack: a record carries the whole state behind its handle and position.</summary>
+/// <summary>
+/// The default for games without compression: a record carries the whole state after its handle and position.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UncompressedStates(int stateSizeBytes) : IStateCompression
 {
     /// <inheritdoc/>
     public int PackedBytes { get; } = stateSizeBytes;
 
-    /// <summary>The packing of a game: its rules' own, or whole states.</summary>
+    /// <summary>Returns the rules' own compression if they implement it, and otherwise uncompressed states.</summary>
     public static IStateCompression Of(IMotionRules rules) =>
         rules as IStateCompression ?? new UncompressedStates(rules.StateSizeBytes);
 

@@ -5,13 +5,13 @@ namespace Egregore.World.Journal;
 /// <summary>Writes row changes as <see cref="ChangeReader"/> reads them.</summary>
 internal static class ChangeWriter
 {
-    /// <summary>Bytes that <see cref="Write"/> may need.</summary>
+    /// <summary>The maximum number of bytes that <see cref="Write"/> needs.</summary>
     public static int SizeMax(in RowChange change) =>
         JournalFormat.ChangeHeaderBytes
         + change.Table.KeySizeMax(change)
         + (change.After is null ? 0 : change.Table.RowSizeMax(change.After));
 
-    /// <summary>Writes a change; gives the bytes written.</summary>
+    /// <summary>Writes a change, and returns the number of bytes written.</summary>
     public static int Write(in RowChange change, Span<byte> destination)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(destination, change.Table.Definition.Id);

@@ -5,15 +5,15 @@ using Egregore.Wire;
 
 namespace Egregore.World.Journal;
 
-/// <summary>Where a journal is damaged, and what is left of it.</summary>
-/// <param name="Group">The group that cannot be (wholly) read.</param>
+/// <summary>Describes where and how a journal is damaged.</summary>
+/// <param name="Group">The group that cannot be read completely.</param>
 /// <param name="Transaction">The first transaction that is lost.</param>
-/// <param name="Byte">Where in the group's bytes; -1 when the store could not hand out the group at all.</param>
-/// <param name="Reason">What is wrong there.</param>
+/// <param name="Byte">The offset in the group; -1 if the store could not read the group at all.</param>
+/// <param name="Reason">A description of the damage.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JournalDamage(ulong Group, ulong Transaction, long Byte, string Reason)
 {
-    /// <summary>One line for a person.</summary>
+    /// <summary>Returns a one-line message for the operator.</summary>
     public override string ToString() =>
         Byte < 0
             ? $"The journal is damaged at group {Group} (from transaction {Transaction} on): {Reason}."
@@ -29,15 +29,17 @@ internal ref struct GroupReader
     private readonly ulong _number;
     private readonly int _records;
     private readonly int _end;
-    private readonly string? _sealBroken;
+    private readonly string? _sealError;
     private int _position;
     private int _read;
     private ulong _next;
 
-    /// <param name="bytes">As stored.</param>
+    /// <param name="bytes">The group as it is stored.</param>
     /// <param name="number">The expected number.</param>
-    /// <param name="firstTransaction">The earliest transaction that may come first. Some have no record.</param>
-    /// <param name="previousHead">The head of the group before.</param>
+    /// <param name="firstTransaction">
+    /// The earliest transaction that may come first. Some transactions have no record.
+    /// </param>
+    /// <param name="previousHead">The head of the previous group.</param>
     /// <exception cref="JournalStoreException">The group is intact, but in a newer format.</exception>
     public GroupReader(ReadOnlySpan<byte> bytes, ulong number, ulong firstTransaction, ReadOnlySpan<byte> previousHead)
     {
@@ -52,7 +54,7 @@ internal ref struct GroupReader
         }
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes) != JournalFormat.GroupMagic)
         {
-            Damage = At(0, "no group begins here");
+            Damage = At(0, "the group's magic number is wrong");
             return;
         }
         _end = bytes.Length - JournalFormat.HashBytes;
@@ -66,7 +68,7 @@ internal ref struct GroupReader
         }
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]) != number)
         {
-            Damage = At(8, "another group stands here");
+            Damage = At(8, "the group's number is wrong");
             return;
         }
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]) < firstTransaction)
@@ -82,12 +84,12 @@ internal ref struct GroupReader
         _records = BinaryPrimitives.ReadInt32LittleEndian(bytes[24..]);
         if (BinaryPrimitives.ReadInt32LittleEndian(bytes[28..]) != _end - JournalFormat.GroupHeaderBytes)
         {
-            _sealBroken = "the group's length is wrong";
+            _sealError = "the group's length is wrong";
         }
         if (!isIntact)
         {
-            // Records in front of the damage are still good: each has its own checksum.
-            _sealBroken ??= "the group's hash is wrong";
+            // Records before the damage are still valid, because each has its own checksum.
+            _sealError ??= "the group's hash is wrong";
         }
     }
 
@@ -107,16 +109,16 @@ internal ref struct GroupReader
         }
         if (_read == _records || _position >= _end)
         {
-            if (_sealBroken is not null || _read != _records || _position != _end)
+            if (_sealError is not null || _read != _records || _position != _end)
             {
-                Damage = At(_position, _sealBroken ?? "the group holds other records than it says");
+                Damage = At(_position, _sealError ?? "the group's records do not match its header");
             }
             return false;
         }
         var rest = _bytes[_position.._end];
         if (rest.Length < JournalFormat.RecordHeaderBytes + JournalFormat.BodyHeaderBytes)
         {
-            Damage = At(_position, "a record is cut short");
+            Damage = At(_position, "a record is truncated");
             return false;
         }
         var length = BinaryPrimitives.ReadUInt32LittleEndian(rest);
@@ -133,7 +135,7 @@ internal ref struct GroupReader
         }
         if (!RecordView.TryRead(body, out var record) || record.Transaction < _next)
         {
-            Damage = At(_position, "a record contradicts itself");
+            Damage = At(_position, "a record is inconsistent");
             return false;
         }
         Current = record;
@@ -168,10 +170,12 @@ internal readonly ref struct RecordView
 
     public long WorldTimeMs => BinaryPrimitives.ReadInt64LittleEndian(_body[16..]);
 
-    /// <summary>The key of the reducer's random numbers; empty: it drew none, or by <see cref="Seed"/>.</summary>
+    /// <summary>
+    /// The key of the reducer's random numbers. Empty if it drew none, or if they came from <see cref="Seed"/>.
+    /// </summary>
     public ReadOnlySpan<byte> RandomKey => _body[(_statesAt - KeyBytesOf(_body)).._statesAt];
 
-    /// <summary>Seeded the reducer's random numbers before version 3.</summary>
+    /// <summary>The seed of the reducer's random numbers, in formats before version 3.</summary>
     public ulong Seed => BinaryPrimitives.ReadUInt64LittleEndian(_body[24..]);
 
     public PeerId Sender =>
@@ -195,7 +199,7 @@ internal readonly ref struct RecordView
     /// <summary>Whether the record has the motion states that the reducer read.</summary>
     public bool HasStates => BinaryPrimitives.ReadUInt16LittleEndian(_body[2..]) != 0;
 
-    /// <summary>Players' states as the reducer was given them.</summary>
+    /// <summary>The players' motion states that the reducer saw.</summary>
     public ReadOnlySpan<byte> States => _body[_statesAt.._changesAt];
 
     /// <summary>The changes, as encoded.</summary>

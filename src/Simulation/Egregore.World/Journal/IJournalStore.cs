@@ -4,7 +4,7 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// The one narrow interface between a world's host and its storage: groups of transactions, appended and read in order,
-/// and snapshots. Implementations know bytes only; the format is JournalFormat's.
+/// and snapshots. Implementations handle only bytes; JournalFormat defines the format.
 /// </summary>
 /// <remarks>
 /// Called by one thread at a time. After a failed call the store stays usable: the next call tries again.
@@ -13,25 +13,28 @@ namespace Egregore.World.Journal;
 public interface IJournalStore : IDisposable
 {
     /// <summary>
-    /// Appends a group; on return it survives a power cut. Numbers rise by one; a group left over from a failed append
-    /// of the same number is replaced.
+    /// Appends a group; on return it survives a power cut. Group numbers increase by one; a group left over from a
+    /// failed append of the same number is replaced.
     /// </summary>
-    /// <exception cref="JournalStoreException">It was not stored (disk full, file gone); the store may be tried again,
+    /// <exception cref="JournalStoreException">It was not stored (disk full, file gone); the call may be retried,
     /// unless <see cref="JournalStoreException.IsTaken"/>.</exception>
     void Append(ulong group, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Reads groups with this number and above, in order, until the end or to what cannot be read.</summary>
-    /// <exception cref="JournalStoreException">The store cannot be read from here on:
-    /// <see cref="JournalStoreException.Damaged"/> says whether it is damage.</exception>
+    /// <summary>
+    /// Reads groups with this number and above, in order, up to the end or to the first unreadable group.
+    /// </summary>
+    /// <exception cref="JournalStoreException">The store cannot be read beyond this point.
+    /// <see cref="JournalStoreException.Damaged"/> says whether the cause is corruption.</exception>
     IEnumerable<StoredGroup> ReadGroups(ulong from);
 
     /// <summary>
-    /// Adds one part of a snapshot; parts rise from 0. Durable once <see cref="CompleteSnapshot"/> returns.
+    /// Adds one part of a snapshot; parts are numbered consecutively from 0. Durable once
+    /// <see cref="CompleteSnapshot"/> returns.
     /// </summary>
     void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes);
 
     /// <summary>
-    /// Makes a snapshot's parts count, drops groups below <paramref name="keepGroupsFrom"/> and snapshots below
+    /// Commits a snapshot's parts, and drops groups below <paramref name="keepGroupsFrom"/> and snapshots below
     /// <paramref name="keepSnapshotsFrom"/>.
     /// </summary>
     void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom);
@@ -42,7 +45,9 @@ public interface IJournalStore : IDisposable
     /// <summary>Reads a snapshot's parts in order.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ReadSnapshot(ulong snapshot);
 
-    /// <summary>Moves a damaged journal aside, and continues with an empty one. Returns where the old one is.</summary>
+    /// <summary>
+    /// Moves a damaged journal aside, and continues with an empty one. Returns the old journal's location.
+    /// </summary>
     string SetAside();
 }
 
@@ -75,6 +80,6 @@ public sealed class JournalStoreException : Exception
     /// <summary>Whether the disk is full, or the journal has reached its size limit.</summary>
     public bool Full { get; }
 
-    /// <summary>Another host has taken the world over, so nothing more will be stored for this one.</summary>
+    /// <summary>Whether another host has taken over the world, so nothing more will be stored for this one.</summary>
     public bool IsTaken { get; init; }
 }

@@ -6,7 +6,9 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalCheck
 {
-    /// <summary>Verifies the checksums of everything that recovery would read; null: it is intact.</summary>
+    /// <summary>
+    /// Verifies the checksums of everything that recovery would read. Returns null if the journal is intact.
+    /// </summary>
     /// <exception cref="JournalStoreException">The store cannot be read, or none of its snapshots can.</exception>
     public static JournalDamage? FindDamage(IJournalStore store)
     {

@@ -10,16 +10,16 @@ namespace Egregore.World.Journal;
 /// </summary>
 /// <remarks>
 /// Group: <c>u32 "EGJ1" | u16 version | u16 0 | u64 number | u64 first transaction | u32 records | u32 bytes of records
-/// | 32 bytes head of the group before | records | 32 bytes SHA-256 of all that</c>, which is this group's head.
+/// | 32 bytes head of the previous group | records | 32 bytes SHA-256 of all that</c>, which is this group's head.
 /// Record: <c>u32 length | u32 CRC-32C | body</c>. All integers are little-endian.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalFormat
 {
-    /// <summary>"EGJ1".</summary>
+    /// <summary>The magic number of a group, "EGJ1".</summary>
     public const uint GroupMagic = 0x314A4745;
 
-    /// <summary>"EGS1".</summary>
+    /// <summary>The magic number of a snapshot part, "EGS1".</summary>
     public const uint SnapshotMagic = 0x31534745;
 
     /// <summary>The version of snapshots, and of groups without players' states.</summary>
@@ -42,25 +42,25 @@ public static class JournalFormat
     /// <summary>Set in a record's kind if a random key follows the arguments and the reads.</summary>
     internal const byte HasRandomKey = 0x80;
 
-    /// <summary>Bytes of a group in front of its records.</summary>
+    /// <summary>The size of a group's header, which precedes its records.</summary>
     public const int GroupHeaderBytes = 64;
 
-    /// <summary>Where a group has the world time of its first record, i64 milliseconds.</summary>
+    /// <summary>The offset in a group of its first record's world time (i64 milliseconds).</summary>
     public const int FirstTimeOffset = GroupHeaderBytes + 24;
 
-    /// <summary>Bytes of SHA-256.</summary>
+    /// <summary>The size of a SHA-256 hash.</summary>
     public const int HashBytes = 32;
 
-    /// <summary>Bytes of a record in front of its body.</summary>
+    /// <summary>The size of a record's header, which precedes its body.</summary>
     public const int RecordHeaderBytes = 8;
 
-    /// <summary>Bytes of a record's body in front of the reducer's name.</summary>
+    /// <summary>The size of the fixed fields of a record's body, which precede the reducer's name.</summary>
     public const int BodyHeaderBytes = 72;
 
-    /// <summary>Bytes of a change in front of its key and row.</summary>
+    /// <summary>The size of a change's header, which precedes its key and row.</summary>
     public const int ChangeHeaderBytes = 10;
 
-    /// <summary>A change's row length that means a delete.</summary>
+    /// <summary>The row length that marks a change as a delete.</summary>
     public const uint Deleted = uint.MaxValue;
 
     /// <summary>CRC-32C (Castagnoli), as in RFC 3720.</summary>
@@ -81,10 +81,12 @@ public static class JournalFormat
         return crc;
     }
 
-    /// <summary>Where <see cref="CrcMore"/> begins.</summary>
+    /// <summary>The initial value for <see cref="CrcMore"/>.</summary>
     internal const uint CrcStart = uint.MaxValue;
 
-    /// <summary>For intact bytes in an unknown format. Recovery must not treat them as damage and skip them.</summary>
+    /// <summary>
+    /// The exception for intact bytes in an unknown format. Recovery must not treat them as damage and skip them.
+    /// </summary>
     internal static JournalStoreException Newer() =>
         new(
             "The journal was written by a newer version of Egregore. Nothing was changed. Run that version, or restore "
@@ -95,7 +97,7 @@ public static class JournalFormat
         BinaryPrimitives.WriteUInt32LittleEndian(destination, value);
 }
 
-/// <summary>What a record stands for.</summary>
+/// <summary>The type of a journal record.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RecordKind : byte
 {
@@ -117,6 +119,8 @@ public enum RecordKind : byte
     /// <summary>A session and its player's rows left for another zone. No reducer ran.</summary>
     Departed = 6,
 
-    /// <summary>They came from another zone; the arguments are the session. No reducer ran.</summary>
+    /// <summary>
+    /// A session and its player's rows arrived from another zone; the arguments are the session. No reducer ran.
+    /// </summary>
     Arrived = 7,
 }

@@ -22,13 +22,13 @@ public sealed class JournalGroup
 
     internal JournalGroup() { }
 
-    /// <summary>From 1, rising by one.</summary>
+    /// <summary>The group's sequence number, starting at 1.</summary>
     public ulong Number { get; private set; }
 
-    /// <summary>What the store appends; complete once the group was taken.</summary>
+    /// <summary>The bytes for the store to append. They are complete once the group has been taken.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
 
-    /// <summary>The transactions that have a record in it.</summary>
+    /// <summary>The number of transactions that have a record in the group.</summary>
     public int Transactions { get; private set; }
 
     internal ulong FirstTransaction { get; private set; }
@@ -44,13 +44,13 @@ public sealed class JournalGroup
     /// <summary>The server time of the last change to a smoothed field, in milliseconds; 0 if there is none.</summary>
     internal long SmoothTimeMs { get; set; }
 
-    /// <summary>The events of the transactions that wait, in order.</summary>
+    /// <summary>The events of the waiting transactions, in order.</summary>
     internal List<EmittedEvent> Events { get; } = [];
 
     /// <summary>Their row changes, in order, including those of tables that are not durable.</summary>
     internal List<RowChange> Changes { get; } = [];
 
-    /// <summary>Answers to give when the group is durable, in order.</summary>
+    /// <summary>The answers to send when the group is durable, in order.</summary>
     internal List<PendingAnswer> Answers { get; } = [];
 
     internal bool IsEmpty => Transactions == 0;
@@ -125,7 +125,7 @@ public sealed class JournalGroup
         EndRecord(record.Transaction, record.Version, position);
     }
 
-    /// <summary>Adds those of some encoded records that are later than a transaction.</summary>
+    /// <summary>Adds the encoded records that come after a given transaction.</summary>
     internal void AddAfter(ulong transaction, ReadOnlySpan<byte> records)
     {
         while (!records.IsEmpty)
@@ -142,7 +142,7 @@ public sealed class JournalGroup
         }
     }
 
-    /// <summary>Takes back the record that was just added.</summary>
+    /// <summary>Removes the record that was just added.</summary>
     internal void RemoveLast()
     {
         _length = _recordsEnd = _lastRecordAt;
@@ -204,7 +204,9 @@ internal readonly ref struct TransactionRecord
 
     public required long WorldTimeMs { get; init; }
 
-    /// <summary>As <see cref="ReadLog.Write"/> returns them; empty: the reducer read only durable tables.</summary>
+    /// <summary>
+    /// The reads, as encoded by <see cref="ReadLog.Write"/>; empty if the reducer read only durable tables.
+    /// </summary>
     public ReadOnlySpan<byte> Reads { get; init; }
 
     /// <summary>Whether the transaction before this one may have no record.</summary>
@@ -217,7 +219,9 @@ internal readonly ref struct TransactionRecord
         : StatesAsked != 0 ? JournalFormat.VersionWithStates
         : JournalFormat.Version;
 
-    /// <summary>The key of <see cref="ReducerContext.Random"/>, 32 bytes; empty: the reducer drew no number.</summary>
+    /// <summary>
+    /// The key of <see cref="ReducerContext.Random"/>, 32 bytes; empty if the reducer drew no number.
+    /// </summary>
     public ReadOnlySpan<byte> RandomKey { get; init; }
 
     public PeerId Sender { get; init; }
@@ -226,7 +230,9 @@ internal readonly ref struct TransactionRecord
 
     public uint Request { get; init; }
 
-    /// <summary>When a scheduled call was due (its number stands in <see cref="Session"/>); 0 for others.</summary>
+    /// <summary>
+    /// When a scheduled call was due (its number is stored in <see cref="Session"/>); 0 for other records.
+    /// </summary>
     public long ScheduledAtMs { get; init; }
 
     public required ReadOnlySpan<byte> Reducer { get; init; }
@@ -236,6 +242,6 @@ internal readonly ref struct TransactionRecord
     /// <summary>0 if the reducer read no motion state; otherwise one more than the number that it read.</summary>
     public int StatesAsked { get; init; }
 
-    /// <summary>These, as <see cref="Avatars"/> writes them.</summary>
+    /// <summary>The motion states that the reducer read, as encoded by <see cref="Avatars"/>.</summary>
     public ReadOnlySpan<byte> States { get; init; }
 }

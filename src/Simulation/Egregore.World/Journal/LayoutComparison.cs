@@ -13,7 +13,7 @@ internal sealed class LayoutComparison
     private readonly HashSet<(string Was, string Now)> _compared = [];
     private readonly string _table;
 
-    /// <summary>Whether a <see cref="RowConverter"/> can read the one layout and write the other.</summary>
+    /// <summary>Whether a <see cref="RowConverter"/> can read the old layout and write the new one.</summary>
     private readonly Func<bool> _canConvert;
 
     /// <summary>The field whose types are being compared.</summary>
@@ -22,16 +22,16 @@ internal sealed class LayoutComparison
     private LayoutComparison(string table, TypeLayout old, TypeLayout now) =>
         (_table, _canConvert) = (table, () => RowShape.Of(old) is not null && RowShape.Of(now) is not null);
 
-    /// <summary>Whether these steps can be applied, by encoding each row anew.</summary>
+    /// <summary>Whether these steps can be applied, by re-encoding each row.</summary>
     public static bool Widens(List<SchemaStep> steps) =>
         steps.Exists(step => step.Kind == SchemaStepKind.WidenField)
         && !steps.Exists(step => step.Kind == SchemaStepKind.Refuse);
 
-    /// <summary>Why a migration's parameter cannot take the values of a stored field; null: it can.</summary>
-    public static string? ProblemOfReading(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout parameter)
+    /// <summary>Why a migration's parameter cannot take the values of a stored field; null if it can.</summary>
+    public static string? FindReadProblem(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout parameter)
     {
         var comparison = new LayoutComparison("", old, now);
-        // A number can take an enum whose members have changed.
+        // A numeric parameter can receive an enum, even if the enum's members have changed.
         var item = was.Type.Trim('[', ']');
         var type =
             old.Types.GetValueOrDefault(item) is { IsEnum: true } stored
@@ -153,8 +153,8 @@ internal sealed class LayoutComparison
         )
         {
             Refuse(
-                $"the key was {words.Name(oldKey.Name)} (id {oldKey.Number}) and is {words.Name(key.Name)} (id "
-                    + $"{key.Number}) now, so rows could overwrite each other. Put [Key] back. To find rows by another "
+                $"the key was {words.Name(oldKey.Name)} (id {oldKey.Number}) and is now {words.Name(key.Name)} (id "
+                    + $"{key.Number}), so rows could overwrite each other. Put [Key] back. To find rows by another "
                     + "field, give it an [Index]; for another key, convert the rows"
             );
         }
@@ -175,18 +175,18 @@ internal sealed class LayoutComparison
         if (!CompareTypes(old, was.Type, now, field.Type, words))
         {
             Refuse(
-                $"field {name} (id {was.Number}) was {words.Type(was.Type)} and is {words.Type(field.Type)} now. "
+                $"field {name} (id {was.Number}) was {words.Type(was.Type)} and is now {words.Type(field.Type)}. "
                     + $"Change it back, {replace}"
             );
         }
         else if (!IsNullable(old, was) && IsNullable(now, field) && _canConvert())
         {
-            Add(SchemaStepKind.WidenField, $"{name} is nullable now");
+            Add(SchemaStepKind.WidenField, $"{name} is now nullable");
         }
         else if (wasOptional != (field.Default == "null"))
         {
             Refuse(
-                $"field {name} {(wasOptional ? "is no longer nullable" : "is nullable now")}, so stored nulls and "
+                $"field {name} {(wasOptional ? "is no longer nullable" : "is now nullable")}, so stored nulls and "
                     + $"default values would be confused. Change it back, {replace}"
             );
         }
@@ -199,13 +199,13 @@ internal sealed class LayoutComparison
         else if (!IsSameDefault(old, was, now, field))
         {
             Refuse(
-                $"the default of {name} was {Default(was)} and is {Default(field)} now. Default values are not stored, "
+                $"the default of {name} was {Default(was)} and is now {Default(field)}. Default values are not stored, "
                     + $"so existing values would change. Change it back, {replace}"
             );
         }
         else if (field.IsRequired && !was.IsRequired)
         {
-            Refuse($"field {name} is required now, and stored rows may not have it: make it optional");
+            Refuse($"field {name} is now required, and stored rows may not have it: make it optional");
         }
 
         static string Default(MemberLayout field) =>
@@ -215,7 +215,9 @@ internal sealed class LayoutComparison
             : "0";
     }
 
-    /// <summary>False if these are different types; differences within one type are refused here.</summary>
+    /// <summary>
+    /// Returns false if the types are different. Incompatible changes within one type are added as refusals.
+    /// </summary>
     private bool CompareTypes(TypeLayout oldOwner, string was, TypeLayout nowOwner, string type, SchemaWording words)
     {
         if (was[0] == '[' && type[0] == '[')
@@ -262,7 +264,7 @@ internal sealed class LayoutComparison
             _table,
             $"{_member} from {words.Type(was)} to {words.Type(type)}"
         );
-        // Several fields of one struct may widen alike.
+        // Several fields of one struct may produce the same widening step.
         if (!_steps.Contains(step))
         {
             _steps.Add(step);
@@ -283,7 +285,7 @@ internal sealed class LayoutComparison
         }
         var renames = renamed.Select(pair => words.Rename(words.Name(pair.Was.Name), words.Name(pair.Now.Name)));
         Refuse(
-            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is ({Fields(now)}) now. A stored struct cannot "
+            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is now ({Fields(now)}). A stored struct cannot "
                 + "change: change it back, and add a field with a new struct at the end of the record"
                 + (
                     hasSameBytes && renamed.All(pair => now.Named(pair.Was.Name) is null)
@@ -296,14 +298,14 @@ internal sealed class LayoutComparison
             string.Join(", ", type.Members.Select(field => $"{words.Type(field.Type)} {words.Name(field.Name)}"));
     }
 
-    /// <summary>Of an enum or a union.</summary>
+    /// <summary>Compares the members of an enum or a union.</summary>
     private void CompareMembers(TypeLayout old, TypeLayout now, SchemaWording words)
     {
         var name = words.Type(now.Name);
         if (old.Note != now.Note && !TryWiden(old.Note, now.Note, words))
         {
             Refuse(
-                $"enum {name} was stored as {words.Type(old.Note)} and is {words.Type(now.Note)} now: write "
+                $"enum {name} was stored as {words.Type(old.Note)} and is now {words.Type(now.Note)}: write "
                     + $"'enum {name} : {words.Type(old.Note)}'"
             );
         }
@@ -321,13 +323,13 @@ internal sealed class LayoutComparison
             {
                 if (!now.IsEnum && !CompareTypes(old, was.Type, now, member.Type, words))
                 {
-                    Refuse($"{name}.{was.Name} was {was.Type} and is {member.Type} now: change it back");
+                    Refuse($"{name}.{was.Name} was {was.Type} and is now {member.Type}: change it back");
                 }
             }
             else if (now.Named(was.Name) is { } moved)
             {
                 Refuse(
-                    $"{name}.{was.Name} was {was.Number} and is {moved.Number} now, and members are stored by number. "
+                    $"{name}.{was.Name} was {was.Number} and is now {moved.Number}, and members are stored by number. "
                         + $"Write '{was.Name} = {was.Number}', and add new members at the end"
                 );
             }
@@ -350,7 +352,9 @@ internal sealed class LayoutComparison
     private static bool IsSameDefault(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout field) =>
         was.Default == field.Default || ValueOfDefault(old, was) == ValueOfDefault(now, field);
 
-    /// <summary>One spelling for each value: <c>16</c>, <c>0x10</c> and <c>16.0</c> are the same default.</summary>
+    /// <summary>
+    /// Normalizes a default value, so that <c>16</c>, <c>0x10</c> and <c>16.0</c> are the same default.
+    /// </summary>
     public static string ValueOfDefault(TypeLayout owner, MemberLayout field)
     {
         var culture = CultureInfo.InvariantCulture;

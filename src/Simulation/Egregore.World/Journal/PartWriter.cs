@@ -53,7 +53,7 @@ internal sealed class PartWriter
 }
 
 /// <summary>
-/// Reads a snapshot part; after a read beyond its end <see cref="Failed"/> is set and values are empty.
+/// Reads a snapshot part. After a read past its end, <see cref="Failed"/> is set and values are empty.
 /// </summary>
 internal ref struct PartReader(ReadOnlySpan<byte> bytes)
 {

@@ -23,7 +23,7 @@ internal sealed class ReadLog
     private readonly List<byte> _answers = [];
     private readonly PartWriter _bytes = new();
 
-    /// <summary>Forgets the previous call.</summary>
+    /// <summary>Clears the reads of the previous call.</summary>
     public ReadLog Begin()
     {
         _open.ForEach(static reads => reads.Clear());
@@ -149,7 +149,7 @@ internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, 
 
     public void NoteAll() => _isAllRead = true;
 
-    /// <summary>Notes the rows of an index value or a cell.</summary>
+    /// <summary>Records the rows of an index value or a cell.</summary>
     public void Note(OrderedMap<TKey, TRow> some)
     {
         if (_isAllRead)

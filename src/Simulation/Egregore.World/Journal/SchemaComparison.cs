@@ -8,7 +8,7 @@ namespace Egregore.World.Journal;
 /// <param name="migration">Pairs its tables with the game's; it has been applied to a loaded world.</param>
 /// <param name="definition">This version of the game.</param>
 /// <param name="dropRemovedTables">Whether the host asked to delete the rows of removed tables.</param>
-/// <param name="loaded">The world after its last transaction; null: assume that it is empty.</param>
+/// <param name="loaded">The world after its last transaction; null to assume that it is empty.</param>
 internal sealed class SchemaComparison(
     SnapshotHeader stored,
     WorldMigration migration,
@@ -53,7 +53,7 @@ internal sealed class SchemaComparison(
             Add(
                 SchemaStepKind.Refuse,
                 "zones",
-                $"ZoneCells was {cells} and is {definition.ZoneCells} now, so stored rows would be in the wrong zones. "
+                $"ZoneCells was {cells} and is now {definition.ZoneCells}, so stored rows would be in the wrong zones. "
                     + $"Write 'public override int ZoneCells => {cells};'"
             );
         }
@@ -71,18 +71,18 @@ internal sealed class SchemaComparison(
         var isCSharp = SchemaWording.Of(table.Schema.Name).IsCSharp;
         if (old.IsKept)
         {
-            Add(SchemaStepKind.AddTable, table.Name, "is back; its rows were kept aside");
+            Add(SchemaStepKind.AddTable, table.Name, "was added again; its old rows are restored");
         }
         if (old.KeyType != table.KeyType && !pair.Converts)
         {
             Add(
                 SchemaStepKind.Refuse,
                 table.Name,
-                $"its key was {old.KeyType} and is {table.KeyType} now. Change it back, or convert the rows "
+                $"its key was {old.KeyType} and is now {table.KeyType}. Change it back, or convert the rows "
                     + (isCSharp ? "in a [Migration] method" : "to a new table in a reducer")
             );
         }
-        // How a struct converts to its key is code, which only the stored rows can check.
+        // The conversion from a struct to its key is code, so it can be checked only against the stored rows.
         var layout = TypeLayout.Of(table.Schema);
         NeedsRows |=
             layout.Members.Find(field => field.IsKey) is { } key
@@ -100,9 +100,9 @@ internal sealed class SchemaComparison(
                 table.Name,
                 $"the table was private, and players would now see its {Count(rows, "row")}. "
                     + (
-                        !isCSharp ? "Hide it again, or call WasPrivate() on it if they may"
+                        !isCSharp ? "Hide it again, or call WasPrivate() on it to allow that"
                         : old.Privacy == 1 ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
-                        : "Write [Table(Private = true)], or [Table(WasPrivate = true)] if they may"
+                        : "Write [Table(Private = true)], or [Table(WasPrivate = true)] to allow that"
                     )
             );
         }
@@ -112,17 +112,17 @@ internal sealed class SchemaComparison(
     {
         if (dropRemovedTables)
         {
-            Add(SchemaStepKind.DropTable, old.Name, "is gone from the game; its rows are dropped");
+            Add(SchemaStepKind.DropTable, old.Name, "was removed from the game; its rows are dropped");
             return;
         }
-        // A table that was kept aside before and stays so is no step.
+        // A table that was already set aside, and stays that way, needs no step.
         if (old.IsKept)
         {
             return;
         }
         if (old.Name[0] == '$' || definition.RemovedTables.Contains(old.Name) || Rows(old.Id) == 0)
         {
-            Add(SchemaStepKind.KeepTable, old.Name, "is gone from the game; its rows are kept aside");
+            Add(SchemaStepKind.KeepTable, old.Name, "was removed from the game; its rows are set aside");
             return;
         }
         var property = SchemaWording.Pascal(old.Name);
@@ -132,8 +132,8 @@ internal sealed class SchemaComparison(
             var isRescoped =
                 unstored.IsShared || definition.AllTables.Any(table => table.Name == WorldBuilder.PendingName);
             var change = isRescoped
-                ? "has another Scope now. Change it back"
-                : "is not durable now. Make it durable again";
+                ? "now has a different Scope. Change it back"
+                : "is no longer durable. Make it durable again";
             Add(
                 SchemaStepKind.Refuse,
                 old.Name,

@@ -6,8 +6,8 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Detects a native client that was built with other tables, reducers or enums than the server has. Values travel by
-/// position, so such a client would send and read them with another meaning.
+/// Detects a native client that was built with different tables, reducers or enums from the server's. Values travel by
+/// position, so such a client would send and read them with a different meaning.
 /// </summary>
 /// <remarks>
 /// A digest has one entry for each field and enum member: the hash of its owner and position in the high 32 bits, and
@@ -16,7 +16,9 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaDigest
 {
-    /// <summary>Entries of a digest, at 8 bytes each. Tables' versions and reducers come first.</summary>
+    /// <summary>
+    /// The maximum number of entries in a digest, at 8 bytes each. Tables' versions and reducers come first.
+    /// </summary>
     private const int EntriesMax = 4_096;
 
     private readonly HashSet<ulong> _accepted = [];
@@ -45,7 +47,7 @@ public sealed class SchemaDigest
     internal static ImmutableArray<ulong> OfZone(WorldDefinition world, bool hasCalls) =>
         EntriesOf(StoredMembersOf(world, hasCalls));
 
-    /// <summary>What the client declares differently, such as <c>reducer offer</c>; null: nothing.</summary>
+    /// <summary>What the client declares differently, such as <c>reducer offer</c>; null if nothing differs.</summary>
     public string? FindMismatch(ImmutableArray<ulong> digest) =>
         digest
             .Where(entry => !_accepted.Contains(entry))
@@ -55,7 +57,9 @@ public sealed class SchemaDigest
     private static ImmutableArray<ulong> EntriesOf(IEnumerable<(string Owner, MemberLayout Member)> members) =>
         [.. members.Select(one => Entry(one.Owner, one.Member, one.Member.Name)).Distinct().Take(EntriesMax)];
 
-    /// <summary>Without names: each zone has checked them against its journal.</summary>
+    /// <summary>
+    /// The stored members, without their names. Each zone has checked the names against its own journal.
+    /// </summary>
     private static IEnumerable<(string Owner, MemberLayout Member)> StoredMembersOf(
         WorldDefinition world,
         bool hasCalls

@@ -12,8 +12,8 @@ public enum SchemaStepKind
     AddTable,
 
     /// <summary>
-    /// A table that this version lacks; its rows are kept aside in the journal, and come back with a version that has
-    /// it.
+    /// A table that this version lacks; its rows are set aside in the journal, and are restored by a version that has
+    /// the table.
     /// </summary>
     KeepTable,
 
@@ -26,23 +26,23 @@ public enum SchemaStepKind
     /// <summary>The same field under another name, as the game declares.</summary>
     RenameField,
 
-    /// <summary>A field that is no longer read; its bytes go when its row is written next.</summary>
+    /// <summary>A field that is no longer read; its bytes are dropped the next time its row is written.</summary>
     DeprecateField,
 
-    /// <summary>Cannot be applied; the text says why, and what to do instead.</summary>
+    /// <summary>A change that cannot be applied; the text says why, and what to do instead.</summary>
     Refuse,
 
     /// <summary>The same table under another name, as the game declares.</summary>
     RenameTable,
 
-    /// <summary>A field whose new type holds all values of the old one; its rows are encoded anew.</summary>
+    /// <summary>A field whose new type holds all values of the old one; its rows are re-encoded.</summary>
     WidenField,
 
     /// <summary>Rows of a table's earlier version, which a method of the game converts.</summary>
     ConvertRows,
 }
 
-/// <summary>One step, with a text for a person.</summary>
+/// <summary>One step, with a human-readable description.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text)
 {
@@ -51,7 +51,7 @@ public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text)
 }
 
 /// <summary>
-/// The steps that take the stored rows to this version of the game. They can be previewed, and never erase a world.
+/// The steps that migrate the stored rows to this version of the game. They can be previewed, and never erase a world.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
@@ -60,11 +60,11 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
     public bool IsEmpty => Steps.IsEmpty;
 
     /// <summary>
-    /// Whether a step cannot be applied; the world does not start then, and its journal stays as it is.
+    /// Whether a step cannot be applied. If so, the world does not start, and its journal is unchanged.
     /// </summary>
     public bool IsRefused => Steps.Any(step => step.Kind == SchemaStepKind.Refuse);
 
-    /// <summary>The steps as lines for a person.</summary>
+    /// <summary>The steps as human-readable lines.</summary>
     public IReadOnlyList<string> Preview() => [.. Steps.Select(step => $"{step.Kind}: {step.Table}: {step.Text}")];
 
     /// <summary>The exception that lists the refused steps.</summary>
@@ -77,8 +77,8 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
                         .Where(step => step.Kind == SchemaStepKind.Refuse)
                         .Select(step => $"  {step.Table}: {step.Text}\n")
                 )
-                + "Any other change of a table needs a higher [Table(Version = ...)] and a [Migration] method. "
-                + "If the stored data is not needed, move it away to begin anew."
+                + "Any other change to a table needs a higher [Table(Version = ...)] and a [Migration] method. "
+                + "If the stored data is not needed, move it elsewhere to start over."
         );
 
     /// <summary>
@@ -112,10 +112,10 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
 }
 
 /// <summary>A table as a snapshot describes it.</summary>
-/// <param name="Name">In the world.</param>
-/// <param name="Id">In the journal.</param>
+/// <param name="Name">The table's registered name.</param>
+/// <param name="Id">The table's id in the journal.</param>
 /// <param name="KeyType">The name of the key's type.</param>
-/// <param name="Schema">Of its rows.</param>
+/// <param name="Schema">The schema of its rows.</param>
 /// <param name="IsKept">Whether the version that wrote the snapshot did not have the table.</param>
 /// <param name="Privacy">0: public or not recorded, 1: players see some rows, 2: they see none.</param>
 internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSchema Schema, bool IsKept, int Privacy)
@@ -157,7 +157,7 @@ internal sealed class RetainedTable(StoredTable table)
 {
     public StoredTable Table { get; } = table;
 
-    /// <summary>By the key's bytes in hexadecimal, so in the order of the bytes.</summary>
+    /// <summary>The rows, indexed by their key's bytes in hexadecimal, which sorts them in byte order.</summary>
     public SortedDictionary<string, byte[]> Rows { get; } = new(StringComparer.Ordinal);
 
     public void Apply(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)

@@ -6,11 +6,11 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// A snapshot in progress: the references to all rows at one group's end (copied in about 4 ns a row), encoded part by
-/// part by any thread that has time. Rows are immutable, so the parts may be encoded off the world's thread.
+/// part by any available thread. Rows are immutable, so the parts may be encoded off the world's thread.
 /// </summary>
 /// <remarks>
 /// Part: <c>u32 "EGS1" | u16 version | u16 kind | u32 length | u32 CRC-32C | payload</c>. Kinds: 1 header, 2 rows, 3
-/// sessions, 4 end with the number of rows and the hash chain over all parts before.
+/// sessions, 4 end with the number of rows and the hash chain over all previous parts.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SnapshotJob
@@ -52,17 +52,20 @@ public sealed class SnapshotJob
     /// <summary>The snapshot's number: the first group that is not in it.</summary>
     public ulong Number { get; }
 
-    /// <summary>Parts made so far.</summary>
+    /// <summary>The number of parts produced so far.</summary>
     public int Parts { get; private set; }
 
-    /// <summary>The group it ends with was undone: it must not be completed.</summary>
+    /// <summary>Whether its last group was rolled back. If so, the snapshot must not be completed.</summary>
     public bool IsAbandoned { get; private set; }
 
-    /// <summary>False after a migration: later groups would not fit the rows of an earlier snapshot.</summary>
-    internal bool KeepsReserve { get; set; } = true;
+    /// <summary>
+    /// Whether the previous snapshot is kept as a fallback. False after a migration, because later groups would not fit
+    /// the rows of an earlier snapshot.
+    /// </summary>
+    internal bool KeepsFallback { get; set; } = true;
 
     /// <summary>
-    /// Makes the next part, about 256 KiB; false when there is none. The bytes are valid until the next call.
+    /// Encodes the next part, of about 256 KiB. Returns false if none is left. The bytes are valid until the next call.
     /// </summary>
     public bool Next(out ReadOnlyMemory<byte> part)
     {
@@ -108,7 +111,7 @@ public sealed class SnapshotJob
     }
 
     /// <summary>
-    /// Writes all remaining parts. The store keeps the previous snapshot as a reserve, and drops everything older.
+    /// Writes all remaining parts. The store keeps the previous snapshot as a fallback, and drops everything older.
     /// </summary>
     public void WriteAll(IJournalStore store)
     {
@@ -116,10 +119,10 @@ public sealed class SnapshotJob
     }
 
     /// <summary>
-    /// Makes and writes one part; after the last one the snapshot is complete and older records are dropped. False when
-    /// there is nothing left to do.
+    /// Encodes and writes one part. After the last one, the snapshot is complete and older records are dropped. Returns
+    /// false when there is nothing left to do.
     /// </summary>
-    /// <exception cref="JournalStoreException">The store refused; the job cannot go on.</exception>
+    /// <exception cref="JournalStoreException">The write failed, and the job cannot continue.</exception>
     public bool WriteNext(IJournalStore store)
     {
         if (IsAbandoned)
@@ -135,14 +138,14 @@ public sealed class SnapshotJob
         var keepFrom = Number;
         foreach (var other in store.Snapshots())
         {
-            if (other < Number && KeepsReserve)
+            if (other < Number && KeepsFallback)
             {
                 keepFrom = other;
                 break;
             }
         }
         // The empty group before a migration tells other nodes that follow this journal about it.
-        store.CompleteSnapshot(Number, KeepsReserve ? keepFrom : Number - 1, keepFrom);
+        store.CompleteSnapshot(Number, KeepsFallback ? keepFrom : Number - 1, keepFrom);
         return false;
     }
 
@@ -155,7 +158,7 @@ public sealed class SnapshotJob
         long worldTimeMs
     ) => new(definition, images, kept, number: 1, transaction, worldTimeMs, new byte[JournalFormat.HashBytes], []);
 
-    /// <summary>Cuts parts that were written one after the other. Damaged bytes give a damaged part.</summary>
+    /// <summary>Splits a buffer of concatenated parts. Damaged bytes give a damaged part.</summary>
     internal static IEnumerable<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> parts)
     {
         while (!parts.IsEmpty)

@@ -19,7 +19,7 @@ internal sealed record SnapshotHeader(
     /// <summary>Null in snapshots from before reducers and layouts were recorded.</summary>
     public IReadOnlyList<StoredReducer>? Reducers { get; init; }
 
-    /// <summary>Null in the same snapshots.</summary>
+    /// <summary>Null in snapshots from before reducers and layouts were recorded.</summary>
     public int? ZoneCells { get; init; }
 
     /// <summary>The bytes of all schemas, as stored.</summary>
@@ -88,7 +88,7 @@ internal sealed record SnapshotHeader(
             WriteLayout(part, reducer.Arguments);
         }
         part.UInt32((uint)definition.ZoneCells);
-        // Without a migration, a snapshot stays readable for an Egregore that knows none.
+        // Without a migration, a snapshot stays readable for Egregore versions that do not support migrations.
         if (Array.Exists(tables, table => table.Version != 1))
         {
             Array.ForEach(tables, table => part.UInt32((uint)table.Version));
@@ -227,11 +227,11 @@ internal static class SnapshotReader
             {
                 return next.MoveNext() && IsNewer(next.Current.Span)
                     ? throw JournalFormat.Newer()
-                    : $"part {number} has a wrong version";
+                    : $"part {number} has the wrong version";
             }
             if (ended || !TryPart(part.Span, out var kind, out var payload))
             {
-                return $"part {number} is not as written";
+                return $"part {number} is corrupt";
             }
             bool good;
             switch (kind)

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Journal;
 
-/// <summary>What a recovery fills: the tables, rows of tables that are gone, and sessions.</summary>
+/// <summary>The state that recovery loads into: the tables, the rows of removed tables, and the sessions.</summary>
 internal sealed class SnapshotTarget
 {
     private readonly HashSet<uint> _dropped = [];
@@ -78,8 +78,8 @@ internal sealed class SnapshotTarget
                 Refuse(
                     table.Definition.Name,
                     delete || table.ReadRow(row) is not null
-                        ? "stored rows would get other keys, and could overwrite each other. Put the key back on the "
-                            + "field that had it, and convert it as before"
+                        ? "stored rows would get different keys, and could overwrite each other. Put the key back "
+                            + "on the field that had it, and convert it as before"
                         : "a stored row does not fit the types of its fields. Change them back, including the structs "
                             + "that they use"
                 );
@@ -91,7 +91,7 @@ internal sealed class SnapshotTarget
         }
         else if (!_dropped.Contains(tableId))
         {
-            Refuse($"table {tableId:x8}", "the journal has rows of a table that the game does not have. Put it back");
+            Refuse($"table {tableId:x8}", "the journal has rows of a table that the game lacks. Restore the table");
         }
     }
 

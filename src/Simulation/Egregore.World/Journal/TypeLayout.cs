@@ -5,7 +5,7 @@ namespace Egregore.World.Journal;
 
 /// <summary>A table, struct, enum or union of a <see cref="TableSchema.Layout"/> (docs/reference/journal.md).</summary>
 /// <param name="Kind"><c>table</c>, <c>struct</c>, <c>enum</c>, <c>flags</c> or <c>union</c>.</param>
-/// <param name="Name">With its namespace.</param>
+/// <param name="Name">The type's name, with its namespace.</param>
 /// <param name="Note">An enum's underlying type, or the hashes of the first table.</param>
 /// <param name="Types">All types of the same layout, by name.</param>
 internal sealed record TypeLayout(string Kind, string Name, string Note, Dictionary<string, TypeLayout> Types)
@@ -80,9 +80,9 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
 
 /// <summary>A field, an enum member or a union member.</summary>
 /// <param name="Number">The field's id or position, the enum member's value, or the union member's tag.</param>
-/// <param name="Name">As in the schema.</param>
-/// <param name="Type">As in the schema; empty for an enum member.</param>
-/// <param name="Default">As in the schema.</param>
+/// <param name="Name">Its name in the schema.</param>
+/// <param name="Type">Its type in the schema; empty for an enum member.</param>
+/// <param name="Default">Its default in the schema.</param>
 /// <param name="Marks"><c>k</c>: key, <c>r</c>: required, <c>d</c>: deprecated, <c>v</c>: never null.</param>
 /// <param name="RenamedFrom">Its declared earlier names, without underscores.</param>
 internal sealed record MemberLayout(

@@ -10,7 +10,9 @@ public readonly record struct Extent(int MinX, int MinY, int MinZ, int MaxX, int
     public const int PerUnit = 4096;
 }
 
-/// <summary>What stops players besides the motion's own walls; see <see cref="Database.Obstacles"/>.</summary>
+/// <summary>
+/// Obstacles that block players in addition to the motion's own walls; see <see cref="Database.Obstacles"/>.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IObstacles
 {

@@ -6,8 +6,8 @@ namespace Egregore;
 
 /// <summary>What a motion's step may read besides its state and its input. Valid only during the step.</summary>
 /// <remarks>
-/// A client may not have received a changed row yet. It then predicts another state than the server computes, and is
-/// corrected.
+/// A client may not have received a changed row yet. It then predicts a different state from the one that the server
+/// computes, and is corrected.
 /// </remarks>
 public readonly ref struct StepContext
 {
@@ -74,6 +74,6 @@ public readonly struct StepTable<TRow, TKey>(Table<TRow, TKey>? table)
     /// <summary>The row of a key, or null.</summary>
     public TRow? Find(TKey key) => table is { Count: > 0 } ? table.Find(key) : null;
 
-    /// <summary>Whether this machine has all rows of a cell. The server always has.</summary>
+    /// <summary>Whether this machine has all rows of a cell. Always true on the server.</summary>
     public bool Knows(Cell cell) => table?.Knows(cell) == true;
 }

@@ -8,7 +8,7 @@ namespace Egregore.World.Shared;
 /// </summary>
 internal interface ISharedTables
 {
-    /// <summary>A reducer is about to run.</summary>
+    /// <summary>Called before a reducer runs.</summary>
     /// <param name="mayLag">Whether it may miss the newest changes by other nodes, unless it writes.</param>
     void Begin(bool mayLag);
 
@@ -35,8 +35,10 @@ internal interface ISharedTables
     /// <exception cref="JournalStoreException">The world must stop, and recover from its journal.</exception>
     void Update();
 
-    /// <summary>The world is about to undo all transactions that are not durable.</summary>
-    /// <exception cref="JournalStoreException">One has changed shared rows, so the world must stop instead.</exception>
+    /// <summary>Called before the world undoes all transactions that are not durable.</summary>
+    /// <exception cref="JournalStoreException">
+    /// One of them has changed shared rows, so the world must stop instead.
+    /// </exception>
     void Undo();
 
     /// <summary>Copies all shared rows of a table, in the order of their keys.</summary>
@@ -47,7 +49,7 @@ internal interface ISharedTables
 }
 
 /// <summary>A transaction could not store its changes of shared rows, and has no effect.</summary>
-/// <param name="message">What the caller reads.</param>
+/// <param name="message">The message for the caller.</param>
 /// <param name="mayRetry">Whether another node wrote first, so that the reducer should run again at once.</param>
 #pragma warning disable CA1032, CA1064 // It never leaves the engine.
 internal sealed class SharedTablesException(string message, bool mayRetry) : Exception(message)

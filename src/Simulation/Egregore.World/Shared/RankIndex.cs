@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Shared;
 
-/// <summary>What a game has registered of a ranked field.</summary>
+/// <summary>The definition of a ranked field.</summary>
 /// <param name="Name">The field's name in the schema.</param>
 /// <param name="IsAscending">Whether the lowest score is the best.</param>
 /// <param name="IsGrouped">Whether each value of another field has its own ranking.</param>
@@ -23,7 +23,7 @@ internal readonly record struct RankedObject(int Rank, object Row, double Score,
 /// <summary>The rankings of one field, for code that does not know the row's type.</summary>
 internal interface IRankIndex
 {
-    /// <summary>Rises with each change of a group's ranking; 0 for an empty group.</summary>
+    /// <summary>Increases with each change to a group's ranking; 0 for an empty group.</summary>
     long VersionOf(string group);
 
     int CountOf(string group);
@@ -41,7 +41,7 @@ internal interface IRankIndex
 /// which is about 3,000 additions for a million rows.
 /// <para>
 /// Players choose their ids, so keys must not break ties. The shared journal stores a <see cref="RankStamp"/> for each
-/// entry instead. Its id covers the score, so it never changes while its entry is here: a write adds the new stamp,
+/// entry instead. Its id covers the score, so it never changes while its entry exists: a write adds the new stamp,
 /// changes the row, and then deletes the old stamp. Rollbacks, recovery and other nodes follow the same steps, and a
 /// snapshot has the stamps before the rows. Rows without a stamp come first, in key order.
 /// </para>
@@ -64,7 +64,7 @@ internal sealed class RankIndex<TRow, TKey>(
     /// <summary>Null except in the database of the shared journal.</summary>
     private Table<RankStamp, ulong>? Stamps => db.Find(WorldBuilder.RankStampsName) as Table<RankStamp, ulong>;
 
-    /// <summary>Before a write: puts a row with a new score behind the rows that have that score already.</summary>
+    /// <summary>Before a write: puts a row with a new score after the rows that already have that score.</summary>
     public void AddStamp(TRow? before, TRow? after)
     {
         if (after is null || HaveSameScore(before, after) || Stamps is not { } stamps)
@@ -186,7 +186,7 @@ internal sealed class RankIndex<TRow, TKey>(
 
     private Entry EntryOf(TRow row) => new(OrderOf(row), Stamps?.Find(StampIdOf(row))?.Number ?? 0, row);
 
-    /// <summary>A cryptographic hash, so that no player can aim at the stamp of another row.</summary>
+    /// <summary>A cryptographic hash, so that no player can force a collision with the stamp of another row.</summary>
     private ulong StampIdOf(TRow row)
     {
         var (bytes, key) = (db.Scratch, table.Key(row));
@@ -210,7 +210,7 @@ internal sealed class RankIndex<TRow, TKey>(
         return count;
     }
 
-    /// <summary>Where an entry is or belongs.</summary>
+    /// <summary>Returns an entry's position, or the position at which to insert it.</summary>
     private (int Chunk, int At) Find(Board board, in Entry entry)
     {
         var (low, high) = (0, board.Chunks.Count - 1);

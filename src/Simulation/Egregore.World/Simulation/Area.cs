@@ -5,8 +5,8 @@ namespace Egregore;
 /// boundary. The server tests the whole path of every step, so a fast player cannot skip a thin area.
 /// </summary>
 /// <param name="Name">Identifies the area in the journal. It must be unique in the game.</param>
-/// <param name="Min">The corner with the lowest coordinates, as in <c>Position.At(2, 3)</c>. It is inside.</param>
-/// <param name="Max">The corner with the highest coordinates. It is inside.</param>
+/// <param name="Min">The corner with the lowest coordinates, as in <c>Position.At(2, 3)</c>. It is inclusive.</param>
+/// <param name="Max">The corner with the highest coordinates. It is inclusive.</param>
 public sealed record Area(string Name, Position Min, Position Max)
 {
     /// <summary>Whether a position is inside.</summary>

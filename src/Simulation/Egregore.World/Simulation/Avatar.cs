@@ -24,7 +24,7 @@ internal enum AvatarChanges : byte
     /// <summary>A reducer has teleported it.</summary>
     Teleported = 4,
 
-    /// <summary>Its input is not that of the step before.</summary>
+    /// <summary>Its input differs from that of the previous step.</summary>
     Steered = 8,
 }
 
@@ -47,7 +47,7 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>For each of the game's areas, whether it is inside. Null before its first step.</summary>
     public bool[]? IsInside { get; set; }
 
-    /// <summary>Counts its teleports, so that screens need not guess them from the distance.</summary>
+    /// <summary>Counts its teleports, so that clients need not infer them from the distance.</summary>
     public byte Teleports { get; set; }
 
     public AvatarChanges Changes { get; set; }

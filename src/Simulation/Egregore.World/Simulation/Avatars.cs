@@ -10,7 +10,9 @@ namespace Egregore.World;
 /// The players of a <see cref="Simulation"/>, with their motion states. Reducers read them as
 /// <see cref="ReducerContext.Here"/>, <see cref="ReducerContext.State"/> and <see cref="ReducerContext.PeersNear"/>.
 /// </summary>
-/// <remarks>One thread. A client puts in its own state and those of its neighbours, for its predictions.</remarks>
+/// <remarks>
+/// Not thread-safe. A client supplies its own state and those of nearby players, for its predictions.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Avatars
 {
@@ -33,14 +35,16 @@ public sealed class Avatars
 
     internal IMotionRules Rules => _rules!;
 
-    /// <summary>In the order in which they came, which no player can choose by its id.</summary>
+    /// <summary>All avatars in join order, which a player cannot influence by choosing its id.</summary>
     internal List<Avatar> All { get; } = [];
 
     /// <summary>Lag compensation; null on a client and in a replay.</summary>
     internal IRewind? Rewind { get; set; }
 
     /// <summary>Adds a player, or replaces its state.</summary>
-    /// <exception cref="ArgumentException">Not of the size that the game's rules say.</exception>
+    /// <exception cref="ArgumentException">
+    /// The state does not have the size that the game's motion requires.
+    /// </exception>
     public void Set(PeerId peer, ReadOnlySpan<byte> state)
     {
         if (state.Length != _rules?.StateSizeBytes)
@@ -51,7 +55,7 @@ public sealed class Avatars
         avatar.IsPresent = true;
     }
 
-    /// <summary>Forgets a player who has gone.</summary>
+    /// <summary>Removes a player who has left.</summary>
     public bool Remove(PeerId peer) => _byId.Remove(peer, out var avatar) && All.Remove(avatar);
 
     /// <summary>A player's state; empty if it is not in the world.</summary>
@@ -75,7 +79,8 @@ public sealed class Avatars
     }
 
     /// <summary>
-    /// Where the sender saw a player: as the server rewinds it, as it was loaded, or else the newest.
+    /// Returns where the sender saw a player: the server's rewound position, the recorded position, or else the newest
+    /// one.
     /// </summary>
     internal Position Seen(PeerId sender, PeerId target, ReadOnlySpan<byte> state) =>
         Rewind?.SeenBy(sender, target) ?? (_seen.TryGetValue(target, out var seen) ? seen : PositionOf(state));
@@ -89,7 +94,7 @@ public sealed class Avatars
 
     internal void Add(Avatar avatar) => All.Add(_byId[avatar.Id] = avatar);
 
-    /// <summary>Makes these the states that a transaction asked for, as <see cref="Write"/> wrote them.</summary>
+    /// <summary>Replaces the states with those that a transaction read, as encoded by <see cref="Write"/>.</summary>
     internal void Load(ReadOnlySpan<byte> asked)
     {
         Clear();
@@ -124,7 +129,7 @@ public sealed class Avatars
         to.Advance(HeaderBytes + state.Length);
     }
 
-    /// <summary>Takes the first entry off the bytes; false where none is whole.</summary>
+    /// <summary>Reads the first entry and advances past it. Returns false if no complete entry is left.</summary>
     internal static bool TryRead(ref ReadOnlySpan<byte> bytes, out PeerId peer, out ReadOnlySpan<byte> state)
     {
         peer = default;
@@ -148,7 +153,7 @@ public sealed class Avatars
     }
 }
 
-/// <summary>What the server knows of its players' screens.</summary>
+/// <summary>The server's estimate of what each player sees, for lag compensation.</summary>
 internal interface IRewind
 {
     /// <summary>Where the sender of the running call drew the target; null if the call does not say.</summary>

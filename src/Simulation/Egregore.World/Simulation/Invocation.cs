@@ -2,7 +2,9 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>One run of a reducer, with all that determines its result besides the state of the simulation.</summary>
+/// <summary>
+/// One run of a reducer, with everything that determines its result besides the state of the simulation.
+/// </summary>
 /// <param name="Reducer">Null for a transaction that the engine writes itself.</param>
 /// <param name="Arguments">The reducer's decoded arguments.</param>
 /// <param name="Sender">The caller; none for the server.</param>

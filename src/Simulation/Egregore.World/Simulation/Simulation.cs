@@ -23,7 +23,7 @@ namespace Egregore.World;
 /// </list>
 /// <para>
 /// This is the fixed command frame of Overwatch (Ford, GDC 2017). A game without a motion has no ticks: its host runs
-/// <see cref="Timers"/> by the clock, and calls as they arrive. One thread.
+/// <see cref="Timers"/> by the clock, and calls as they arrive. Not thread-safe.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -67,10 +67,12 @@ public sealed class Simulation
     /// <summary>The number of the last transaction.</summary>
     public ulong Transaction { get; internal set; }
 
-    /// <summary>By how much time dilation has put the world's time behind that of the ticks, in milliseconds.</summary>
+    /// <summary>How far world time lags behind tick time because of time dilation, in milliseconds.</summary>
     internal long LagMs { get; set; }
 
-    /// <summary>Whether its transactions are a client's guesses, which have no numbers and move no player.</summary>
+    /// <summary>
+    /// Whether its transactions are a client's predictions, which have no numbers and move no player.
+    /// </summary>
     internal bool IsPrediction { get; init; }
 
     /// <summary>Whether it is a client's copy of a rollback room, in which only the server runs timers.</summary>
@@ -96,7 +98,7 @@ public sealed class Simulation
     /// <summary>Called with an exception in the motion. The avatar stays as it was.</summary>
     internal Action<Exception>? StepFailed { get; set; }
 
-    /// <summary>Avatars' steps since the start.</summary>
+    /// <summary>The total number of avatar steps since the start.</summary>
     internal long Steps { get; private set; }
 
     /// <summary>
@@ -208,7 +210,7 @@ public sealed class Simulation
             ResetAreas(avatar);
     }
 
-    /// <summary>Counts an avatar as inside the areas in which it stands, without running a trigger.</summary>
+    /// <summary>Marks an avatar as inside the areas that contain it, without running a trigger.</summary>
     internal void ResetAreas(Avatar avatar)
     {
         if (Db.Definition.Triggers is not { Areas: var areas })
@@ -219,12 +221,12 @@ public sealed class Simulation
             avatar.IsInside[i] = areas[i].Contains(position);
     }
 
-    /// <summary>From now on, this many of the newest ticks can be undone.</summary>
-    /// <param name="ticks">How many.</param>
-    /// <param name="tables">Those to restore, in the order that <see cref="Table.Restore"/> needs.</param>
+    /// <summary>Starts an undo log, so that the newest ticks can be rolled back.</summary>
+    /// <param name="ticks">The number of ticks to keep.</param>
+    /// <param name="tables">The tables to restore, in the order that <see cref="Table.Restore"/> needs.</param>
     internal void KeepUndoLog(int ticks, Table[] tables) => _undo = new UndoLog(this, tables, ticks);
 
-    /// <summary>Takes back a tick, and everything after it.</summary>
+    /// <summary>Rolls back a tick and all later ticks.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The tick is not in the undo log.</exception>
     internal void Undo(long tick) =>
         Tick =
@@ -244,7 +246,10 @@ public sealed class Simulation
 
     internal void AdvanceTime(long worldTimeMs) => WorldTimeMs = Math.Max(WorldTimeMs, Capped(worldTimeMs));
 
-    /// <summary>In a rollback room, the next tick has to find its own time, as it does on clients.</summary>
+    /// <summary>
+    /// In a rollback room, world time must not pass the next tick's time, so that the tick sees the same time as on
+    /// clients.
+    /// </summary>
     internal long Capped(long worldTimeMs) =>
         Recorder is null ? worldTimeMs : Math.Min(worldTimeMs, _clock.TimeOf(Tick + 1));
 
@@ -273,7 +278,7 @@ public sealed class Simulation
         return call.Reducer?.Run(Context, call.Arguments);
     }
 
-    /// <summary>Keeps the open transaction. <see cref="Database.Changes"/> has its rows until the next one.</summary>
+    /// <summary>Commits the open transaction. <see cref="Database.Changes"/> has its rows until the next one.</summary>
     internal void Commit()
     {
         Db.Commit();

@@ -6,7 +6,8 @@ namespace Egregore.World;
 /// </summary>
 internal sealed class Timers(Simulation simulation, int loopCatchUpMsMax)
 {
-    // A scheduled call that is later than this sees the present, so that it does not make up for a pause.
+    // A scheduled call that is overdue by more than this sees the current time, so that it does not catch up after a
+    // pause.
     private const int CatchUpMsMax = 250;
 
     private readonly ReducerDefinition[] _loops =

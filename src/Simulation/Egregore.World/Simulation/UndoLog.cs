@@ -1,8 +1,8 @@
 namespace Egregore.World;
 
 /// <summary>
-/// What a <see cref="Simulation"/> needs to take back its newest ticks: its state as it was before each of them. Tables
-/// are copied on write, so undoing costs the same however many writes it takes back.
+/// What a <see cref="Simulation"/> needs to roll back its newest ticks: its state as it was before each of them. Tables
+/// are copied on write, so undoing costs the same however many writes it reverts.
 /// </summary>
 internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMax)
 {

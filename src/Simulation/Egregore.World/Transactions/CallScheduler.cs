@@ -5,7 +5,7 @@ using Egregore.World.Journal;
 namespace Egregore.World;
 
 /// <summary>
-/// Runs the reducers that no client calls: scheduled calls, game loops and hooks. Nobody would repeat them, so they
+/// Runs the reducers that no client calls: scheduled calls, game loops and hooks. No client would retry them, so they
 /// wait here, in order, while shared rows cannot be stored. Those that exceed their budget are throttled.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -36,10 +36,10 @@ public sealed class CallScheduler : ISimulationHost
             var (call, loop) => call ?? loop,
         };
 
-    /// <summary>Says whether loops run now. Null: they always do.</summary>
+    /// <summary>Returns whether loops run now. If it is null, they always run.</summary>
     internal Func<bool>? RunsLoops { get; set; }
 
-    /// <summary>Whether loops and <c>OnTick</c> are left out, as in the ticks that a slow room makes up for.</summary>
+    /// <summary>Whether loops and <c>OnTick</c> are skipped, as in the catch-up ticks of a slowed room.</summary>
     internal bool SkipsLoops { get; set; }
 
     private Timers Timers => _transactor.Simulation.Timers;
@@ -64,7 +64,7 @@ public sealed class CallScheduler : ISimulationHost
             TryPostpone(call, player);
     }
 
-    /// <summary>Reports the calls that still wait. The world has stopped.</summary>
+    /// <summary>Reports the calls that are still postponed when the world stops.</summary>
     internal void AbandonPostponed()
     {
         while (_postponed.TryDequeue(out var lost))
@@ -86,7 +86,7 @@ public sealed class CallScheduler : ISimulationHost
             var outcome = _transactor.Execute(
                 new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
             );
-            // It has to change shared rows. It stays first in line, and the next tick tries again.
+            // The call could not store its shared rows. It stays first in the queue, and the next tick tries again.
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 _callsLeft = 0;
             if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
@@ -95,7 +95,7 @@ public sealed class CallScheduler : ISimulationHost
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(call.Reducer, outcome.Text);
         }
-        // A call that is refused, or whose reducer this version lacks, is removed all the same.
+        // A call that is refused, or whose reducer this version lacks, is still removed.
         _transactor.Execute(new(RecordKind.Scheduled) { Scheduled = id });
     }
 
@@ -118,7 +118,7 @@ public sealed class CallScheduler : ISimulationHost
         loop.PausedUntilMs = _transactor.PenaltyMs == 0 ? 0 : dueMs + _transactor.PenaltyMs;
         if (outcome.Code == RefusalCode.StorageUnavailable)
         {
-            // One run makes up for all that are missed.
+            // One postponed run replaces all missed runs.
             loop.IsPostponed = loop.IsPostponed || TryPostpone(loop.Call, default);
         }
         else if (outcome.Code != RefusalCode.None && !isQuiet)
@@ -133,7 +133,7 @@ public sealed class CallScheduler : ISimulationHost
     {
         if (_postponed.Count >= PostponedMax)
         {
-            _output.CallLost(call.Reducer, sender, $"{PostponedMax} calls are waiting already");
+            _output.CallLost(call.Reducer, sender, $"{PostponedMax} calls are already waiting");
             return false;
         }
         _postponed.Enqueue((call, sender));

@@ -7,7 +7,7 @@ namespace Egregore.World;
 
 /// <summary>
 /// Checks, throttles and answers the reducer calls of players. Each request number of a session runs at most once, and
-/// its answer leaves only when everything that it may depend on is durable.
+/// its answer is sent only when everything that it may depend on is durable.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientCalls
@@ -21,10 +21,10 @@ public sealed class ClientCalls
     internal ClientCalls(Transactor transactor, ITransactorOutput output) =>
         (_transactor, _output) = (transactor, output);
 
-    /// <summary>How many requests have come again after they were answered.</summary>
+    /// <summary>The number of duplicate requests that arrived after their answer.</summary>
     public long Repeated { get; private set; }
 
-    /// <summary>Runs an <c>CallRequest</c>. A request that was answered before gets the same answer again.</summary>
+    /// <summary>Runs a <c>CallRequest</c>. A request that was answered before gets the same answer again.</summary>
     public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
         _transactor.Scheduler.RunDue(nowMs);
@@ -36,14 +36,14 @@ public sealed class ClientCalls
         var error = CallRequestView.TryRead(actionRequest, out var view);
         if (error != VerifyError.None || view.Request == 0)
         {
-            var why = error == VerifyError.None ? "request numbers begin with 1" : $"no action: {error}";
+            var why = error == VerifyError.None ? "request numbers start at 1" : $"malformed call: {error}";
             Refuse(session, 0, RefusalCode.Malformed, why);
             return;
         }
         if (TryRepeat(state, view.Request))
             return;
         var reducer = FindReducer(view.ReducerUtf8);
-        // These refusals depend only on the request, so they leave at once and are not remembered.
+        // These refusals depend only on the request, so they are sent at once and are not remembered.
         if (Check(reducer, view.Arguments, out var arguments) is var (code, text))
             Refuse(session, view.Request, code, text);
         else if (state.Throttle.IsClosed(_transactor.WorldTimeMs))
@@ -57,8 +57,8 @@ public sealed class ClientCalls
     {
         if (_transactor.Sessions.FindOpen(session) is not { } state || TryRepeat(state, request))
             return;
-        // A second copy must not run after its sender was told no. The answer is not remembered: a flood would push
-        // out those of calls that ran.
+        // A second copy must not run after the first was refused. The answer is not remembered: a flood would evict the
+        // answers of calls that ran.
         state.Request = request;
         Refuse(session, request, code, text);
     }
@@ -168,18 +168,18 @@ public sealed class ClientCalls
         if (reducer is null || reducer.IsInternal)
             return (RefusalCode.UnknownReducer, "no such reducer");
         if (bytes.Length > WorldLimits.ArgumentBytesMax)
-            return (RefusalCode.TooLarge, $"arguments take at most {WorldLimits.ArgumentBytesMax} bytes");
+            return (RefusalCode.TooLarge, $"arguments must not exceed {WorldLimits.ArgumentBytesMax} bytes");
         if (_transactor.Journal.IsBehind)
-            return (RefusalCode.Overloaded, "the journal does not keep up");
+            return (RefusalCode.Overloaded, "the journal cannot keep up");
         arguments = reducer.ReadArguments(bytes);
-        var problem = arguments is null ? $"the arguments are none of {reducer.Name}" : reducer.Validate(arguments);
+        var problem = arguments is null ? $"the arguments do not match {reducer.Name}" : reducer.Validate(arguments);
         return string.IsNullOrEmpty(problem) ? null : (RefusalCode.BadArguments, problem);
     }
 
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
         Send(session, new Answer(request, 0, code, text, IsGiven: true));
 
-    /// <summary>Encodes an <c>CallResult</c> without allocating.</summary>
+    /// <summary>Encodes a <c>CallResult</c> without allocating.</summary>
     private void Send(ulong session, in Answer answer)
     {
         // An answer without a value has no slot for one.

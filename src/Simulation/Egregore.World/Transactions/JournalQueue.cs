@@ -15,7 +15,7 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalQueue
 {
-    /// <summary>While more than this waits for the journal, calls are refused as overloaded.</summary>
+    /// <summary>While more than this many bytes are waiting for the journal, calls are refused as overloaded.</summary>
     private const int WaitingBytesMax = 16 * 1024 * 1024;
 
     private readonly Transactor _transactor;
@@ -72,8 +72,10 @@ public sealed class JournalQueue
         return _writing;
     }
 
-    /// <summary>The group is durable: releases its answers, and its changes for the next flush.</summary>
-    /// <exception cref="InvalidOperationException">Not the group that was taken.</exception>
+    /// <summary>
+    /// Marks a group as durable. This releases its answers, and queues its changes for the next flush.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">This is not the group that is being written.</exception>
     public void Persisted(JournalGroup group)
     {
         TakeBack(group);
@@ -94,7 +96,7 @@ public sealed class JournalQueue
     /// The group could not be stored. It and all later transactions are undone, and their calls are refused as
     /// <c>StorageUnavailable</c>.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Not the group that was taken.</exception>
+    /// <exception cref="InvalidOperationException">This is not the group that is being written.</exception>
     public void Failed(JournalGroup group, string reason)
     {
         _db.Shared?.Undo();
@@ -123,7 +125,9 @@ public sealed class JournalQueue
         }
     }
 
-    /// <summary>Asks for a snapshot at the end of the next group. Taking it stalls the world 4 ns a row.</summary>
+    /// <summary>
+    /// Asks for a snapshot at the end of the next group. Taking it stalls the world for 4 ns per row.
+    /// </summary>
     public void RequestSnapshot() => _isSnapshotRequested = true;
 
     /// <summary>The requested snapshot, once all of it is durable; null before. Any thread may write it.</summary>
@@ -217,7 +221,7 @@ public sealed class JournalQueue
         group.HeldBytes += heldBytes;
     }
 
-    /// <summary>Makes the step of a session that was just recorded wait for the open group.</summary>
+    /// <summary>Makes a session's start or end, which was just recorded, wait for the open group.</summary>
     internal void Await(SessionState session, RecordKind kind) => _open.Answers.Add(new PendingAnswer(session, kind));
 
     /// <summary>Lists the row changes that are not durable yet, oldest first.</summary>

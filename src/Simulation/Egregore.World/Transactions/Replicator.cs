@@ -5,13 +5,13 @@ using Egregore.World.Feeds;
 namespace Egregore.World;
 
 /// <summary>
-/// Takes the sessions' subscriptions, and sends them row changes and events. It sends only what is durable, and only
+/// Manages the sessions' subscriptions, and sends them row changes and events. It sends only what is durable, and only
 /// within each session's view.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Replicator
 {
-    // A client's area is two cells larger than its view, and follows when the player has moved as far.
+    // A client's area is two cells larger than its view, and is recentred when the player has moved two cells.
     private const int ViewSlackCells = 4;
 
     private readonly Transactor _transactor;
@@ -35,7 +35,7 @@ public sealed class Replicator
     public event Action<IReadOnlyList<EmittedEvent>>? EventsSent;
 
     /// <summary>
-    /// Takes a <c>Subscribe</c> message. The first rows, or the difference for an area that moved, come with the next
+    /// Handles a <c>Subscribe</c> message. The first rows, or the difference for an area that moved, come with the next
     /// flush. A refusal is also sent to the session.
     /// </summary>
     public RefusalCode Subscribe(ulong session, ReadOnlySpan<byte> subscribe)
@@ -71,13 +71,13 @@ public sealed class Replicator
     }
 
     /// <summary>
-    /// The rows of a table that a session has subscribed to and may see, by rising key, including changes that are not
-    /// durable yet. Read them before the next transaction. None for an unknown session or table.
+    /// The rows of a table that a session has subscribed to and may see, in ascending key order, including changes that
+    /// are not durable yet. Read them before the next transaction. None for an unknown session or table.
     /// </summary>
     internal IEnumerable<object> RowsSeenBy(ulong session, string table) =>
         _transactor.Sessions.Find(session) is { } state ? _publisher.Find(table)?.RowsSeenBy(state.Feed) ?? [] : [];
 
-    /// <summary>Sends each session only the rows within so many cells of its player or camera.</summary>
+    /// <summary>Sends each session only the rows within the given number of cells of its player or camera.</summary>
     internal void BoundViews(int cells)
     {
         if (_transactor.Definition.Tables.Any(table => table.HasCells))
@@ -89,7 +89,7 @@ public sealed class Replicator
         }
     }
 
-    /// <summary>Takes changes and events that can no longer be undone, for the next flush.</summary>
+    /// <summary>Queues changes and events that can no longer be undone, for the next flush.</summary>
     internal void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
         var rewinds = _transactor.Definition.Motion?.RewindMs > 0;
@@ -112,7 +112,7 @@ public sealed class Replicator
     {
         var (id, options) = (view.Id, _transactor.Options);
         if (id is 0 or > ushort.MaxValue)
-            return (RefusalCode.Malformed, "subscription ids are 1 to 65535");
+            return (RefusalCode.Malformed, "subscription ids must be 1 to 65535");
         if (_publisher.Find(view.TableName) is not { } feed)
             return (RefusalCode.UnknownTarget, "no such table");
         if (view.Cancel)
@@ -122,13 +122,13 @@ public sealed class Replicator
         }
         var table = feed.Definition;
         if (view.Area && view.Radius > WorldLimits.RadiusMax)
-            return (RefusalCode.TooLarge, $"an area's radius is at most {WorldLimits.RadiusMax} cells");
+            return (RefusalCode.TooLarge, $"an area's radius must be at most {WorldLimits.RadiusMax} cells");
         if (table.HasCells && !view.Area && view.Index.Length > 0 && _publisher.ViewOf is not null)
             return (RefusalCode.BadArguments, $"table {table.Name} has cells: subscribe to an area, not to an index");
         var isNew = session.Find(id) is null && !session.Pending.Exists(pending => pending.Id == id);
         var countMax = options.SubscriptionsPerSessionMax;
         if (isNew && session.Subscriptions.Count + session.Pending.Count >= countMax)
-            return (RefusalCode.Overloaded, $"a session has at most {countMax} subscriptions");
+            return (RefusalCode.Overloaded, $"a session can have at most {countMax} subscriptions");
         if (feed.ParseFilter(view, out var problem) is not { } filter)
             return (RefusalCode.BadArguments, problem);
         if (view.RowSchema == table.Schema.Hash)

@@ -45,7 +45,7 @@ public sealed class SessionRegistry
     /// Resumes a session, or opens a new one if <paramref name="session"/> is 0, has ended or is another peer's. A new
     /// session replaces the peer's earlier one, and then no reducer runs. Opening takes time linear in the sessions.
     /// </summary>
-    /// <param name="peer">The host has proved its identity.</param>
+    /// <param name="peer">The peer, which the host has authenticated.</param>
     /// <param name="session">The session to resume.</param>
     /// <param name="lastTransaction">The next flush sends a resumed session what it has missed since then.</param>
     /// <param name="nowMs">The host's clock.</param>
@@ -64,7 +64,7 @@ public sealed class SessionRegistry
             RecordEnd(earlier, isReplaced: true);
         }
         if (!TryEndAll(peer))
-            return new(RefusalCode.StorageUnavailable, "the last session could not end");
+            return new(RefusalCode.StorageUnavailable, "the previous session could not be ended");
         var id = NewId();
         var reducer =
             earlier is not null ? null
@@ -89,7 +89,9 @@ public sealed class SessionRegistry
         return new(RefusalCode.None, "", id) { Replaces = earlier?.Id ?? 0 };
     }
 
-    /// <summary>Starts the time to resume, which is <see cref="TransactorOptions.ResumeWithinMs"/>.</summary>
+    /// <summary>
+    /// Starts the session's resume window, which lasts <see cref="TransactorOptions.ResumeWithinMs"/>.
+    /// </summary>
     public void Disconnected(ulong session, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -97,7 +99,7 @@ public sealed class SessionRegistry
             MarkDisconnected(state);
     }
 
-    /// <summary>Ends a session for good, unless it has ended.</summary>
+    /// <summary>Ends a session permanently, unless it has already ended.</summary>
     public void End(ulong session, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -105,8 +107,10 @@ public sealed class SessionRegistry
             End(state);
     }
 
-    /// <summary>Starts the time to resume for recovered sessions. Otherwise it starts at the first tick.</summary>
-    /// <param name="sinceMs">Since when their players could have reconnected.</param>
+    /// <summary>
+    /// Starts the resume window of recovered sessions. Without this call, it starts at the first tick.
+    /// </summary>
+    /// <param name="sinceMs">The earliest time at which their players could have reconnected.</param>
     internal void AwaitResume(long sinceMs)
     {
         _transactor.Advance(sinceMs);
@@ -162,7 +166,7 @@ public sealed class SessionRegistry
             Remove(pending.Session);
     }
 
-    /// <summary>Takes back a session's start or end, which could not be stored.</summary>
+    /// <summary>Reverts a session's start or end, which could not be stored.</summary>
     internal void OnUndone(in PendingAnswer pending, string reason)
     {
         var state = pending.Session;
@@ -177,7 +181,7 @@ public sealed class SessionRegistry
                 Remove(state);
                 break;
             case RecordKind.Departed:
-                // The session goes on here, and its host finds the player where it was.
+                // The session continues in this zone, and its host finds the player where it was.
                 state.Ending = state.HasEnded = false;
                 break;
             default:
@@ -228,7 +232,7 @@ public sealed class SessionRegistry
             : _transactor.Scheduler.HasPostponed(state.Peer) ? new(RefusalCode.StorageUnavailable, "", 0)
             : Disconnect(_transactor.Definition.OnDisconnect);
         state.HasEnded = true;
-        // It has to change shared rows, and the next tick tries again.
+        // Its shared rows could not be stored, so the next tick tries again.
         if (outcome.Code == RefusalCode.StorageUnavailable)
             return;
         if (outcome.Code == RefusalCode.Rejected)
@@ -239,7 +243,7 @@ public sealed class SessionRegistry
         if (outcome.Code != RefusalCode.None)
             Disconnect(null);
         state.Ending = true;
-        // If its successor cannot be stored, a replaced session goes on, like one that could not depart.
+        // If its successor cannot be stored, a replaced session continues, like one that could not depart.
         _transactor.Journal.Await(state, isReplaced ? RecordKind.Departed : RecordKind.Disconnect);
 
         CallOutcome Disconnect(ReducerDefinition? reducer) =>
@@ -263,9 +267,9 @@ public sealed class SessionRegistry
 /// <summary>The result of opening a session.</summary>
 /// <param name="Code">None, or why there is no session.</param>
 /// <param name="Text">The reason.</param>
-/// <param name="Session">Its number.</param>
+/// <param name="Session">The session's id.</param>
 /// <param name="SameSession">Whether it is the session asked for, so that unanswered calls may be sent again.</param>
-/// <param name="Resumed">Whether its subscriptions go on. Otherwise the client subscribes again.</param>
+/// <param name="Resumed">Whether its subscriptions are still active. Otherwise the client subscribes again.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SessionOpening(
     RefusalCode Code,
@@ -275,10 +279,10 @@ public readonly record struct SessionOpening(
     bool Resumed = false
 )
 {
-    /// <summary>When its player came from another zone, on the host's clock; null: it began here.</summary>
+    /// <summary>When its player came from another zone, on the host's clock; null if the session began here.</summary>
     public long? CameMs { get; init; }
 
-    /// <summary>The peer's earlier session, which this one replaces; 0: none.</summary>
+    /// <summary>The peer's earlier session, which this one replaces; 0 if there is none.</summary>
     public ulong Replaces { get; init; }
 
     /// <summary>The other zone in which the game wanted to write for the joining player, if any.</summary>

@@ -18,33 +18,34 @@ internal sealed class SessionState(ulong id, PeerId peer)
     /// <summary>Whether the server has its subscriptions. They do not survive a restart.</summary>
     public bool HasFeed { get; set; }
 
-    /// <summary>The largest request number taken.</summary>
+    /// <summary>The highest request number accepted.</summary>
     public uint Request { get; set; }
 
     /// <summary>The world time at which it lost its connection; null while it is connected.</summary>
     public long? DisconnectedMs { get; set; }
 
-    /// <summary>Its end is being written.</summary>
+    /// <summary>Whether its end is being written to the journal.</summary>
     public bool Ending { get; set; }
 
     /// <summary>
-    /// The request for which its player was brought from another zone; 0: none. It is not sent on a second time.
+    /// The request for which its player was redirected here from another zone, or 0. That request is not redirected
+    /// again.
     /// </summary>
-    public uint BroughtBy { get; set; }
+    public uint RedirectedBy { get; set; }
 
-    /// <summary>It has ended for good. Stays when its end could not be kept and is tried again.</summary>
+    /// <summary>Whether it has ended permanently. It stays true while a failed write of its end is retried.</summary>
     public bool HasEnded { get; set; }
 
     /// <summary>The world time at which its player arrived from another zone; null if it joined here.</summary>
     public long? CameMs { get; set; }
 
-    /// <summary>Limits the steps of its calls to one budget a second.</summary>
+    /// <summary>Limits the steps of its calls to one budget per second.</summary>
     public StepThrottle Throttle { get; } = new();
 
     private int AnswerCount => _answers.Count - _first;
 
     /// <summary>
-    /// Its player has arrived from another zone, so this transaction has the rows of all answered calls.
+    /// Records that its player has arrived from another zone, so this transaction has the rows of all answered calls.
     /// </summary>
     public void Came(ulong transaction, long nowMs)
     {
@@ -72,7 +73,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
         }
     }
 
-    /// <summary>Reads a session as it was written, or something else where the reader fails.</summary>
+    /// <summary>Reads a session. The result is meaningless if the reader has failed.</summary>
     public static SessionState Read(ref Journal.PartReader part)
     {
         var id = part.UInt64();
@@ -135,7 +136,7 @@ internal readonly record struct Answer(uint Request, ulong Transaction, RefusalC
     public ReadOnlyMemory<byte> Value { get; init; }
 }
 
-/// <summary>An answer that waits for its group, or a lifecycle step that its group's failure takes back.</summary>
+/// <summary>An answer that waits for its group, or a lifecycle step that is reverted if its group fails.</summary>
 internal readonly record struct PendingAnswer(
     SessionState Session,
     Journal.RecordKind Kind,

@@ -12,9 +12,9 @@ namespace Egregore.World;
 /// through <see cref="Execute"/>, and no client learns of a transaction before it is durable.
 /// </summary>
 /// <remarks>
-/// One thread. The host submits <see cref="Calls"/>, calls <see cref="Tick"/> and <see cref="Replicator.Flush"/> once a
-/// tick, and stores the groups of the <see cref="Journal"/>. Times are milliseconds since the Unix epoch; one that is
-/// earlier than the last counts as the last.
+/// Not thread-safe. The host submits <see cref="Calls"/>, calls <see cref="Tick"/> and <see cref="Replicator.Flush"/>
+/// once per tick, and stores the groups of the <see cref="Journal"/>. Times are milliseconds since the Unix epoch; a
+/// time that goes backwards is clamped to the previous one.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Transactor
@@ -22,15 +22,15 @@ public sealed class Transactor
     /// <summary>The longest encoded return value of a reducer. Each remembered answer may hold one.</summary>
     internal const int ReturnValueBytesMax = 4096;
 
-    /// <summary>The encoded size of all events of one transaction.</summary>
+    /// <summary>The maximum encoded size of all events of one transaction.</summary>
     internal const int EventBytesMax = 32 * 1024;
 
     private readonly ITransactorOutput _output;
     private readonly SecretRandom _random;
     private readonly ReadLog _reads = new();
 
-    /// <summary>A new, empty world. <see cref="WorldRecovery.Open"/> makes one from a journal.</summary>
-    /// <exception cref="ArgumentException">Names an option that cannot work.</exception>
+    /// <summary>Creates an empty world. <see cref="WorldRecovery.Open"/> loads one from a journal.</summary>
+    /// <exception cref="ArgumentException">An option is invalid. The message names it.</exception>
     public Transactor(WorldDefinition definition, TransactorOptions options, ITransactorOutput? output = null)
         : this(new SnapshotTarget(definition, [], false), new(), options, output) { }
 
@@ -70,7 +70,7 @@ public sealed class Transactor
     /// <summary>Null before <see cref="EnterZone"/>.</summary>
     public ZonePartition? Zone { get; private set; }
 
-    /// <summary>What the game registered.</summary>
+    /// <summary>The game's registered tables and reducers.</summary>
     public WorldDefinition Definition => Db.Definition;
 
     /// <summary>The tables, including changes that are not durable yet. Do not answer clients from them.</summary>
@@ -100,10 +100,10 @@ public sealed class Transactor
     public long ReducersFailed { get; private set; }
 
     /// <summary>Makes this world one zone of a larger one. Call it once, before anything else.</summary>
-    /// <param name="zone">Which one.</param>
+    /// <param name="zone">The zone's id.</param>
     /// <param name="splits">Whether regions may move, so that scheduled calls need a position.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <exception cref="InvalidOperationException">The game has no zones, or too small ones.</exception>
+    /// <exception cref="InvalidOperationException">The game has no zones, or its zones are too small.</exception>
     public ZonePartition EnterZone(ZoneId zone, bool splits, long nowMs) =>
         Zone = new ZonePartition(this, zone, splits, nowMs);
 
@@ -124,11 +124,13 @@ public sealed class Transactor
             ? Run(definition, arguments, arguments.ToArray(), sender, nowMs)
             : new(RefusalCode.UnknownReducer, "no such reducer", 0);
 
-    /// <summary>The same with a call that the build made for the game.</summary>
+    /// <summary>
+    /// Runs an encoded call, such as a generated one, for the host or for a player without a session.
+    /// </summary>
     public CallOutcome Run(ReducerCall call, PeerId sender, long nowMs) =>
         Definition.FindReducer(call.Reducer) is { } reducer && reducer.ReadArguments(call.Arguments.Span) is { } read
             ? Run(reducer, read, call.Arguments.Span, sender, nowMs)
-            : new(RefusalCode.UnknownReducer, "no such reducer with such arguments", 0);
+            : new(RefusalCode.UnknownReducer, "no such reducer with these arguments", 0);
 
     internal CallOutcome Run(
         ReducerDefinition reducer,
@@ -146,7 +148,7 @@ public sealed class Transactor
     /// Runs a hook again after a restart, to refill the non-durable tables. All its other effects are discarded,
     /// because the journal has them from its first run.
     /// </summary>
-    /// <param name="hook">The game's name of it, for the log.</param>
+    /// <param name="hook">The hook's name in the game, for the log.</param>
     /// <param name="call">The reducer, and the arguments of its first run.</param>
     /// <param name="sender">The sender of its first run.</param>
     /// <param name="nowMs">The host's clock.</param>
@@ -184,12 +186,12 @@ public sealed class Transactor
         }
     }
 
-    /// <summary>Writes rows without a reducer. It is no transaction if nothing changes.</summary>
+    /// <summary>Writes rows without a reducer. If nothing changes, no transaction is recorded.</summary>
     internal CallOutcome Write(Action write) => Execute(new(RecordKind.Border) { Write = write });
 
     internal void Advance(long nowMs) => Simulation.AdvanceTime(nowMs - Simulation.LagMs);
 
-    /// <summary>Runs one transaction. If anything throws, it leaves no trace.</summary>
+    /// <summary>Runs one transaction. If anything throws, it is rolled back completely.</summary>
     internal CallOutcome Execute(in TransactionCall call)
     {
         Zone?.Beyond = null;

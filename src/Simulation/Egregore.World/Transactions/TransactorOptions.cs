@@ -11,7 +11,7 @@ public sealed record TransactorOptions
     /// </summary>
     public int LoopCatchUpMsMax { get; init; } = 250;
 
-    /// <summary>The sessions in memory, connected or resumable. Default 10,000.</summary>
+    /// <summary>The maximum number of sessions in memory, connected or resumable. Default 10,000.</summary>
     public int SessionsMax { get; init; } = 10_000;
 
     /// <summary>
@@ -19,17 +19,18 @@ public sealed record TransactorOptions
     /// </summary>
     public long ResumeWithinMs { get; init; } = 120_000;
 
-    /// <summary>The subscriptions of one session. Default 64.</summary>
+    /// <summary>The maximum number of subscriptions per session. Default 64.</summary>
     public int SubscriptionsPerSessionMax { get; init; } = 64;
 
     /// <summary>
-    /// The row changes that are kept for resuming sessions. One that has missed more gets all rows. Default 65,536.
+    /// The number of recent row changes that are kept for resuming sessions. A session that has missed more gets all
+    /// rows. Default 65,536.
     /// </summary>
     public int RecentChangesMax { get; init; } = 65_536;
 
     /// <summary>
     /// The secret from which session ids and the keys of <see cref="ReducerContext.Random"/> are derived. A host passes
-    /// 32 new random bytes at each start, and stores them nowhere. Default empty, which is predictable: for tests only.
+    /// 32 new random bytes at each start, and never stores them. Default empty, which is predictable: for tests only.
     /// </summary>
     public ReadOnlyMemory<byte> RandomSecret { get; init; }
 }

@@ -4,7 +4,7 @@ using Egregore.World.Journal;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// Copies the rows near a border in both directions. A neighbour's news changes only the copies of that neighbour's
+/// Copies the rows near a border in both directions. A neighbour's update changes only the copies of that neighbour's
 /// rows, never a row of this zone.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -18,16 +18,16 @@ public sealed class BorderMirror
     internal BorderMirror(Transactor transactor, ZoneMap map, PlayerHandoffs players) =>
         (_transactor, _map, _players) = (transactor, map, players);
 
-    /// <summary>Begins to collect what a neighbour has to know of this zone.</summary>
-    /// <param name="neighbour">Which zone.</param>
-    /// <param name="cells">How far its players see over the border.</param>
+    /// <summary>Starts collecting the border updates for a neighbour.</summary>
+    /// <param name="neighbour">The neighbouring zone.</param>
+    /// <param name="cells">How far its players can see across the border, in cells.</param>
     public BorderWatch Watch(ZoneId neighbour, int cells)
     {
         _watches.Add(new BorderWatch(_transactor.Db, _map, _players, neighbour, cells));
         return _watches[^1];
     }
 
-    /// <summary>Writes a neighbour's news, except that of cells which the neighbour no longer owns.</summary>
+    /// <summary>Applies a neighbour's update, except for cells that the neighbour no longer owns.</summary>
     public void Apply(BorderNews news, ZoneId from, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -71,8 +71,8 @@ public sealed class BorderMirror
         var known = _players.Moved.Find(player.Peer);
         if (!player.IsThere)
         {
-            // Keep the record of a player who has crossed a border: it is looked up here when the main world sends the
-            // player on through the zones.
+            // Keep the record of a player who has crossed a border: it is looked up here when the main world forwards
+            // the player from zone to zone.
             if (known is { Number: 0 })
                 ((Table)_players.Moved).Drop(known);
         }
@@ -82,11 +82,11 @@ public sealed class BorderMirror
         }
     }
 
-    /// <summary>Whether a neighbour knows better where a player is than this zone does.</summary>
+    /// <summary>Whether a neighbour's record of a player's zone supersedes this zone's record.</summary>
     private bool IsNews(BorderPlayer player) =>
         _players.Moved.Find(player.Peer) is { } known
             ? player.Number > known.Number || (player.Number == known.Number && known.Zone.Length > 0)
-            // A player who never crossed a border is at home in the main world.
+            // A player who never crossed a border belongs to the main world.
             : player.Number > 0 || _map.Here != default;
 
     /// <summary>Writes a neighbour's rows, and deletes its other rows within the scope that they cover.</summary>

@@ -17,14 +17,14 @@ public sealed record BorderNews(
 /// <summary>A player near a border.</summary>
 /// <param name="Peer">The player.</param>
 /// <param name="Number">How many borders the player has crossed.</param>
-/// <param name="IsThere">Whether it can be seen.</param>
-/// <param name="Rows">All that goes with the player.</param>
+/// <param name="IsThere">Whether the player is visible from the neighbour.</param>
+/// <param name="Rows">The rows that belong to the player.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BorderPlayer(PeerId Peer, uint Number, bool IsThere, ReadOnlyMemory<byte> Rows);
 
-/// <summary>Where a player is.</summary>
-/// <param name="Zone">Name of the zone; empty: here.</param>
+/// <summary>The zone that a player is in.</summary>
+/// <param name="Zone">The zone's name; empty for this zone.</param>
 /// <param name="Number">How many borders the player had crossed then.</param>
-/// <param name="Handoff">What is on its way there; empty: it has arrived.</param>
+/// <param name="Handoff">The handoff in transit to that zone; empty once it has arrived.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Whereabouts(string Zone, uint Number, ReadOnlyMemory<byte> Handoff);

@@ -5,10 +5,10 @@ using Egregore.World.Journal;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// Collects what a neighbour has to know of a zone: the rows near the border, and the players there with theirs. First
-/// all of it, a part at a time, and then what changes.
+/// Collects the updates that a zone sends to a neighbour: the rows near the border, and the players there with their
+/// rows. It sends the full state first, in parts, and then only changes.
 /// </summary>
-/// <remarks>The world's thread only.</remarks>
+/// <remarks>Use it on the world's thread only.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BorderWatch
 {
@@ -93,7 +93,7 @@ public sealed class BorderWatch
         }
     }
 
-    /// <summary>A durable change.</summary>
+    /// <summary>Records a durable change.</summary>
     internal void Record(in RowChange change)
     {
         var row = change.After ?? change.Before!;
@@ -108,7 +108,7 @@ public sealed class BorderWatch
             {
                 Restart();
             }
-            // What has gone out of sight is deleted there.
+            // A row that has moved out of range is deleted in the neighbour.
             Write(_changes, isNear ? change : change with { Before = change.Before ?? row, After = null });
         }
         else if (change.Table.OwnerOf(row) is { } owner && _told.ContainsKey(owner))

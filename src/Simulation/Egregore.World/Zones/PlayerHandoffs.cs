@@ -11,7 +11,7 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlayerHandoffs
 {
-    /// <summary>What a player can take along.</summary>
+    /// <summary>The maximum size of a player's handoff.</summary>
     private const int HandoffBytesMax = 48 * 1024;
 
     private readonly Transactor _transactor;
@@ -23,24 +23,26 @@ public sealed class PlayerHandoffs
     /// <summary>Players who have left, but whose handoff the next zone may not have received yet.</summary>
     public IEnumerable<PeerId> InTransit => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
 
-    /// <summary>A row for each player who has crossed a border, or is seen over one.</summary>
+    /// <summary>A row for each player who has crossed a border, or is visible across one.</summary>
     internal Table<MovedPlayer, PeerId> Moved { get; }
 
-    /// <summary>Where a player is who has crossed a border, or is seen over one; null for other players.</summary>
+    /// <summary>
+    /// The zone of a player who has crossed a border or is visible across one; null for other players.
+    /// </summary>
     public Whereabouts? WhereIs(PeerId player) =>
         Moved.Find(player) is { } moved ? new Whereabouts(moved.Zone, moved.Number, moved.Parcel) : null;
 
     /// <summary>Whether a session came here for a call that its client has not sent again yet.</summary>
     internal bool AwaitsCall(ulong session) =>
-        _transactor.Sessions.Find(session) is { } state && state.BroughtBy > state.Request;
+        _transactor.Sessions.Find(session) is { } state && state.RedirectedBy > state.Request;
 
     /// <summary>
     /// Packs a player's rows, and its session if it has one. <see cref="WhereIs"/> returns that handoff until
     /// <see cref="Delivered"/>.
     /// </summary>
     /// <returns>
-    /// The transaction, which has to be durable before the handoff leaves. 0 if the player has too much to take along,
-    /// or is not here.
+    /// The transaction, which has to be durable before the handoff is sent. 0 if the handoff would be too large, or the
+    /// player is not in this zone.
     /// </returns>
     public ulong Depart(PeerId player, ZoneId zone, long nowMs)
     {
@@ -51,7 +53,7 @@ public sealed class PlayerHandoffs
         var state = _transactor.Sessions.Find(player) ?? new SessionState(0, player);
         (Table Table, object Row)[] rows = [.. RowsOf(player)];
         var handoff = new PartWriter();
-        handoff.UInt32(state.BroughtBy);
+        handoff.UInt32(state.RedirectedBy);
         state.Write(handoff);
         BorderWatch.Write(handoff, rows);
         if (handoff.Length > HandoffBytesMax)
@@ -74,11 +76,13 @@ public sealed class PlayerHandoffs
         return outcome.Transaction;
     }
 
-    /// <summary>Takes over a player, whose session goes on here. A repeated handoff changes nothing.</summary>
+    /// <summary>
+    /// Takes over a player, whose session continues in this zone. A repeated handoff changes nothing.
+    /// </summary>
     /// <param name="handoff">What <see cref="Depart"/> packed.</param>
     /// <param name="number">Its <see cref="Whereabouts.Number"/>.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns>The transaction, which has to be durable before the sender hears of it, or a refusal.</returns>
+    /// <returns>The transaction, which has to be durable before the sender is notified, or a refusal.</returns>
     public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -90,7 +94,7 @@ public sealed class PlayerHandoffs
         if (Moved.Find(state.Peer) is { } known && known.Number >= number)
         {
             return known.Refused == number
-                ? new(RefusalCode.Rejected, "it was turned away before", 0)
+                ? new(RefusalCode.Rejected, "the handoff was already rejected", 0)
                 : new(RefusalCode.None, "", _transactor.Transaction);
         }
         if (_transactor.Sessions.IsFull || _transactor.Sessions.Find(state.Id) is not null)
@@ -98,7 +102,7 @@ public sealed class PlayerHandoffs
         var rows = handoff[^reader.Left..];
         _transactor.Sessions.TryEndAll(state.Peer);
         state.Came(_transactor.Transaction + 1, _transactor.WorldTimeMs);
-        state.BroughtBy = broughtBy;
+        state.RedirectedBy = broughtBy;
         var session = new PartWriter();
         state.Write(session);
         var outcome = _transactor.Execute(
@@ -116,9 +120,10 @@ public sealed class PlayerHandoffs
     }
 
     /// <summary>
-    /// Refuses a handoff for good. Its zone takes the player back, so a copy that is still on its way must not arrive.
+    /// Rejects a handoff permanently. The sending zone takes the player back, so a duplicate that is still in transit
+    /// must not be accepted.
     /// </summary>
-    /// <returns>The transaction, which has to be durable before the sender hears of it.</returns>
+    /// <returns>The transaction, which has to be durable before the sender is notified.</returns>
     public ulong Reject(PeerId player, uint number, ZoneId from, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -157,7 +162,7 @@ public sealed class PlayerHandoffs
 
     private void Unpack(ReadOnlySpan<byte> rows, PeerId player, uint number)
     {
-        // The copies from when the player was seen over the border.
+        // Drop the copies that were made while the player was visible across the border.
         ZonePartition.Drop(RowsOf(player));
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())
@@ -166,7 +171,7 @@ public sealed class PlayerHandoffs
             if (table.FindBytes(changes.Key) is not null)
             {
                 throw new ReducerRejectedException(
-                    $"{table.Definition.Name}: a row of player {player} has a key that is taken in the next zone"
+                    $"{table.Definition.Name}: a row of player {player} has a key that is already used in the next zone"
                 );
             }
             table.Put(row);

@@ -5,8 +5,8 @@ using Egregore.World.Journal;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// Splits and merges. A quadrant moves between its parent and its own zone as players do: in a numbered handoff, which
-/// the sender's journal holds until the receiver's journal has it.
+/// Splits and merges zones. A quadrant moves between its parent and its own zone as players do: in a numbered handoff,
+/// which the sender's journal holds until the receiver's journal has it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RegionTransfers
@@ -31,7 +31,7 @@ public sealed class RegionTransfers
     /// <summary>The ownership records of this zone and its quadrants; none while one is not durable.</summary>
     public IReadOnlyList<Ownership> Ownerships => _transactor.DurableTransaction < _ownershipTransaction ? [] : Own;
 
-    /// <summary>Whether a region has left that the other zone may not have yet.</summary>
+    /// <summary>Whether a region was handed off that the other zone may not have received yet.</summary>
     public bool IsInTransit => Pieces.Count > 0;
 
     /// <summary>The durable handoffs, which have to be sent until the receiver's ownership record arrives.</summary>
@@ -50,12 +50,12 @@ public sealed class RegionTransfers
     private Ownership[] Own => [.. OwnershipRows.Rows.Select(OwnershipOf)];
 
     /// <summary>
-    /// Gives a region away: one of this zone's quadrants becomes a zone (a split), or this zone goes back to its parent
+    /// Hands off a region: one of this zone's quadrants becomes a zone (a split), or this zone goes back to its parent
     /// (a merge). The rows stay as read-only copies until <see cref="ForgetFarRows"/>. It reads all rows of the zone.
     /// </summary>
     /// <param name="quadrant">One of this zone's quadrants, or this zone itself.</param>
-    /// <param name="sightCells">Copies of the rows within so many cells around it go along.</param>
-    /// <param name="bytesMax">Of the handoff.</param>
+    /// <param name="sightCells">The handoff includes copies of the rows within this many cells of the region.</param>
+    /// <param name="bytesMax">The maximum size of the handoff.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <returns>False if the zone does not own the whole region, or the handoff would be too large.</returns>
     public bool Give(ZoneId quadrant, int sightCells, int bytesMax, long nowMs)
@@ -80,10 +80,12 @@ public sealed class RegionTransfers
     }
 
     /// <summary>
-    /// Takes a region over. A repeated handoff changes nothing. One that brings a key which a row of this zone has goes
-    /// back with the next number, so both rows stay.
+    /// Takes over a region. A repeated handoff changes nothing. If one of its keys is already used in this zone, the
+    /// region is handed back with the next number, so that both rows survive.
     /// </summary>
-    /// <returns>False, and nothing changes, if it is not for this zone, or of another version of the game.</returns>
+    /// <returns>
+    /// False, with nothing changed, if the handoff is for another zone or from a different version of the game.
+    /// </returns>
     public bool Accept(RegionHandoff handoff, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -99,7 +101,9 @@ public sealed class RegionTransfers
         void SendBack() => StorePieces(Pieces, quadrant.ToString(), handoff.Rows);
     }
 
-    /// <summary>Another zone's <see cref="Ownerships"/> correct the map, and acknowledge handoffs.</summary>
+    /// <summary>
+    /// Applies another zone's <see cref="Ownerships"/>, which update the map and acknowledge handoffs.
+    /// </summary>
     public void ApplyOwnerships(IEnumerable<Ownership> ownerships, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -112,7 +116,7 @@ public sealed class RegionTransfers
         }
     }
 
-    /// <summary>Deletes the copies of rows that lie more than so many cells outside of this zone.</summary>
+    /// <summary>Deletes the copies of rows that lie more than the given number of cells outside this zone.</summary>
     public void ForgetFarRows(int sightCells, long nowMs)
     {
         _transactor.Advance(nowMs);
@@ -127,8 +131,8 @@ public sealed class RegionTransfers
     }
 
     /// <summary>
-    /// Records where the calls belong that the last transaction scheduled, and forgets the places of those it ended.
-    /// This is a transaction of its own in the same group, so a replay compares only what the reducer wrote.
+    /// Records the cells of the calls that the last transaction scheduled, and deletes those of the calls that it
+    /// ended. This is a transaction of its own in the same group, so a replay compares only what the reducer wrote.
     /// </summary>
     internal void PlaceCalls(PeerId sender, ScheduledId running)
     {
@@ -163,7 +167,7 @@ public sealed class RegionTransfers
     {
         var outcome = _transactor.Write(() =>
         {
-            // A region that comes back has arrived before, even if the acknowledgement was lost.
+            // If a region comes back, the other zone must have received it, even if the acknowledgement was lost.
             DropPieces(ownership.Quadrant);
             write();
             var name = ownership.Quadrant.ToString();
@@ -192,7 +196,7 @@ public sealed class RegionTransfers
             }
             clashes = known is not null && (table.CellOf(known) is not { } at || _map.Of(at) == _map.Here);
             if (clashes)
-                throw new ReducerRejectedException("a key is taken");
+                throw new ReducerRejectedException("a key is already in use");
             table.Put(row);
         }
     }
@@ -254,7 +258,9 @@ public sealed class RegionTransfers
         }
     }
 
-    /// <summary>The first cell that it wrote; else the place of the call that ran, or of the player.</summary>
+    /// <summary>
+    /// The first cell that the transaction wrote, or else the cell of the scheduled call or of the player.
+    /// </summary>
     private Cell? PlaceOfTransaction(PeerId sender, ScheduledId running)
     {
         foreach (var change in _db.Changes)

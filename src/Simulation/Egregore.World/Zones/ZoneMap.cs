@@ -3,14 +3,14 @@ using System.ComponentModel;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// The world as one zone knows it: a grid of squares, some of whose quadrants are zones of their own. The middle of
-/// square (0, 0) is the world's.
+/// The world as one zone knows it: a grid of squares, some of whose quadrants are zones of their own. Square (0, 0) is
+/// centred on the world's origin.
 /// </summary>
 /// <remarks>
 /// It is exact for the zone's own region, whose ownership records are in its journal. The rest comes from other zones
-/// and may be out of date, but always names a zone that knows more. For the world's thread only.
+/// and may be out of date, but always names a zone that knows more. Use it on the world's thread only.
 /// </remarks>
-/// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
+/// <param name="sideCells">The side length of a grid square in cells, at least 1.</param>
 /// <param name="here">The zone whose map this is.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ZoneMap(int sideCells, ZoneId here)
@@ -23,16 +23,13 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     /// <summary>The zone whose map this is.</summary>
     public ZoneId Here => here;
 
-    /// <summary>Rises whenever a border moves.</summary>
+    /// <summary>Increases whenever a border moves.</summary>
     public long Version { get; private set; }
 
-    /// <summary>
-    /// The quadrants that are worth splitting off, starting with the one that has closest to half of the players. Empty
-    /// if all players are in one smallest square, since no border could separate them.
-    /// </summary>
+    /// <summary>The quadrants of this zone that are currently separate zones.</summary>
     public IEnumerable<ZoneId> SplitOff => QuadrantsOf(here).Where(IsZone);
 
-    /// <summary>Whether a square is a zone of its own now. Those of the grid always are.</summary>
+    /// <summary>Whether a square is currently a separate zone. Top-level squares always are.</summary>
     public bool IsZone(ZoneId square)
     {
         if (square.Depth == 0)
@@ -85,7 +82,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         return cells;
     }
 
-    /// <summary>The cells of this zone that lie at most so many cells outside of another.</summary>
+    /// <summary>The cells of this zone that lie within the given number of cells of another zone.</summary>
     public IEnumerable<Cell> Strip(ZoneId other, int cells) =>
         LandOf(here).SelectMany(own => LandOf(other).SelectMany(next => Strip(own, next, cells))).Distinct();
 
@@ -107,11 +104,11 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     }
 
     /// <summary>
-    /// This zone's quadrants that are worth splitting off; first the one that comes closest to half of the players.
-    /// None where all players stand in one smallest square, since no border would part them.
+    /// The quadrants that are worth splitting off, starting with the one that has closest to half of the players. Empty
+    /// if all players are in one smallest square, since no border could separate them.
     /// </summary>
-    /// <param name="players">Where each player stands.</param>
-    /// <param name="sideCellsMin">No zone gets a shorter side, in cells.</param>
+    /// <param name="players">Each player's cell.</param>
+    /// <param name="sideCellsMin">The minimum side length of a zone, in cells.</param>
     public IReadOnlyList<ZoneId> QuadrantsToSplit(IEnumerable<Cell> players, int sideCellsMin)
     {
         var smallest = here;
@@ -132,7 +129,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         ];
     }
 
-    /// <summary>Cells along one side of a square.</summary>
+    /// <summary>The side length of a square, in cells.</summary>
     public int SideOf(ZoneId square) => sideCells >> square.Depth;
 
     /// <summary>
@@ -143,7 +140,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
 
     internal uint NumberOf(ZoneId square) => _own.GetValueOrDefault(square);
 
-    /// <summary>Takes the ownership records of this zone's journal.</summary>
+    /// <summary>Loads the ownership records from this zone's journal.</summary>
     internal void Own(IReadOnlyCollection<Ownership> ownerships)
     {
         if (
@@ -177,7 +174,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         Version++;
     }
 
-    /// <summary>How far a cell lies outside of a square, whichever zones have its quadrants.</summary>
+    /// <summary>How far a cell lies outside of a square, regardless of which zones own its quadrants.</summary>
     internal long OutsideSquare(ZoneId square, Cell cell)
     {
         var side = SideOf(square);

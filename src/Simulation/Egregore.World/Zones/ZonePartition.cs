@@ -11,7 +11,9 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ZonePartition
 {
-    /// <summary>The shortest side of a zone, in cells: a border's strip on either side, and some between.</summary>
+    /// <summary>
+    /// The minimum side length of a zone, in cells. It leaves room for a border strip on each side, and an interior.
+    /// </summary>
     public const int SideCellsMin = 32;
 
     private readonly Database _db;
@@ -28,7 +30,7 @@ public sealed class ZonePartition
         if (game.ZoneCells < SideCellsMin)
         {
             throw new InvalidOperationException(
-                $"{game.Name} has zones of {game.ZoneCells} cells along one side; it takes {SideCellsMin}."
+                $"{game.Name} has zones of {game.ZoneCells} cells per side; the minimum is {SideCellsMin}."
             );
         }
         _db = transactor.Db;
@@ -41,7 +43,7 @@ public sealed class ZonePartition
         Borders.RemoveGhosts(nowMs);
     }
 
-    /// <summary>Which zone has which cells, as far as this one knows.</summary>
+    /// <summary>Which zone owns which cells, as far as this one knows.</summary>
     public ZoneMap Map { get; }
 
     public PlayerHandoffs Players { get; }
@@ -51,25 +53,27 @@ public sealed class ZonePartition
     public RegionTransfers Regions { get; }
 
     /// <summary>
-    /// Asked to send a session to the zone that its call writes in. If it returns true, the call is not answered here.
-    /// It has left no trace, and runs there when the client sends it again.
+    /// Called to redirect a session to the zone in which its call writes. If it returns true, the call is not answered
+    /// here. It has been rolled back, and runs there when the client sends it again.
     /// </summary>
     public Func<ulong, ZoneId, bool>? Redirect { get; set; }
 
     /// <summary>The other zone in which the last transaction tried to write, if any.</summary>
     internal ZoneId? Beyond { get; set; }
 
-    /// <summary>The cell in which a motion state stands; null if the state is empty.</summary>
+    /// <summary>The cell that contains a motion state's position; null if the state is empty.</summary>
     public Cell? CellOf(ReadOnlySpan<byte> state) =>
         state.IsEmpty ? null : Cell.Of(_db.Definition.Motion!.Position(state), _db.Definition.Motion.IsFlat);
 
-    /// <summary>Sends a session on if its last call failed at a border, unless that call has brought it here.</summary>
+    /// <summary>
+    /// Redirects a session if its last call failed at a border, unless that call was already redirected here.
+    /// </summary>
     internal bool TryRedirect(SessionState session, uint request)
     {
-        var mayMove = session.BroughtBy != request || _isBeyondGivenAway;
+        var mayMove = session.RedirectedBy != request || _isBeyondGivenAway;
         if (Beyond is not { } zone || !mayMove || Redirect?.Invoke(session.Id, zone) != true)
             return false;
-        session.BroughtBy = request;
+        session.RedirectedBy = request;
         return true;
     }
 
@@ -85,15 +89,17 @@ public sealed class ZonePartition
             table.Drop(row);
     }
 
-    /// <summary>Reads a row that moves here for good. Fields that this version cannot read would be lost.</summary>
+    /// <summary>
+    /// Reads a row that moves to this zone permanently. Fields that this version cannot read would be lost.
+    /// </summary>
     internal static (Table Table, object Row) ReadWhole(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
         db.Find(tableId) is { } table
         && table.ReadRow(bytes) is { } row
         && !HasNewerField(bytes, table.Definition.Schema)
             ? (table, row)
-            : throw new ReducerRejectedException("another version of the game runs there");
+            : throw new ReducerRejectedException("the other zone runs another version of the game");
 
-    /// <summary>Whether the vtable of a verified FlatBuffer names a field behind those of the schema.</summary>
+    /// <summary>Whether the vtable of a verified FlatBuffer has a field beyond those of the schema.</summary>
     private static bool HasNewerField(ReadOnlySpan<byte> row, TableSchema schema)
     {
         const int headSlots = 2;
@@ -113,7 +119,7 @@ public sealed class ZonePartition
         if (home == Map.Here)
             return;
         Beyond = home;
-        throw new ReducerRejectedException("This reaches over a border inside the world. Go on a little.");
+        throw new ReducerRejectedException("That is across a zone border. Move a little closer.");
     }
 
     private bool IsLocal(Table table, object row)

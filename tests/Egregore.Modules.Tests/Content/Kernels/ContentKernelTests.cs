@@ -72,7 +72,7 @@ public sealed class ContentKernelTests : IDisposable
         var strong = (Item)item.Data.Value with { Kind = ItemKind.Bow, Stats = new ItemStats(999, 0, 0, 0) };
         Assert.Contains("999", Take(item with { Data = AssetData.Item(strong) }), StringComparison.Ordinal);
         Assert.Contains(
-            "another kind",
+            "a different kind",
             Take(ContentGenerator.Make(new Recipe(AssetDataType.Map, 7))),
             StringComparison.Ordinal
         );
@@ -131,7 +131,7 @@ public sealed class ContentKernelTests : IDisposable
     }
 
     [Fact]
-    public void Clients_that_run_no_kernels_are_not_drawn_but_can_share()
+    public void Clients_that_run_no_kernels_are_not_drawn_as_electors_but_can_share()
     {
         var mesh = new TestMesh();
         var options = new ContentOptions { Kernels = [(ModRole.Validator, ShortNames)] };

@@ -104,7 +104,7 @@ public sealed class AppealTests
         _mesh.Run(200);
         Decide(yes: false, _others);
         Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
-        Assert.Equal("Such a vote has just failed. Try again in an hour.", _bob.Appeal(Id, Why));
+        Assert.Equal("The same vote failed recently. Try again in an hour.", _bob.Appeal(Id, Why));
         // A modified client cannot repeat it either.
         _bob.Publish(Objection(_bob, 1, Why));
         _mesh.Run(200);
@@ -172,7 +172,7 @@ public sealed class AppealTests
     [Fact]
     public void One_witness_cannot_confirm_a_removal()
     {
-        // A gang's certificate, as above, and one neighbour who says the same.
+        // A gang's certificate, as above, and one neighbour who confirms it.
         var gang = new TestMesh();
         var members = Enumerable.Range(0, 5).Select(i => gang.Add($"{i}")).ToArray();
         members[0].Client.Share(Bow);

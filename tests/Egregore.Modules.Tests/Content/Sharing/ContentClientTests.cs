@@ -18,7 +18,7 @@ public sealed class ContentClientTests
         _mesh.Run((2 * TestMesh.LatencyMs) + 20);
         Assert.All(_mesh.Peers, peer => Assert.Equal(1, peer.Client.Count));
         Assert.Equal(AssetStatus.Accepted, ada.Events[^1].Status);
-        Assert.Equal("It is in the library already.", bob.Client.Share(Bow));
+        Assert.Equal("It is already in the library.", bob.Client.Share(Bow));
         Assert.Equal(eve.Digest, ada.Digest);
     }
 
@@ -169,7 +169,7 @@ public sealed class ContentClientTests
     {
         var peers = Enumerable.Range(0, 12).Select(i => _mesh.Add($"{i}")).ToArray();
         var (ada, friends) = (peers[0], peers[1..4]);
-        // In the friends' modified clients, nobody else counts.
+        // In the friends' modified clients, no other peer can be an elector.
         foreach (var other in peers.Except(friends))
             Array.ForEach(friends, friend => friend.Weights[other.Self] = 0);
         var proposal = new Proposal
@@ -224,7 +224,7 @@ public sealed class ContentClientTests
     }
 
     [Fact]
-    public void An_own_rating_is_saved_at_once()
+    public void A_players_own_rating_is_saved_at_once()
     {
         _mesh.AddVoters(2);
         var (ada, bob) = (_mesh.Add("Ada"), _mesh.Add("Bob"));
@@ -396,7 +396,7 @@ public sealed class ContentClientTests
         return memories.Count;
     }
 
-    /// <summary>Shields among 40 items that are made for a player.</summary>
+    /// <summary>Counts the shields among 40 items that are generated for a player.</summary>
     private static int ShieldsFor(TestPeer player) =>
         Enumerable
             .Range(0, 40)

@@ -101,7 +101,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void A_full_library_comes_back_as_it_was()
+    public void A_full_library_is_restored_unchanged()
     {
         Share(0);
         Rate(_trusted, 0, stars: 5);

@@ -71,7 +71,7 @@ public sealed class HashTableTests
     public void A_super_peer_fetches_its_share_and_is_asked_first()
     {
         var big = _mesh.Add("Big", Small with { Breadth = 16 });
-        // It fetches its share from one peer after the other.
+        // It fetches its share from one peer at a time.
         for (var i = 0; i < 12; i++)
         {
             _mesh.Run(1_000);
@@ -87,7 +87,7 @@ public sealed class HashTableTests
         };
         foreach (var peer in _mesh.Peers.Where(peer => peer != big))
             peer.Client.Search(_id);
-        // Some store it themselves.
+        // Some peers store the asset themselves, and need no lookup.
         var searchers = _mesh.Peers.Count(peer => peer != big && !peer.Client.Has(_id));
         _mesh.Run(250);
         Assert.InRange(searchers, 5, 30);

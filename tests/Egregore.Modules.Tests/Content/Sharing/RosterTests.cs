@@ -13,7 +13,7 @@ public sealed class RosterTests
     private readonly TestMesh _mesh = new();
 
     [Fact]
-    public void A_newcomers_of_new_keys_neither_keeps_an_asset_out_nor_takes_it_out_against_one_old_player()
+    public void Many_new_keys_can_neither_block_nor_remove_an_asset_against_one_established_player()
     {
         var (ada, old) = (_mesh.Add("Ada"), _mesh.Add("Old"));
         _mesh.AddVoters(2);

@@ -79,7 +79,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
         Assert.All(Generate(reloaded, "quest", 12, "city"), draft => Assert.Contains("theme:city", draft.Tags));
     }
 
-    /// <summary>Rates five drafts that have all of some tags, and checks how the shares of tags change.</summary>
+    /// <summary>Rates five drafts that have all the given tags, and checks how the shares of tags change.</summary>
     private void AssertSteered(TestPeer player, string kind, string[] tags, int stars, int lowRatings)
     {
         var drafts = Generate(player, kind, Drafts * tags.Length);
@@ -107,7 +107,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
             .CountBy(tag => tag)
             .ToDictionary(count => count.Key, count => count.Value / (double)drafts.Length);
 
-    /// <summary>Four at a time, as the page asks.</summary>
+    /// <summary>Generates four drafts at a time, as the page does.</summary>
     private ImmutableArray<AssetInfo> Generate(TestPeer player, string kind, int count, string theme = "")
     {
         var make = new Generate

@@ -37,7 +37,7 @@ internal sealed class TestMesh
         if (Weight > 0)
             _weights[peer.Self] = Weight;
         SendRoster();
-        // They exchange beacons.
+        // Lets the peers exchange beacons.
         Run(1_200);
         return peer;
     }
@@ -114,19 +114,19 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
 
     public EcdsaP256 Key => _key;
 
-    /// <summary>It neither sends nor receives.</summary>
+    /// <summary>If true, the peer neither sends nor receives.</summary>
     public bool IsAway { get; set; }
 
-    /// <summary>It is a member of the mesh, but does not run the module.</summary>
+    /// <summary>If true, the peer is a member of the mesh, but does not run the module.</summary>
     public bool IsBot { get; set; }
 
     /// <summary>The time that a signature takes.</summary>
     public int SlowMs { get; set; }
 
-    /// <summary>The events that its page has got.</summary>
+    /// <summary>The events that its page has received.</summary>
     public List<AssetInfo> Events { get; } = [];
 
-    /// <summary>The direct messages that it has got.</summary>
+    /// <summary>The direct messages that it has received.</summary>
     public List<MessageBody> Received { get; } = [];
 
     /// <summary>How often it has tried to send an asset to the server.</summary>
@@ -140,7 +140,7 @@ internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? optio
     /// <summary>Replaces its answers to lookups.</summary>
     public Func<Lookup, LookupResult>? Lie { get; set; }
 
-    /// <summary>Runs a kernel on an input; null: it runs none.</summary>
+    /// <summary>Runs a kernel on an input; null if the peer runs no kernels.</summary>
     public Func<ReadOnlyMemory<byte>, byte[], byte[]?>? Kernels { get; set; }
 
     public bool RunsKernels => Kernels is not null;

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 
 const CHOICES_MAX = 24;
 
-// Plays once; of each group of options it takes the one that `choices` says, then the last one.
+// Plays once. From each group of options it picks the one in `choices`, or the last one once `choices` runs out.
 function play(yarn, choices) {
   const runner = new bondage.Runner();
   runner.load(yarn.trim());
@@ -23,7 +23,7 @@ function play(yarn, choices) {
   return asked;
 }
 
-// Dialogs return to their hub, so each different offer is explored once.
+// Dialogs return to their hub, so each distinct set of options is explored once.
 function playAll(yarn, choices = [], seen = new Set()) {
   const asked = play(yarn, choices);
   for (let at = choices.length; at < asked.length; at++) {

@@ -1,4 +1,5 @@
-// Plays a file with bondage.js in several ways, and prints what is said and done. Takes JSON on standard input.
+// Plays a file with bondage.js with several sets of choices, and prints its lines and commands. Takes JSON on standard
+// input.
 import bondage from '@mnbroatch/bondage';
 import { readFileSync } from 'node:fs';
 

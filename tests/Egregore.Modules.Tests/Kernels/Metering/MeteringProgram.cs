@@ -3,9 +3,9 @@ using Egregore.Sandbox.Wasm;
 namespace Egregore.Sandbox.Tests;
 
 /// <summary>
-/// Random modules made of control flow: blocks, loops, arms, tables of branches, returns, calls, recursion, traps,
-/// lengths. Every back edge takes one from a budget and traps when there is none left, so each of them ends. Export
-/// <c>run</c> takes two numbers; import <c>host.call</c> takes one and gives one.
+/// Generates random modules that exercise control flow: blocks, loops, if/else, branch tables, returns, calls,
+/// recursion, traps and instructions with a length. Every back edge decrements a budget and traps at zero, so every
+/// module terminates. The export <c>run</c> takes two numbers; the import <c>host.call</c> takes one and returns one.
 /// </summary>
 internal sealed class MeteringProgram
 {
@@ -24,7 +24,7 @@ internal sealed class MeteringProgram
         var program = new MeteringProgram(seed);
         var module = new ByteWriter();
         module.Bytes([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
-        // Types: 0 run and its like, 1 the host's, 2 two results.
+        // Type 0 is for run and similar functions, type 1 for the host's function, and type 2 has two results.
         module.Section(
             SectionId.Type,
             [3, 0x60, 2, 0x7f, 0x7f, 1, 0x7f, 0x60, 1, 0x7f, 1, 0x7f, 0x60, 1, 0x7f, 2, 0x7f, 0x7f]
@@ -75,7 +75,7 @@ internal sealed class MeteringProgram
         }
     }
 
-    /// <summary>Whether what follows is never reached.</summary>
+    /// <summary>Emits a statement, and returns whether the code after it is unreachable.</summary>
     private bool Statement(int depth)
     {
         _left--;

@@ -3,8 +3,9 @@ using Egregore.Sandbox.Wasm;
 namespace Egregore.Sandbox.Tests;
 
 /// <summary>
-/// Counts the plain way: before every instruction its weight is added to a global, exported as <c>count</c>. Slow, and
-/// with nothing in common with the meter's plan but the table of weights, so it says what the meter has to arrive at.
+/// A naive reference meter: before every instruction, it adds that instruction's weight to a global exported as
+/// <c>count</c>. It is slow, and shares only the table of weights with the real meter, so it gives an independent
+/// expected value.
 /// </summary>
 internal static class MeteringReference
 {
@@ -83,7 +84,7 @@ internal static class MeteringReference
         while (!instructions.AtEnd)
         {
             instructions.Read();
-            // Nothing may stand between the end of an arm and its else; both cost nothing.
+            // No code may be inserted between the end of an arm and its else. Both cost nothing.
             if (FuelCost.Of(instructions.Op) > 0)
                 Add(code, global, FuelCost.Of(instructions.Op));
             if (FuelCost.LengthShift(instructions.Op) is { } shift)

@@ -5,7 +5,7 @@ using Wasmtime;
 
 namespace Egregore.Sandbox.Tests;
 
-/// <summary>The meter in both engines, and against counting instruction by instruction.</summary>
+/// <summary>Runs metered modules in both engines, and compares their fuel with a per-instruction count.</summary>
 public sealed class MeteringTests
 {
     private const int Programs = 120;
@@ -39,7 +39,7 @@ public sealed class MeteringTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_metered_program_pays_what_it_executed_and_does_the_same_in_both_engines()
+    public async Task A_metered_program_pays_for_what_it_executes_and_behaves_the_same_in_both_engines()
     {
         using var node = new NodeProcess();
         var modules = new (byte[] Meter, byte[] Deep, byte[] Shallow)[Programs];
@@ -101,7 +101,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void A_loop_without_end_stops_and_says_that_it_is_out_of_fuel()
+    public void An_infinite_loop_stops_and_reports_that_it_is_out_of_fuel()
     {
         // (func (export "run") (loop (br 0)))
         var module = Meter.Instrument(Module([0x03, 0x40, 0x0c, 0, 0x0b]));
@@ -128,7 +128,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void A_length_that_the_fuel_does_not_cover_moves_nothing()
+    public void A_bulk_operation_that_exceeds_the_fuel_writes_nothing()
     {
         // memory.fill(0, 1, 65536)
         var instance = Running.Instantiate(
@@ -141,7 +141,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void Recursion_without_end_stops_at_the_depth_given()
+    public void Infinite_recursion_stops_at_the_given_depth()
     {
         var instance = Running.Instantiate(
             Meter.Instrument(Module([0x10, 0]), new MeterOptions { CallDepthMax = 500 })
@@ -153,7 +153,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void A_trap_of_the_program_stays_what_it_is()
+    public void A_programs_own_trap_is_unchanged()
     {
         var instance = Running.Instantiate(Meter.Instrument(Module([0x00])));
         var gauge = new FuelGauge(instance) { Fuel = 10 };
@@ -162,7 +162,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void What_cannot_be_metered_is_refused_with_the_reason()
+    public void A_module_that_cannot_be_metered_is_refused_with_the_reason()
     {
         var module = Module([]);
         var metered = Meter.Instrument(module);
@@ -217,12 +217,12 @@ public sealed class MeteringTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_computed_NaN_is_the_canonical_one_where_that_is_asked(bool canonical)
+    public void A_computed_NaN_is_canonicalized_if_requested(bool canonical)
     {
         byte[] infinity = [0x44, 0, 0, 0, 0, 0, 0, 0xf0, 0x7f];
         byte[] vector = [0xfd, 0x0c, 0, 0, 0x80, 0x7f, 0, 0, 0x80, 0x7f, 0, 0, 0x80, 0x7f, 0, 0, 0x80, 0x3f];
         var module = Module([
-            // f64: infinity - infinity to 0, and the same, negated after it was computed, to 8.
+            // f64: stores infinity - infinity at address 0, and its negation at address 8.
             0x41,
             0,
             .. infinity,
@@ -240,7 +240,7 @@ public sealed class MeteringTests
             0x39,
             0,
             0,
-            // f32x4: the lanes infinity, infinity, infinity and 1 less themselves, to 16.
+            // f32x4: subtracts the lanes (infinity, infinity, infinity, 1) from themselves, and stores them at 16.
             0x41,
             16,
             .. vector,
@@ -269,7 +269,7 @@ public sealed class MeteringTests
     }
 
     [Fact]
-    public void A_module_of_nothing_gets_its_global()
+    public void An_empty_module_gets_its_fuel_global()
     {
         var metered = Meter.Instrument([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0], new MeterOptions { InitialFuel = 77 });
         Assert.Equal(77, new FuelGauge(Running.Instantiate(metered)).Fuel);
@@ -304,7 +304,9 @@ public sealed class MeteringTests
         return new Outcome(result, string.Join(',', trace), hash, gauge.Fuel, gauge.CallsLeft ?? 0);
     }
 
-    /// <summary>One function <c>run</c> without parameters and results, one memory of a page.</summary>
+    /// <summary>
+    /// A module with one page of memory and one function <c>run</c>, which has no parameters or results.
+    /// </summary>
     private static byte[] Module(byte[] code) =>
         [
             0,
@@ -350,7 +352,7 @@ public sealed class MeteringTests
             0x0b,
         ];
 
-    /// <summary>Two bytes, whatever the number.</summary>
+    /// <summary>Encodes a size as LEB128, always in two bytes.</summary>
     private static byte[] Size(int value) => [(byte)(value | 0x80), (byte)(value >> 7)];
 
     private sealed record Row(

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Egregore.Sandbox.Tests;
 
-/// <summary>Runs a script by <c>node</c> in a folder of its own, files in, files out.</summary>
+/// <summary>Runs a script with <c>node</c> in a temporary folder, and exchanges data with it through files.</summary>
 internal sealed class NodeProcess : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
@@ -13,7 +13,7 @@ internal sealed class NodeProcess : IDisposable
 
     public byte[] Read(string name) => File.ReadAllBytes(Path.Combine(_folder, name));
 
-    /// <summary>What the script wrote to its output; fails where it ended with an error.</summary>
+    /// <summary>Runs a script and returns its standard output. Fails if the script exits with an error.</summary>
     public async Task<string> RunAsync(string script)
     {
         Write("script.cjs", Encoding.UTF8.GetBytes(script));

@@ -3,8 +3,8 @@ using Wasmtime;
 namespace Egregore.Sandbox.Tests;
 
 /// <summary>
-/// Metered modules in Wasmtime, with the sandbox's settings but for one: thousands of small modules run once each, so
-/// they are compiled quickly and not optimised.
+/// Runs metered modules in Wasmtime with the sandbox's settings, except that optimisation is off: thousands of small
+/// modules run once each, so compile time matters most.
 /// </summary>
 internal static class Running
 {
@@ -17,8 +17,9 @@ internal static class Running
         return store;
     }
 
-    /// <summary>An instance; its import <c>host.call</c>, where it has one, gives its number with two bits
-    /// turned.</summary>
+    /// <summary>
+    /// Instantiates a module. Its import <c>host.call</c>, if any, returns its argument with two bits flipped.
+    /// </summary>
     public static Instance Instantiate(byte[] bytes)
     {
         using var module = Wasmtime.Module.FromBytes(Engine, "test", bytes);

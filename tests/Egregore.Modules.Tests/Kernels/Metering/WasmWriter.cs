@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Egregore.Sandbox.Tests;
 
-/// <summary>Writes modules for tests: sections from what was added, indices in the order of adding.</summary>
+/// <summary>Builds WebAssembly modules for tests. Indices are assigned in the order in which items are added.</summary>
 internal sealed class WasmWriter
 {
     private readonly List<byte[]> _types = [];
@@ -77,7 +77,7 @@ internal sealed class WasmWriter
     public void Import(string module, string name, byte kind, byte[] type) =>
         _imports.Add([.. Name(module), .. Name(name), kind, .. type]);
 
-    /// <summary>Adds a function; its body stands without the closing end.</summary>
+    /// <summary>Adds a function; the body excludes the closing <c>end</c>.</summary>
     public int Func(int type, string? export, byte[] body, params (uint Count, byte Type)[] locals)
     {
         _functions.Add(U((uint)type));
@@ -95,7 +95,7 @@ internal sealed class WasmWriter
         return index;
     }
 
-    /// <summary>Adds a function of a type of its own.</summary>
+    /// <summary>Adds a function with a new type.</summary>
     public int Func(
         byte[] parameters,
         byte[] results,

@@ -5,7 +5,7 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests.Physics;
 
-/// <summary>Every right answer holds, and each kind of lie is caught for its own reason.</summary>
+/// <summary>Every correct result passes, and each kind of falsified result is rejected for its own reason.</summary>
 public sealed class PhysicsInvariantTests
 {
     private const int Header = 32;
@@ -18,7 +18,7 @@ public sealed class PhysicsInvariantTests
     [InlineData(20, 20)]
     [InlineData(40, 20)]
     [Trait("Suite", "Full")]
-    public void Right_answers_hold_from_the_first_fall_to_rest(int first, int count)
+    public void Correct_results_pass_from_the_first_fall_until_rest(int first, int count)
     {
         for (var seed = first; seed < first + count; seed++)
         {
@@ -36,7 +36,7 @@ public sealed class PhysicsInvariantTests
     }
 
     [Fact]
-    public void A_pile_that_blasts_apart_holds()
+    public void A_pile_that_blasts_apart_passes()
     {
         var scene = PhysicsScene.Pile(200);
         for (var task = 0; task < 12; task++)
@@ -68,7 +68,7 @@ public sealed class PhysicsInvariantTests
         void Caught(string reason, Func<byte[], byte[]> lie)
         {
             var verdict = Invariant.Check(default, input, lie([.. output]));
-            Assert.False(verdict.Holds, $"Nobody saw this: {reason}.");
+            Assert.False(verdict.Holds, $"Not detected: {reason}.");
             Assert.Contains(reason, verdict.Reason, StringComparison.Ordinal);
         }
 
@@ -79,24 +79,24 @@ public sealed class PhysicsInvariantTests
         Caught("count", lie => With(lie, 4, 0));
         Caught("count", lie => With(lie, 8, 100_000));
         Caught("more impacts", lie => With([.. lie, .. new byte[20]], 20, 1));
-        Caught("as many bodies", lie => PhysicsRun.Of(PhysicsScene.Pile(29).Task()).Output);
+        Caught("number of bodies", lie => PhysicsRun.Of(PhysicsScene.Pile(29).Task()).Output);
         Caught("flag", lie => With(lie, 16, 2));
-        Caught("all rest", lie => With(lie, 16, 1 - rest));
-        Caught("Pairs are left out", lie => With(lie[..^4], 8, pairCount - 1));
-        Caught("two bodies in order", lie => With(lie, pairs, 0x0001_0005));
-        Caught("two bodies in order", lie => With(lie, pairs, 0x00FF_0001));
+        Caught("all-at-rest", lie => With(lie, 16, 1 - rest));
+        Caught("pairs are missing", lie => With(lie[..^4], 8, pairCount - 1));
+        Caught("bodies in order", lie => With(lie, pairs, 0x0001_0005));
+        Caught("bodies in order", lie => With(lie, pairs, 0x00FF_0001));
         Caught("not in order", lie => With(lie, pairs + 4, BinaryPrimitives.ReadUInt32LittleEndian(lie.AsSpan(pairs))));
         Caught("not finite", lie => With(lie, Header, float.NaN));
         Caught("not finite", lie => With(lie, Header + Body + 28, float.PositiveInfinity));
-        Caught("length 1", lie => With(lie, Header + 24, 0.9f));
+        Caught("length is not 1", lie => With(lie, Header + 24, 0.9f));
         Caught("state", lie => With(lie, Header + 52, 9));
         Caught("marked as slow", lie => With(lie, Header + 28, 0.5f));
         Caught("fell asleep", lie => With(lie, Header + 52, (uint)PhysicsBodyState.Asleep));
-        Caught("in its sleep", lie => With(lie, Header + (29 * Body), 10.5f));
+        Caught("while asleep", lie => With(lie, Header + (29 * Body), 10.5f));
         Caught("faster than", lie => Awake(With(lie, Header + 28, 80f)));
         Caught("deep in a voxel", lie => With(lie, Header + 4, -0.4f));
         Caught("farther than", lie => With(lie, Header, x - 6));
-        // Each within what one body could do, all of them not.
+        // Each body's gain is plausible on its own, but the total is not.
         Caught("more energy", lie => All(Awake(lie), 30, 32, 1.5f));
         Caught("more energy", lie => All(lie, 30, 4, 0.2f));
     }
@@ -115,12 +115,12 @@ public sealed class PhysicsInvariantTests
         var output = PhysicsRun.Of(input).Output;
         Assert.Null(Invariant.Check(default, input, output).Reason);
         Assert.Contains(
-            "in its sleep",
+            "while asleep",
             Invariant.Check(default, input, With([.. output], Header + Body, 0.5f)).Reason,
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "in its sleep",
+            "while asleep",
             Invariant.Check(default, input, With([.. output], Header + Body + 28, 0.1f)).Reason,
             StringComparison.Ordinal
         );
@@ -129,7 +129,7 @@ public sealed class PhysicsInvariantTests
             Invariant.Check(default, input, With([.. output], Header + Body + 52, (uint)PhysicsBodyState.Slow)).Reason,
             StringComparison.Ordinal
         );
-        // Its speed and its mass are nothing that the others could have got.
+        // The other bodies cannot gain energy from the immovable body's speed and mass.
         Assert.Contains(
             "faster than",
             Invariant
@@ -140,7 +140,7 @@ public sealed class PhysicsInvariantTests
     }
 
     [Fact]
-    public void What_the_kernel_would_refuse_has_no_right_answer()
+    public void An_invalid_task_has_no_valid_result()
     {
         var input = PhysicsScene.Pile(3).Task();
         var output = PhysicsRun.Of(input).Output;
@@ -169,7 +169,7 @@ public sealed class PhysicsInvariantTests
             if (verdict.Holds)
                 held++;
         }
-        // A changed bit far behind the point changes nothing that a law speaks of.
+        // Flipping a low-order bit of a float violates no physical law, so some mutants pass.
         Assert.InRange(held, 1, 2000);
     }
 
@@ -182,7 +182,7 @@ public sealed class PhysicsInvariantTests
     private static byte[] With(byte[] bytes, int at, float value) =>
         With(bytes, at, BitConverter.SingleToUInt32Bits(value));
 
-    /// <summary>Nobody is slow or asleep.</summary>
+    /// <summary>Marks every body as neither slow nor asleep.</summary>
     private static byte[] Awake(byte[] bytes)
     {
         for (var i = 0; i < 29; i++)
@@ -190,7 +190,7 @@ public sealed class PhysicsInvariantTests
         return With(bytes, 16, 0);
     }
 
-    /// <summary>Adds to a number of each body that is awake.</summary>
+    /// <summary>Adds a value to one field of every awake body.</summary>
     private static byte[] All(byte[] bytes, int count, int at, float more)
     {
         for (var i = 0; i < count - 1; i++)

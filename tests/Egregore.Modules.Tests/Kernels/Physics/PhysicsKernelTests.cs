@@ -8,7 +8,7 @@ using Wasmtime;
 
 namespace Egregore.Kernels.Tests.Physics;
 
-/// <summary>The physics kernel does the same in both engines, and what bodies do.</summary>
+/// <summary>The physics kernel gives the same results in both engines, and bodies behave physically.</summary>
 public sealed class PhysicsKernelTests
 {
     [Fact]
@@ -34,7 +34,7 @@ public sealed class PhysicsKernelTests
             var ours = PhysicsRun.Of(tasks[i]);
             Assert.Equal(theirs[i].Code, ours.Code);
             Assert.Equal(theirs[i].Fuel, ours.Fuel);
-            Assert.True(ours.Output.AsSpan().SequenceEqual(theirs[i].Output), $"Task {i} gave other bytes in V8.");
+            Assert.True(ours.Output.AsSpan().SequenceEqual(theirs[i].Output), $"Task {i} gave different bytes in V8.");
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
-    public void A_body_in_the_air_falls_as_gravity_says()
+    public void A_body_in_the_air_falls_with_gravity()
     {
         var scene = new PhysicsScene { Settings = new PhysicsSettings { Steps = 6 } };
         scene.Bodies.Add(new PhysicsBody { Position = new Vector3(0, 20, 0), LinearVelocity = new Vector3(3, 0, 0) });
@@ -79,8 +79,8 @@ public sealed class PhysicsKernelTests
             scene.Step();
         PhysicsOutput.Read(scene.Step().Output, out var after);
         Assert.True(pairs > 400, $"{pairs} pairs touch in the pile.");
-        Assert.True(after.PairsFound < pairs / 2, $"{after.PairsFound} of {pairs} pairs touch yet.");
-        Assert.True(Spread(scene) > spread + 2, $"{spread} m from the middle before, {Spread(scene)} behind.");
+        Assert.True(after.PairsFound < pairs / 2, $"{after.PairsFound} of {pairs} pairs still touch.");
+        Assert.True(Spread(scene) > spread + 2, $"{spread} m from the centre before, {Spread(scene)} m after.");
         Assert.All(scene.Bodies, body => Assert.True(body.Position.Y > 0.3f));
         Assert.False(after.AllAtRest);
     }
@@ -125,11 +125,11 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
-    public void What_is_immovable_holds_what_falls_on_it_and_comes_back_as_it_was()
+    public void An_immovable_body_supports_others_and_is_returned_unchanged()
     {
         var scene = new PhysicsScene();
         var turned = Quaternion.Normalize(new Quaternion(0, 0.3f, 0, 0.951f));
-        // In the air, at a place and with a turn that no sum of steps gives back; its motion is passed over.
+        // In the air, with a position and rotation that integration would not preserve. Its velocity is ignored.
         scene.Bodies.Add(
             new PhysicsBody
             {
@@ -170,7 +170,7 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
-    public void A_pile_of_which_little_moves_costs_little()
+    public void A_mostly_resting_pile_costs_little()
     {
         PhysicsScene all = PhysicsScene.Pile(200),
             few = PhysicsScene.Pile(200);
@@ -202,7 +202,7 @@ public sealed class PhysicsKernelTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Hostile_tasks_are_refused_and_by_the_same_rules_here_and_there()
+    public void The_kernel_and_the_binding_refuse_the_same_hostile_tasks()
     {
         var good = PhysicsScene.Random(7).Task();
         var random = new Random(5);
@@ -247,7 +247,7 @@ public sealed class PhysicsKernelTests
             good[..64],
             new byte[1 << 20],
         ];
-        // Each word of the header and of the first things behind it.
+        // Each word of the header and of the first records after it.
         for (var at = 0; at < good.Length && at < 400; at += 4)
         {
             tasks.AddRange(floats.Select(value => With(good, at, BitConverter.SingleToUInt32Bits(value))));
@@ -277,7 +277,7 @@ public sealed class PhysicsKernelTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void A_task_too_large_has_no_room()
+    public void A_task_that_is_too_large_is_refused()
     {
         using var engine = WasmtimeEngine.Create();
         using var store = new Store(engine);
@@ -292,7 +292,7 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
-    public void The_builder_refuses_what_the_kernel_would()
+    public void The_builder_refuses_what_the_kernel_would_refuse()
     {
         var scene = new PhysicsScene();
         Assert.Throws<ArgumentException>(scene.Task);
@@ -331,14 +331,14 @@ public sealed class PhysicsKernelTests
                 "physics.wasm is not what driver.ts and Rapier link to."
             );
 
-            // An x64 processor computes the negative NaN. With positive ones everywhere, as on ARM, all is the same.
+            // An x64 processor computes the negative NaN. With positive NaNs, as on ARM, the output must be the same.
             var otherNaN = Meter.Instrument(module, options with { CanonicalizeNaN = true });
             for (var seed = 0; seed < 100; seed++)
             {
                 var task = PhysicsScene.Random(seed).Task();
                 var (ours, theirs) = (PhysicsRun.Of(task), PhysicsRun.Of(task, otherNaN));
                 Assert.Equal((ours.Code, ours.Fuel), (theirs.Code, theirs.Fuel));
-                Assert.True(ours.Output.AsSpan().SequenceEqual(theirs.Output), $"A NaN's bits are seen: seed {seed}.");
+                Assert.True(ours.Output.AsSpan().SequenceEqual(theirs.Output), $"NaN bits leak: seed {seed}.");
             }
         }
         finally

@@ -5,10 +5,10 @@ using Egregore.Work;
 
 namespace Egregore.Kernels.Tests.Physics;
 
-/// <summary>What came of a task.</summary>
-/// <param name="Code">0, or what a refusal says.</param>
+/// <summary>The result of a physics task.</summary>
+/// <param name="Code">0, or the kernel's error code.</param>
 /// <param name="Fuel">Fuel used.</param>
-/// <param name="Output">The answer's bytes.</param>
+/// <param name="Output">The output bytes.</param>
 internal sealed record PhysicsRun(long Code, long Fuel, byte[] Output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
@@ -18,7 +18,7 @@ internal sealed record PhysicsRun(long Code, long Fuel, byte[] Output)
 
     /// <summary>Runs a task in the sandbox.</summary>
     /// <param name="task">The task.</param>
-    /// <param name="metered">Another module than the kernel's.</param>
+    /// <param name="metered">A module to run instead of the kernel.</param>
     public static PhysicsRun Of(ReadOnlySpan<byte> task, byte[]? metered = null)
     {
         var run = metered is null

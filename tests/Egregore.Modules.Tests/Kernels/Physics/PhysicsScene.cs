@@ -3,12 +3,12 @@ using Egregore.Kernels.Physics;
 
 namespace Egregore.Kernels.Tests.Physics;
 
-/// <summary>A small world that tasks are made of, one after the other, as a host does.</summary>
+/// <summary>A small world that produces one task after another, as a host does.</summary>
 internal sealed class PhysicsScene
 {
     public PhysicsSettings Settings { get; init; } = new();
 
-    /// <summary>The kernel accepts other sizes than the one that the binding writes.</summary>
+    /// <summary>The kernel also accepts sizes other than the one that the binding writes.</summary>
     public float VoxelMetres { get; init; } = 1;
 
     public List<PhysicsBox> Boxes { get; } = [new(-40, -2, -40, 40, 0, 40)];
@@ -19,7 +19,7 @@ internal sealed class PhysicsScene
 
     public List<PhysicsBlast> Blasts { get; } = [];
 
-    /// <summary>Crates in a pile, 5 by 5 a layer, every seventh a ball.</summary>
+    /// <summary>A pile of crates in layers of 5 by 5. Every seventh body is a ball.</summary>
     public static PhysicsScene Pile(int count)
     {
         var scene = new PhysicsScene();
@@ -37,7 +37,7 @@ internal sealed class PhysicsScene
         return scene;
     }
 
-    /// <summary>Bodies of many sizes and turns over uneven ground; some asleep, some fast, with events.</summary>
+    /// <summary>Bodies of many sizes and rotations over uneven ground; some asleep, some fast, with events.</summary>
     public static PhysicsScene Random(int seed)
     {
         var random = new Random(seed);
@@ -106,9 +106,9 @@ internal sealed class PhysicsScene
         return task;
     }
 
-    /// <summary>Takes an answer as the new state; events are over.</summary>
-    /// <param name="output">The answer.</param>
-    /// <param name="sleep">Puts to sleep what was slow.</param>
+    /// <summary>Applies a task's output as the new state, and clears the events.</summary>
+    /// <param name="output">The task's output.</param>
+    /// <param name="sleep">Whether to put slow bodies to sleep.</param>
     public void Take(byte[] output, bool sleep = false)
     {
         Assert.Null(PhysicsOutput.Read(output, out var answer));
@@ -132,7 +132,7 @@ internal sealed class PhysicsScene
         Blasts.Clear();
     }
 
-    /// <summary>Runs a task and takes its answer.</summary>
+    /// <summary>Runs a task and applies its output.</summary>
     public PhysicsRun Step(bool sleep = false)
     {
         var run = PhysicsRun.Of(Task());

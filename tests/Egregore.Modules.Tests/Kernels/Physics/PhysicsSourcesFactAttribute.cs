@@ -1,13 +1,13 @@
 namespace Egregore.Kernels.Tests.Physics;
 
 /// <summary>
-/// A fact that links the kernel again; without the packages of kernels/physics it is skipped and says so.
+/// A fact that relinks the kernel. It is skipped if the packages of kernels/physics are not installed.
 /// </summary>
 public sealed class PhysicsSourcesFactAttribute : FactAttribute
 {
     public PhysicsSourcesFactAttribute()
     {
         if (!Directory.Exists(Path.Combine(PhysicsRun.Folder, "node_modules")))
-            Skip = "kernels/physics has no packages: npm ci there";
+            Skip = "packages are missing: run npm ci in kernels/physics";
     }
 }

@@ -5,7 +5,8 @@ using Xunit;
 namespace Egregore.Sandbox.Tests;
 
 /// <summary>
-/// Compiled kernels on disk: used when they are this folder's own and whole, and compiled anew otherwise.
+/// The disk cache of compiled kernels. A file is used only if it is intact and was written for this folder; otherwise
+/// the kernel is recompiled.
 /// </summary>
 public sealed class CompiledKernelsTests : IDisposable
 {
@@ -31,15 +32,15 @@ public sealed class CompiledKernelsTests : IDisposable
         {
             { "empty", _ => [] },
             { "cut", file => file[..(file.Length / 2)] },
-            { "a bit turned", file => [.. file[..^100], (byte)(file[^100] ^ 1), .. file[^99..]] },
-            { "a bit of the seal turned", file => [(byte)(file[0] ^ 1), .. file[1..]] },
+            { "a flipped bit", file => [.. file[..^100], (byte)(file[^100] ^ 1), .. file[^99..]] },
+            { "a flipped bit in the seal", file => [(byte)(file[0] ^ 1), .. file[1..]] },
             { "longer", file => [.. file, 0] },
             { "without a seal", file => file[32..] },
         };
 
     [Theory]
     [MemberData(nameof(Damages))]
-    public void A_damaged_file_is_compiled_anew(string what, Func<byte[], byte[]> damage)
+    public void A_damaged_file_is_recompiled(string what, Func<byte[], byte[]> damage)
     {
         Assert.True(Compiles(_echo));
         var file = Assert.Single(Files(Folder));
@@ -65,7 +66,7 @@ public sealed class CompiledKernelsTests : IDisposable
     }
 
     [Fact]
-    public void What_was_used_longest_ago_makes_room()
+    public void The_least_recently_used_file_is_evicted()
     {
         Assert.True(Compiles(_echo));
         var echo = Assert.Single(Files(Folder));
@@ -79,7 +80,7 @@ public sealed class CompiledKernelsTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_that_others_may_enter_is_not_used()
+    public void A_folder_that_other_users_can_access_is_not_used()
     {
         if (OperatingSystem.IsWindows())
             return;
@@ -93,7 +94,7 @@ public sealed class CompiledKernelsTests : IDisposable
     private static IEnumerable<string> Files(string folder) => Directory.EnumerateFiles(folder, "*.compiled");
 
     /// <summary>
-    /// Whether a process that starts now has to compile the kernel; either way it gets one that runs.
+    /// Whether a process that starts now has to compile the kernel; in either case, the kernel must run.
     /// </summary>
     private bool Compiles((KernelHash Hash, byte[] Module) kernel, string? folder = null)
     {
@@ -104,7 +105,7 @@ public sealed class CompiledKernelsTests : IDisposable
         return kept.Written;
     }
 
-    /// <summary>Sees whether a kernel had to be compiled.</summary>
+    /// <summary>Records whether a kernel had to be compiled.</summary>
     private sealed class Watched(CompiledKernels kernels) : ICompiledKernels
     {
         public bool Written { get; private set; }

@@ -48,7 +48,7 @@ public sealed class KernelModuleTests
 
     [Theory]
     [MemberData(nameof(NoKernels))]
-    public void What_is_no_kernel_is_refused_with_its_reason(string reason, Func<byte[]> module)
+    public void An_invalid_kernel_is_refused_with_the_reason(string reason, Func<byte[]> module)
     {
         var refused = Assert.Throws<KernelRefusedException>(() => KernelModule.Meter(module()));
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
@@ -77,7 +77,7 @@ public sealed class KernelModuleTests
     }
 
     [Fact]
-    public void An_export_of_what_is_not_there_is_refused()
+    public void An_export_of_a_missing_item_is_refused()
     {
         var writer = new WasmWriter();
         writer.Memory(1);
@@ -93,12 +93,12 @@ public sealed class KernelModuleTests
     }
 
     [Fact]
-    public void Bytes_of_another_name_are_not_loaded()
+    public void Bytes_that_do_not_match_the_hash_are_not_loaded()
     {
         var echo = Kernels.Echo();
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         Assert.Contains(
-            "not those of kernel",
+            "do not match the hash",
             Assert.Throws<KernelRefusedException>(() => sandbox.Load(KernelHash.Of([1]), echo.Module)).Message,
             StringComparison.Ordinal
         );

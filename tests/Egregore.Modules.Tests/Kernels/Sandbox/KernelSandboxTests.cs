@@ -12,7 +12,7 @@ public sealed class KernelSandboxTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [Fact]
-    public void A_kernel_gets_the_shared_block_with_the_input_behind_it()
+    public void A_kernel_gets_the_shared_block_followed_by_the_input()
     {
         var run = Run(Kernels.Echo(), [1, 2, 3], [4, 5]);
         Assert.Equal(WorkFault.None, run.Fault);
@@ -22,9 +22,9 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Fact]
-    public void A_run_sees_nothing_of_the_runs_before_it()
+    public void A_run_sees_no_state_from_earlier_runs()
     {
-        // Counts its runs in a global and in memory, and answers the byte that it counted in.
+        // Counts its runs in a global and in memory, and returns the counter byte.
         var writer = Kernels.Writer(
             WasmWriter.Join(
                 [0x23, 0, 0x41, 1, 0x6A, 0x24, 0], // global 0 += 1
@@ -39,7 +39,7 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Fact]
-    public void An_endless_loop_ends_with_its_fuel()
+    public void An_infinite_loop_stops_when_its_fuel_runs_out()
     {
         var run = Run(Endless(), [], []);
         Assert.Equal(WorkFault.OutOfFuel, run.Fault);
@@ -47,7 +47,7 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Fact]
-    public void Endless_recursion_ends_at_the_depth()
+    public void Infinite_recursion_stops_at_the_depth_limit()
     {
         // run calls itself; alloc is function 0.
         var run = Run(
@@ -81,7 +81,7 @@ public sealed class KernelSandboxTests : IDisposable
     [Fact]
     public void Memory_does_not_grow_past_its_bound()
     {
-        // Asks for 60,000 pages and answers what it got, as a byte of 255 for -1.
+        // Asks for 60,000 pages and returns the result as one byte, which is 255 for -1.
         var run = Run(
             Kernels.Of(
                 Kernels.Writer(WasmWriter.Join([0x41, 0], WasmWriter.Const(60_000), [0x40, 0, 0x3A, 0, 0, 0x42, 1]))
@@ -94,12 +94,12 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0x0000_0000_7FFF_FFFF, WorkFault.TooLarge)] // a length over what may be answered
-    [InlineData(0x0000_FFFF_0000_0100, WorkFault.Trapped)] // bytes that reach out of its memory
+    [InlineData(0x0000_0000_7FFF_FFFF, WorkFault.TooLarge)] // a length above the output limit
+    [InlineData(0x0000_FFFF_0000_0100, WorkFault.Trapped)] // a range outside its memory
     [InlineData(0x7FFF_FFFF_0000_0001, WorkFault.Trapped)]
     [InlineData(-7, WorkFault.Trapped)] // it refuses its input
     [InlineData(long.MinValue, WorkFault.Trapped)]
-    public void What_it_answers_is_not_believed(long answer, WorkFault fault)
+    public void A_kernels_output_range_is_validated(long answer, WorkFault fault)
     {
         var run = Run(Kernels.Answering(answer), [], [1]);
         Assert.Equal(fault, run.Fault);
@@ -112,7 +112,7 @@ public sealed class KernelSandboxTests : IDisposable
     [InlineData(65_536)]
     [InlineData(int.MaxValue)]
     [InlineData(int.MinValue)]
-    public void Where_it_wants_its_input_is_not_believed(int pointer)
+    public void A_kernels_input_address_is_validated(int pointer)
     {
         var run = Run(Kernels.Of(Kernels.Writer(Kernels.EchoBody, WasmWriter.Const(pointer))), [], [1, 2]);
         Assert.Equal(WorkFault.Trapped, run.Fault);
@@ -120,11 +120,11 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Fact]
-    public void A_kernel_that_is_not_there_is_missing() =>
+    public void An_unknown_kernel_is_reported_as_missing() =>
         Assert.Equal(WorkFault.Missing, _sandbox.Run(KernelHash.Of([1]), [], [], Fuel, 10).Fault);
 
     [Fact]
-    public void The_least_recently_used_kernel_makes_room()
+    public void The_least_recently_used_kernel_is_evicted()
     {
         var kernels = Enumerable.Range(0, KernelSandbox.KernelsMax + 1).Select(i => Kernels.Answering(i)).ToArray();
         foreach (var (hash, module) in kernels[..^1])
@@ -136,7 +136,7 @@ public sealed class KernelSandboxTests : IDisposable
     }
 
     [Fact]
-    public async Task A_run_is_ended_from_outside_and_others_go_on()
+    public async Task A_run_can_be_cancelled_while_others_continue()
     {
         var endless = Endless();
         _sandbox.Load(endless.Hash, endless.Module);
@@ -148,7 +148,7 @@ public sealed class KernelSandboxTests : IDisposable
             return _sandbox.Run(endless.Hash, [], [], long.MaxValue, 1, end.Token);
         });
         await begins.Task;
-        // One that uses up its fuel takes long enough for the first to be in its loop.
+        // A second run uses up its fuel, which takes long enough for the first run to enter its loop.
         await Task.Run(() => _sandbox.Run(endless.Hash, [], [], 1_000_000_000, 1));
         var other = Task.Run(() => _sandbox.Run(endless.Hash, [], [], 1_000_000_000, 1));
         await end.CancelAsync();
@@ -156,12 +156,12 @@ public sealed class KernelSandboxTests : IDisposable
         Assert.Equal((WorkFault.TooLate, "it was cancelled"), (run.Fault, run.Text));
         Assert.InRange(run.Fuel, 1u, ulong.MaxValue);
         Assert.Equal(WorkFault.OutOfFuel, (await other).Fault);
-        // One that is cancelled already does not get far.
+        // A run that is already cancelled stops early.
         Assert.Equal(WorkFault.TooLate, _sandbox.Run(endless.Hash, [], [], long.MaxValue, 1, end.Token).Fault);
     }
 
     [Fact]
-    public void A_run_has_its_time_and_no_more()
+    public void A_run_stops_at_its_time_limit()
     {
         var endless = Endless();
         using var hasty = new KernelSandbox(

@@ -5,7 +5,7 @@ namespace Egregore.Sandbox.Tests;
 /// <summary>Small kernels, good and bad.</summary>
 internal static class Kernels
 {
-    /// <summary>run: answers its own input.</summary>
+    /// <summary>A body for <c>run</c> that returns its input.</summary>
     public static readonly byte[] EchoBody =
     [
         .. WasmWriter.Get(0),
@@ -42,6 +42,6 @@ internal static class Kernels
 
     public static (KernelHash Hash, byte[] Module) Echo() => Of(Writer(EchoBody));
 
-    /// <summary>run: answers these bits whatever its input is.</summary>
+    /// <summary>A kernel whose <c>run</c> returns these bits for any input.</summary>
     public static (KernelHash Hash, byte[] Module) Answering(long bits) => Of(Writer([0x42, .. WasmWriter.S(bits)]));
 }

@@ -116,7 +116,7 @@ public sealed class ModelTests : IDisposable
         foreach (var other in others)
             other.Call(Calls.TellNpc(Listen(other), "Hello?"));
 
-        // Eight requests wait at most.
+        // At most eight requests can be pending.
         Assert.Equal("Pardon?", Ask(bob));
         bob.Choose("Fig");
         Assert.Equal((ConversationState.Waiting, 1, 8), (_ada.Talk()!.State, bob.Gold(), _model.Asked.Count));
@@ -166,7 +166,7 @@ public sealed class ModelTests : IDisposable
 
     private sealed class ScriptedModel : IChatClient
     {
-        /// <summary>Null: it fails.</summary>
+        /// <summary>The model's reply; null makes the request fail.</summary>
         public string? Answer { get; set; } = Coin;
 
         public Func<CancellationToken, Task> Before { get; set; } = _ => Task.CompletedTask;

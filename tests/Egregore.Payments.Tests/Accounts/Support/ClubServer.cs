@@ -10,7 +10,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Egregore.Accounts.Tests.Support;
 
-/// <summary>A real server of <see cref="Club"/> on SQLite, which takes the tokens of <see cref="Token"/>.</summary>
+/// <summary>A real server of <see cref="Club"/> on SQLite, which accepts the tokens of <see cref="Token"/>.</summary>
 public class ClubServer : IAsyncLifetime
 {
     public const string ApiKey = "a-key-of-the-operator-for-tests";
@@ -25,7 +25,7 @@ public class ClubServer : IAsyncLifetime
         {
             ["Accounts:Token:Secret"] = Secret,
             ["Accounts:Token:Audience"] = "club",
-            // Nothing listens there.
+            // No server listens on this port.
             ["Accounts:Providers:down:Authority"] = "http://127.0.0.1:9",
             ["Accounts:Providers:down:ClientId"] = "club",
         };

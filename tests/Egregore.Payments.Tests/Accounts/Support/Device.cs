@@ -27,7 +27,7 @@ public sealed class Device : IDisposable
 
     public PeerId Id => _key.Peer;
 
-    /// <summary>Updates a client until something holds.</summary>
+    /// <summary>Updates a client until a condition holds.</summary>
     public static async Task UntilAsync(GameClient client, Func<bool> holds)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -55,7 +55,7 @@ public sealed class Device : IDisposable
             }
         );
 
-    /// <summary>The id of the device's player.</summary>
+    /// <summary>Logs in, and returns the id of the device's player.</summary>
     public async Task<string> LogInAsync(string? token = null) =>
         (string)(await AskAsync("login", new() { ["token"] = token }))["account"]!["id"]!;
 

@@ -34,7 +34,7 @@ internal sealed class MeshPeer : IMeshHost
 
     public bool AcceptsGossip { get; set; } = true;
 
-    /// <summary>The signatures and verifications that wait for <see cref="AnswerCrypto"/>.</summary>
+    /// <summary>The signing and verification requests that wait for <see cref="AnswerCrypto"/>.</summary>
     public Queue<Action> Crypto { get; } = new();
 
     public List<(PeerId To, byte[] Envelope)> Sent { get; } = [];

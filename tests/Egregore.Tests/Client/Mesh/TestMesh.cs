@@ -55,7 +55,7 @@ internal sealed class TestMesh
     /// <summary>The link loses all messages, and neither end is told.</summary>
     public void Cut(MeshPeer a, MeshPeer b) => _links.ExceptWith([(a.Id, b.Id), (b.Id, a.Id)]);
 
-    /// <summary>Delivers all that was sent, and all that this causes.</summary>
+    /// <summary>Delivers all pending messages, and any messages that they cause.</summary>
     public void Deliver()
     {
         while (_peers.Find(peer => peer.Sent.Count + peer.Crypto.Count > 0) is { } from)

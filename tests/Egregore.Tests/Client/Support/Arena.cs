@@ -67,7 +67,7 @@ internal sealed class Arena
             puppet.Client.IsOffline = true;
     }
 
-    /// <summary>No direct link between these two works. It replaces an earlier pair.</summary>
+    /// <summary>Blocks direct links between two players, and unblocks any earlier pair.</summary>
     public void KeepApart(Puppet one, Puppet other) =>
         World.Path = (from, to) =>
             (from, to) == (one.Client, other.Client) || (to, from) == (one.Client, other.Client) ? null : from.Network;
@@ -81,7 +81,7 @@ internal sealed class Arena
         return Add(puppet.ClientCore.Name, key: puppet.Key);
     }
 
-    /// <summary>Lets time pass in frames of 50 ms. What a frame sends has arrived at its end.</summary>
+    /// <summary>Lets time pass in frames of 50 ms. Messages arrive by the end of the frame that sends them.</summary>
     public void Run(int milliseconds, Action? eachFrame = null)
     {
         for (var passed = 0; passed < milliseconds; passed += FrameMs)
@@ -100,7 +100,7 @@ internal sealed class Arena
         }
     }
 
-    /// <summary>All players' machines sleep for so long.</summary>
+    /// <summary>Suspends all players' machines for the given time.</summary>
     public void Sleep(int milliseconds)
     {
         foreach (var puppet in _puppets)

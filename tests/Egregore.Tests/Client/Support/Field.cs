@@ -5,7 +5,7 @@ namespace Egregore.Peer.Tests.Support;
 
 #pragma warning disable CA1822 // A reducer cannot be static.
 
-/// <summary>An open field, on which the server can move players and tell where they are.</summary>
+/// <summary>An open field, on which the server can move players and report their positions.</summary>
 internal sealed partial class Field : Game
 {
     /// <summary>The length of a step at full speed, in 1/256 unit.</summary>

@@ -28,7 +28,7 @@ internal sealed class Puppet : IClientCoreHost
             this,
             NowMs
         );
-        // Steps read the blocks.
+        // Movement prediction reads the blocks table.
         ClientCore.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
     }
 
@@ -62,13 +62,13 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>Its messages that the server is to relay.</summary>
     public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
 
-    /// <summary>Its messages of inputs: the last tick, the number of ticks, and when it was sent.</summary>
+    /// <summary>The input messages that it has sent, each with its last tick and its send time.</summary>
     public List<(uint Tick, long AtMs)> InputsSent { get; } = [];
 
     /// <summary>The links in its newest report.</summary>
     public MeshLink[] Links => [.. Sent<MeshReport>(Kind.MeshReport).Last().Links];
 
-    /// <summary>Its subscriptions, other than that to the blocks.</summary>
+    /// <summary>Its subscriptions, except the one to the blocks table.</summary>
     public List<Subscribe> Subscribes => [.. Sent<Subscribe>(Kind.Subscribe).Where(one => one.Id != Blocks)];
 
     public static Kind? KindOf(byte[] message) =>

@@ -2,11 +2,11 @@ using Microsoft.CodeAnalysis;
 
 namespace Egregore.Wire.Tests.Generator;
 
-/// <summary>What the generator cannot honour is a build error that names file, line and column.</summary>
+/// <summary>A schema that the generator cannot handle causes a build error with the file, line and column.</summary>
 public sealed class DiagnosticTests
 {
     [Theory]
-    // What FlatBuffers has and the generator has not.
+    // FlatBuffers features that the generator does not support.
     [InlineData("EGFB002", 2, 1, "include", "\ninclude \"other.fbs\";")]
     [InlineData("EGFB002", 1, 1, "include", "native_include \"x.h\";")]
     [InlineData("EGFB002", 2, 1, "rpc_service", "table T { a: int; }\nrpc_service S { Get(T): T; }")]
@@ -28,12 +28,12 @@ public sealed class DiagnosticTests
     [InlineData("EGFB002", 1, 24, "default", "table T { a: [ubyte] = []; }")]
     [InlineData("EGFB002", 1, 11, "not a table", "union U { string }")]
     [InlineData("EGFB002", 3, 14, "vector of unions", "table A { x: int; }\nunion U { A }\ntable T { a: [U]; }")]
-    // What FlatBuffers itself refuses.
+    // Schemas that FlatBuffers itself rejects.
     [InlineData("EGFB001", 1, 1, "'tabel'", "tabel T { }")]
     [InlineData("EGFB001", 3, 1, "';' was expected", "table T {\n  a: int\n}")]
     [InlineData("EGFB001", 2, 4, "'*'", "table T {\n  a*: int; }")]
     [InlineData("EGFB001", 1, 8, "its type", "enum E { A }")]
-    [InlineData("EGFB001", 2, 1, "no end", "\n/* for ever")]
+    [InlineData("EGFB001", 2, 1, "not closed", "\n/* for ever")]
     [InlineData("EGFB001", 1, 11, "closing quote", "attribute \"x;")]
     [InlineData("EGFB001", 1, 11, "end of file", "table T { ")]
     [InlineData("EGFB003", 2, 6, "'Nowhere'", "table T {\n  a: Nowhere;\n}")]
@@ -51,20 +51,20 @@ public sealed class DiagnosticTests
     [InlineData("EGFB004", 2, 11, "not one of the values", "enum E : byte { A = 1 }\ntable T { a: E; }")]
     [InlineData("EGFB004", 2, 18, "no value 'C'", "enum E : byte { A }\ntable T { a: E = C; }")]
     [InlineData("EGFB004", 1, 10, "integer type", "enum E : float { A }")]
-    [InlineData("EGFB004", 1, 20, "A is named twice", "enum E : byte { A, A = 0 }")]
-    [InlineData("EGFB004", 1, 24, "must rise", "enum E : byte { A = 1, B = 1 }")]
+    [InlineData("EGFB004", 1, 20, "A is declared twice", "enum E : byte { A, A = 0 }")]
+    [InlineData("EGFB004", 1, 24, "must be ascending", "enum E : byte { A = 1, B = 1 }")]
     [InlineData("EGFB004", 1, 17, "does not fit", "enum E : byte { A = 200 }")]
     [InlineData("EGFB004", 1, 30, "bit 8", "enum E : ubyte (bit_flags) { A = 8 }")]
     [InlineData("EGFB004", 1, 29, "unsigned", "enum E : byte (bit_flags) { A }")]
     [InlineData("EGFB004", 1, 6, "no values", "enum E : byte { }")]
-    [InlineData("EGFB004", 1, 12, "a struct holds", "struct S { a: string; }")]
+    [InlineData("EGFB004", 1, 12, "a struct can hold only", "struct S { a: string; }")]
     [InlineData("EGFB004", 1, 8, "holds itself", "struct S { a: S; }")]
     [InlineData("EGFB004", 1, 8, "no fields", "struct S { }")]
-    [InlineData("EGFB004", 1, 21, "no default", "struct S { a: int = 1; }")]
-    [InlineData("EGFB004", 1, 19, "never required", "table T { a: int (required); }")]
+    [InlineData("EGFB004", 1, 21, "cannot have a default", "struct S { a: int = 1; }")]
+    [InlineData("EGFB004", 1, 19, "cannot be required", "table T { a: int (required); }")]
     [InlineData("EGFB004", 2, 11, "root type", "struct S { a: int; }\nroot_type S;")]
     [InlineData("EGFB004", 1, 7, "no members", "union U { }")]
-    public void An_error_names_its_place(string id, int line, int column, string says, string schema)
+    public void An_error_names_its_location(string id, int line, int column, string says, string schema)
     {
         var diagnostic = Assert.Single(GeneratorRun.Diagnose(schema));
         Assert.Equal(id, diagnostic.Id);

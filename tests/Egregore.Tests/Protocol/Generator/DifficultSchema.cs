@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Egregore.Wire.Tests.Generator;
 
-/// <summary>A schema of sound declarations whose names are words of C# or names that generated code uses.</summary>
+/// <summary>A schema of valid declarations whose names are C# keywords or names that generated code uses.</summary>
 internal sealed class DifficultSchema
 {
     private static readonly string[] Words =
@@ -64,7 +64,7 @@ internal sealed class DifficultSchema
     {
         _random = new Random(seed);
         var types = Distinct([.. Words, .. Types, .. Types], 10);
-        // Its own, so that all schemas fit into one compilation; one has none.
+        // Each schema has its own namespace, so that all fit into one compilation. One has no namespace.
         var space = seed == 0 ? "" : $"Schema{seed}.";
         if (seed != 0)
         {

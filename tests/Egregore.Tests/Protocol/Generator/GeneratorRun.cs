@@ -11,7 +11,9 @@ internal static class GeneratorRun
 {
     public const string Path = "/game/arena.fbs";
 
-    /// <summary>What generated code refers to; all of .NET would take most of a compilation's time.</summary>
+    /// <summary>
+    /// Only the assemblies that generated code needs. Loading all of .NET would dominate the compile time.
+    /// </summary>
     private static readonly PortableExecutableReference[] References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
@@ -29,10 +31,10 @@ internal static class GeneratorRun
             .Select(p => MetadataReference.CreateFromFile(p)),
     ];
 
-    /// <summary>What the generator says of a schema.</summary>
+    /// <summary>The generator's diagnostics for a schema.</summary>
     public static ImmutableArray<Diagnostic> Diagnose(string schema) => Generate(schema).Diagnostics;
 
-    /// <summary>What the generator says and writes; the compilation around it is empty.</summary>
+    /// <summary>The generator's diagnostics and output, in an otherwise empty compilation.</summary>
     public static GeneratorDriverRunResult Generate(string schema) =>
         Driver()
             .AddAdditionalTexts([new Schema(schema)])
@@ -42,7 +44,7 @@ internal static class GeneratorRun
     public static GeneratorDriver Start(string schema) =>
         Driver().AddAdditionalTexts([new Schema(schema)]).RunGenerators(Compilation());
 
-    /// <summary>Runs the generator once, and puts what it writes into a compilation.</summary>
+    /// <summary>Runs the generator once, and adds its output to a compilation.</summary>
     public static Compilation Compile(string schema, out ImmutableArray<Diagnostic> said)
     {
         Driver()

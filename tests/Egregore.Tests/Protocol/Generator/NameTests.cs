@@ -4,12 +4,13 @@ using Microsoft.CodeAnalysis;
 namespace Egregore.Wire.Tests.Generator;
 
 /// <summary>
-/// FlatBuffers reserves next to no names. A schema that flatc takes compiles, or the generator names the place.
+/// FlatBuffers reserves almost no names. A schema that flatc accepts either compiles, or gets an error with its
+/// location.
 /// </summary>
 public sealed class NameTests
 {
     [Theory]
-    // Words of C#.
+    // C# keywords.
     [InlineData("enum Access : byte { public, private, internal } table Door { access: Access; }")]
     [InlineData("namespace Game.event; table Bell { times: int; }")]
     [InlineData("table lock { open: bool; } table Door { lock: lock; }")]
@@ -30,7 +31,7 @@ public sealed class NameTests
     [InlineData(
         "table Clone { id: int; } table Equals { id: int; } union Step { Clone, Equals } table Plan { a: Step; }"
     )]
-    // Types that come with another, or that generated code uses.
+    // Names of types that are generated along with another type, or that generated code uses.
     [InlineData(
         "table Ring { r: int; } enum ShapeType : byte { A } union Shape { Ring } table T { a: Shape; b: ShapeType; }"
     )]
@@ -38,7 +39,7 @@ public sealed class NameTests
     [InlineData("namespace A; table B { x: int; } namespace A.B; table C { x: int; }")]
     // Types whose names differ in case only.
     [InlineData("enum colour : byte { Red } table Colour { is: colour; }")]
-    public void A_schema_that_flatc_takes_compiles(string schema) => Assert.Empty(Compile(schema));
+    public void A_schema_that_flatc_accepts_compiles(string schema) => Assert.Empty(Compile(schema));
 
     [Theory]
     [InlineData("table Box { x: int; } union Load { Box } table Shelf { load_type: ubyte; load: Load; }", 74)]
@@ -47,9 +48,9 @@ public sealed class NameTests
     [InlineData("table Bag { name_byte_vector: int; name: string; }", 36)]
     [InlineData("table NONE { x: int; } union Load { NONE }", 37)]
     [InlineData("enum Ore : byte { null } table Rock { ore: Ore = null; }", 50)]
-    // These flatc takes, and C# cannot.
+    // flatc accepts these schemas, but C# cannot express them.
     [InlineData("table DoorView { x: int; } table Door { x: int; }", 34)]
-    public void A_name_that_is_taken_is_an_error_at_the_second_place(string schema, int column)
+    public void A_name_collision_is_reported_at_the_second_declaration(string schema, int column)
     {
         var error = Assert.Single(GeneratorRun.Diagnose(schema));
         Assert.Equal("EGFB004", error.Id);
@@ -57,7 +58,7 @@ public sealed class NameTests
     }
 
     [Fact]
-    public void A_field_that_is_added_leaves_the_others_their_names()
+    public void Adding_a_field_does_not_rename_the_others()
     {
         Assert.Equal(["HasOwner"], Properties("table House { has_owner: bool; }"));
         Assert.Equal(["HasOwner", "OwnerValue"], Properties("table House { has_owner: bool; owner: string; }"));
@@ -89,7 +90,7 @@ public sealed class NameTests
             var refusal = flatc.Refusal(schema);
             var result = GeneratorRun.Generate(schema);
             var said = result.Diagnostics;
-            // flatc alone minds a field that is named as a table declared before it.
+            // Only flatc rejects a field with the same name as an earlier table.
             var agrees = refusal is null
                 ? said.All(IsExplained)
                 : !said.IsEmpty || refusal.Contains("same as table/struct name");
@@ -103,7 +104,7 @@ public sealed class NameTests
                 compiled++;
             }
         }
-        // One compilation for all: each would read .NET's own types again.
+        // All schemas share one compilation, because each compilation would load .NET's types again.
         wrong.AddRange(
             GeneratorRun
                 .Compilation()
@@ -118,12 +119,12 @@ public sealed class NameTests
         Assert.True(compiled > Count / 2, $"only {compiled} of {Count} schemas compiled");
     }
 
-    /// <summary>What C# cannot do and FlatBuffers can.</summary>
+    /// <summary>Whether an error is about something that FlatBuffers allows but C# cannot express.</summary>
     private static bool IsExplained(Diagnostic error) =>
         error.Id == "EGFB004"
         && (
             error.GetMessage().Contains("has two fields named")
-            || error.GetMessage().Contains("is that of the reader of")
+            || error.GetMessage().Contains("is already used by the reader of")
             || error.GetMessage().Contains("is taken")
         );
 

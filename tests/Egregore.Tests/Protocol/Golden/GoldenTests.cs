@@ -34,7 +34,7 @@ public sealed class GoldenTests
                 + "1A"
                 + "00"
                 + "0000" // header: sequence, kind 26, ttl, flags
-                + "04000000" // the payload is 4 bytes on
+                + "04000000" // the payload starts 4 bytes later
                 + "18000000"
                 + "0102030405060708090A0B0C0D0E0F101112131415161718",
             Convert.ToHexString(buffer.AsSpan(0, length))
@@ -142,7 +142,7 @@ public sealed class GoldenTests
                 + "0900000000000000"
                 + "04000000" // Delta
                 + "01000000"
-                + "0C000000" // tables: one, 12 bytes on
+                + "0C000000" // tables: one, 12 bytes later
                 + "0800"
                 + "0C00"
                 + "0400"
@@ -176,8 +176,8 @@ public sealed class GoldenTests
     }
 
     /// <summary>
-    /// wire-ids.txt holds every enum value and field there ever was. New lines are welcome, lines that change or vanish
-    /// are not.
+    /// wire-ids.txt lists every enum value and field that has ever existed. Lines may be added, but never changed or
+    /// removed.
     /// </summary>
     [Fact]
     public void Ids_are_only_ever_appended()

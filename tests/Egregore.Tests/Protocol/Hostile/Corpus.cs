@@ -2,7 +2,9 @@ using Egregore.Wire.Tests.Oracle;
 
 namespace Egregore.Wire.Tests.Hostile;
 
-/// <summary>One table as hostile tests see it: how to make an honest buffer, and how to read a buffer as it.</summary>
+/// <summary>
+/// Describes one table for the fuzz tests: how to build a valid buffer, and how to read a buffer as that table.
+/// </summary>
 internal sealed record Specimen(string Name, Func<RandomValues, byte[]> Make, Func<byte[], VerifyError> Read);
 
 /// <summary>All tables of three schemas, found by reflection so that no new one is missed.</summary>
@@ -25,7 +27,7 @@ internal static class Corpus
             )
             .OrderBy(t => t.FullName, StringComparer.Ordinal);
 
-    /// <summary>The table that is the payload of <paramref name="kind"/>; null where the payload is no table.</summary>
+    /// <summary>The table that is the payload of <paramref name="kind"/>; null if the payload is not a table.</summary>
     public static Specimen? Of(Kind kind) =>
         kind switch
         {
@@ -56,7 +58,9 @@ internal static class Corpus
     private static Specimen OfTable<T>()
         where T : class, IFlatTable<T> => new(T.Schema.Name, random => random.Table<T>().ToArray(), Read<T>);
 
-    /// <summary>What the verifier accepts can be copied, written again and read again as the same value.</summary>
+    /// <summary>
+    /// Any buffer that the verifier accepts must survive copying, writing and reading with the same value.
+    /// </summary>
     private static VerifyError Read<T>(byte[] buffer)
         where T : class, IFlatTable<T>
     {

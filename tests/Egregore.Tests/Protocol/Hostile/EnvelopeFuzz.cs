@@ -2,17 +2,16 @@ using Egregore.Wire.Tests.Oracle;
 
 namespace Egregore.Wire.Tests.Hostile;
 
-/// <summary>What became of the inputs of one run.</summary>
+/// <summary>Counts the outcomes of one fuzz run.</summary>
 public sealed record FuzzReport(int Inputs, int Envelopes, int Payloads, SortedDictionary<VerifyError, int> Refused);
 
 /// <summary>
-/// A fuzz target: what a host does with bytes from a peer, fed with honest messages that were damaged. Every input is
-/// decoded as an envelope, its TTL lowered, its payload or batch read, its canonical bytes written. Any exception is a
-/// failure.
+/// A fuzz target that handles mutated messages as a host handles bytes from a peer. It decodes each input as an
+/// envelope, lowers its TTL, reads its payload or batch, and writes its canonical bytes. Any exception is a failure.
 /// </summary>
 /// <remarks>
-/// The smoke test takes 20,000 inputs; set <c>EGREGORE_FUZZ_INPUTS</c> for a longer run, <c>EGREGORE_FUZZ_SEED</c> for
-/// another one.
+/// The smoke test takes 20,000 inputs; set <c>EGREGORE_FUZZ_INPUTS</c> for a longer run, and <c>EGREGORE_FUZZ_SEED</c>
+/// for different inputs.
 /// </remarks>
 public static class EnvelopeFuzz
 {
@@ -69,7 +68,7 @@ public static class EnvelopeFuzz
             != EnvelopeCodec.SigningOverheadBytes + view.Payload.Length
         )
         {
-            throw new InvalidOperationException("the canonical bytes went wrong");
+            throw new InvalidOperationException("the canonical bytes are wrong");
         }
         if (view.Header.Kind == Kind.Batch && depth == 0)
         {
@@ -87,7 +86,7 @@ public static class EnvelopeFuzz
         return error;
     }
 
-    /// <summary>Honest envelopes of every kind, some with a batch of others.</summary>
+    /// <summary>Valid envelopes of every kind, some of which contain a batch of others.</summary>
     private static byte[][] Honest(int seed)
     {
         var random = new RandomValues(seed);
@@ -127,7 +126,8 @@ public static class EnvelopeFuzz
     }
 
     /// <summary>
-    /// An honest message with a few bytes or words changed, a piece cut, moved or grown; now and then noise alone.
+    /// Mutates a valid message by changing a few bytes or words, or by cutting, moving or growing a part. Sometimes
+    /// produces pure noise.
     /// </summary>
     private static int Mutate(Random random, byte[][] honest, byte[] scratch)
     {

@@ -6,7 +6,7 @@ namespace Egregore.Wire.Tests.Hostile;
 public sealed class EnvelopeFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Damaged_messages_harm_nobody()
+    public void Damaged_messages_never_throw()
     {
         var count = Setting("EGREGORE_FUZZ_INPUTS", 20_000);
         var seed = Setting("EGREGORE_FUZZ_SEED", 1);
@@ -18,7 +18,7 @@ public sealed class EnvelopeFuzzTests(ITestOutputHelper output)
         {
             output.WriteLine($"{error}: {times}");
         }
-        // Both sides of the verifier were reached, and many reasons to refuse.
+        // The run must cover both accepted and rejected inputs, and many reasons for rejection.
         Assert.InRange(report.Envelopes, count / 10, count * 9 / 10);
         Assert.InRange(report.Payloads, count / 20, count);
         Assert.True(report.Refused.Count >= 8, string.Join(", ", report.Refused.Keys));

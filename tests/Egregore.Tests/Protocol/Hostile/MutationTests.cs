@@ -11,7 +11,7 @@ public sealed class MutationTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Every_truncation_is_refused_or_sound(string name)
+    public void Every_truncation_is_refused_or_safe_to_read(string name)
     {
         var specimen = Find(name);
         var honest = Largest(specimen);
@@ -82,7 +82,7 @@ public sealed class MutationTests
             random.NextBytes(buffer);
             if (buffer.Length > 8)
             {
-                // A root that leads somewhere, else all of them end at the first check.
+                // Uses a root offset inside the buffer; otherwise every input would fail the first check.
                 BitConverter.TryWriteBytes(buffer, random.Next(2, buffer.Length / 4) * 4);
                 BitConverter.TryWriteBytes(buffer.AsSpan(4), (ushort)random.Next(4, 24));
             }
@@ -92,7 +92,7 @@ public sealed class MutationTests
 
     private static Specimen Find(string name) => Corpus.All.Single(s => s.Name == name);
 
-    // The largest of a few, but small enough that every bit can be tried.
+    // The largest of a few random buffers, but small enough to try flipping every bit.
     private static byte[] Largest(Specimen specimen)
     {
         var random = new RandomValues(seed: 3);

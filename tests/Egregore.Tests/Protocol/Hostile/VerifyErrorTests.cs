@@ -6,8 +6,7 @@ using Egregore.Wire.Tests.Everything.Inner;
 namespace Egregore.Wire.Tests.Hostile;
 
 /// <summary>
-/// Each reason to refuse, by a buffer made for it. The word positions are those of the 24-byte buffer that a Leaf with
-/// a name takes.
+/// Triggers each verifier error with a crafted buffer. The offsets refer to the 24-byte buffer of a Leaf with a name.
 /// </summary>
 public sealed class VerifyErrorTests
 {
@@ -20,7 +19,7 @@ public sealed class VerifyErrorTests
     private static byte[] Leaf => new Leaf { Name = "abc" }.ToArray();
 
     [Fact]
-    public void The_layout_the_other_tests_stand_on()
+    public void The_layout_is_as_the_other_tests_assume()
     {
         Assert.Equal(
             "0C000000" + "0000" + "060008000400" + "06000000" + "04000000" + "03000000" + "61626300",
@@ -84,7 +83,7 @@ public sealed class VerifyErrorTests
     }
 
     [Fact]
-    public void What_is_required()
+    public void A_missing_required_field_is_refused()
     {
         // A Header-less Envelope: an empty vtable, and a table without fields.
         byte[] empty = [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
@@ -117,7 +116,7 @@ public sealed class VerifyErrorTests
     }
 
     [Fact]
-    public void More_tables_than_allowed_even_when_they_are_one()
+    public void The_table_limit_counts_repeated_references_to_one_table()
     {
         var root = Root([.. Enumerable.Range(0, 5000).Select(i => new Leaf { Weight = (uint)i })]);
         var honest = root.ToArray();
@@ -125,7 +124,7 @@ public sealed class VerifyErrorTests
         Assert.Equal(VerifyError.TablesExceeded, RootView.TryRead(honest, limits with { TablesMax = 4096 }, out _));
         Assert.Equal(VerifyError.None, RootView.TryRead(honest, limits with { TablesMax = 5001 }, out _));
 
-        // The same vector, all of its offsets at its last leaf: few bytes, many visits.
+        // Points every offset in the vector at its last leaf, so that few bytes cause many visits.
         var vector = FindVector(honest, 5000);
         var target = vector + (4 * 5000) + BinaryPrimitives.ReadInt32LittleEndian(honest.AsSpan(vector + (4 * 5000)));
         for (var i = 1; i <= 5000; i++)
@@ -138,7 +137,7 @@ public sealed class VerifyErrorTests
     [Fact]
     public void A_small_buffer_may_not_cost_like_a_large_one()
     {
-        // 1000 names, all of them the one long string: a megabyte to read in 5 KB.
+        // 1000 names point at one long string, so a 5 KB buffer takes a megabyte of reading.
         var buffer = (Root([]) with { Names = [.. Enumerable.Repeat("", 999), new string('x', 1000)] }).ToArray();
         Assert.Equal(VerifyError.None, RootView.TryRead(buffer, out _));
         var vector = FindVector(buffer, 1000);
@@ -175,7 +174,7 @@ public sealed class VerifyErrorTests
     }
 
     [Fact]
-    public void Fields_and_slots_of_a_later_schema_are_passed_over()
+    public void Fields_and_slots_of_a_later_schema_are_skipped()
     {
         var newer = new PeerJoin
         {

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Egregore.Wire.Tests.Oracle;
 
 /// <summary>
-/// Runs Debian's flatc (package flatbuffers-compiler), the oracle of the format, in a folder of its own.
+/// Runs Debian's flatc (package flatbuffers-compiler), the reference implementation, in a temporary folder.
 /// </summary>
 internal sealed class Flatc : IDisposable
 {

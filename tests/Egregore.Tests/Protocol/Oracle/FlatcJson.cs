@@ -79,7 +79,7 @@ internal static class FlatcJson
     {
         var text = value.ToString()!;
         var isNumber = char.IsDigit(text[0]) || text[0] == '-';
-        // Flags are printed as their names with blanks between; none at all is the number 0.
+        // Flags are printed as space-separated names, or as the number 0 if none is set.
         return isNumber
             ? JsonValue.Create(decimal.Parse(text, CultureInfo.InvariantCulture))
             : JsonValue.Create(text.Replace(", ", " ", StringComparison.Ordinal));

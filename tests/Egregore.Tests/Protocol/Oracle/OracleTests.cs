@@ -6,7 +6,8 @@ using Egregore.Wire.Tests.Hostile;
 namespace Egregore.Wire.Tests.Oracle;
 
 /// <summary>
-/// flatc as the judge, both ways: what we write it prints as expected, what it packs we read as the same value.
+/// Checks against flatc in both directions: it prints our buffers as expected, and we read its buffers as the same
+/// values.
 /// </summary>
 public sealed class OracleTests
 {

@@ -3,9 +3,7 @@ using System.Reflection;
 
 namespace Egregore.Wire.Tests.Oracle;
 
-/// <summary>
-/// Seeded values of any generated type. Numbers are such that flatc's JSON, with 6 decimals, holds them exactly.
-/// </summary>
+/// <summary>Seeded values of any generated type. All numbers are exact in flatc's JSON, which has 6 decimals.</summary>
 internal sealed class RandomValues(int seed)
 {
     private const int DepthMax = 3;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Egregore.Bench.Durability;
 
-/// <summary>One caller: sends an action, waits for its acknowledgement, sends the next.</summary>
+/// <summary>A client that sends a call, waits for its acknowledgement, and then sends the next.</summary>
 /// <param name="account">The account that it pays into.</param>
 internal sealed class Caller(ulong account)
 {
@@ -10,7 +10,7 @@ internal sealed class Caller(ulong account)
 
     public ulong Account => account;
 
-    /// <summary>Its action is durable.</summary>
+    /// <summary>Signals that the pending call is durable.</summary>
     public void Answered()
     {
         var answered = _answered;
@@ -18,11 +18,11 @@ internal sealed class Caller(ulong account)
         answered.SetResult();
     }
 
-    /// <summary>Calls until the time is over.</summary>
-    /// <param name="post">Sends the action with a number.</param>
-    /// <param name="started">When the run began, as <see cref="Stopwatch"/> tells it.</param>
-    /// <param name="runMs">How long it takes, in milliseconds.</param>
-    /// <returns>Milliseconds from each action's sending to its acknowledgement.</returns>
+    /// <summary>Sends calls until the time is up.</summary>
+    /// <param name="post">Sends the call with the given number.</param>
+    /// <param name="started">The start of the run, as a <see cref="Stopwatch"/> timestamp.</param>
+    /// <param name="runMs">The duration of the run, in milliseconds.</param>
+    /// <returns>The time from sending each call to its acknowledgement, in milliseconds.</returns>
     public async Task<List<double>> RunAsync(Action<uint> post, long started, int runMs)
     {
         var latencies = new List<double>(100_000);

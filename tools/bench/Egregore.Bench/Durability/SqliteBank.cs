@@ -3,8 +3,8 @@ using SQLitePCL;
 namespace Egregore.Bench.Durability;
 
 /// <summary>
-/// The same accounts in plain SQLite, as a program would keep them that needs durability and nothing else: a row for
-/// each account, statements prepared once, one thread, WAL with synchronous=FULL as in our journal.
+/// The same accounts in plain SQLite, as stored by a program that needs only durability: one row per account,
+/// statements prepared once, one thread, and WAL with synchronous=FULL as in our journal.
 /// </summary>
 internal sealed class SqliteBank : IDisposable
 {
@@ -31,7 +31,7 @@ internal sealed class SqliteBank : IDisposable
         foreach (
             var sql in new[]
             {
-                // Nobody else opens the file: SQLite then needs no locks and no shared memory, which is faster.
+                // No other process opens the file, so SQLite needs no locks and no shared memory, which is faster.
                 "PRAGMA locking_mode = EXCLUSIVE",
                 "PRAGMA journal_mode = WAL",
                 "PRAGMA synchronous = FULL",

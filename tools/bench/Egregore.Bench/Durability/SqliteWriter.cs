@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Egregore.Bench.Durability;
 
 /// <summary>
-/// The peer of <c>truth.durable</c>: one thread that takes whatever waits, up to a bound, writes it in one transaction
-/// and acknowledges it when that is on disk.
+/// The baseline for <c>truth.durable</c>. One thread takes the queued calls, up to a limit, writes them in one
+/// transaction, and acknowledges them once it is on disk.
 /// </summary>
 internal sealed class SqliteWriter : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class SqliteWriter : IDisposable
 
     /// <summary>Starts the thread.</summary>
     /// <param name="path">The database.</param>
-    /// <param name="groupMax">Actions in a commit at most; 1: a commit for each.</param>
+    /// <param name="groupMax">The maximum number of calls per commit; 1 disables group commit.</param>
     public SqliteWriter(string path, int groupMax)
     {
         _bank = new SqliteBank(path);
@@ -29,7 +29,7 @@ internal sealed class SqliteWriter : IDisposable
     /// <summary>Transactions so far.</summary>
     public long Commits { get; private set; }
 
-    /// <summary>Asks for a deposit on the caller's account.</summary>
+    /// <summary>Queues a deposit to the caller's account.</summary>
     public void Post(Caller caller)
     {
         _posted.Enqueue(caller);

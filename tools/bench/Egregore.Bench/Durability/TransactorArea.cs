@@ -11,10 +11,10 @@ using Egregore.World.Journal;
 namespace Egregore.Bench.Durability;
 
 /// <summary>
-/// <c>truth.*</c>: actions that change one row, acknowledged after their transaction is on disk (WAL, synchronous=FULL
-/// in all of them). 64 callers each send their next action when the last is acknowledged: to <see cref="WorldLoop"/>,
-/// which the server runs on too, and to plain SQLite (<see cref="SqliteWriter"/>), which commits groups as well, or one
-/// action at a time.
+/// <c>truth.*</c>: reducer calls that change one row and are acknowledged once their transaction is on disk (always WAL
+/// with synchronous=FULL). Each of 64 callers sends its next call when the previous one is acknowledged. It compares
+/// the server's <see cref="WorldLoop"/> with plain SQLite (<see cref="SqliteWriter"/>), both with and without group
+/// commit.
 /// </summary>
 public sealed class TransactorArea : IBenchArea
 {
@@ -25,7 +25,7 @@ public sealed class TransactorArea : IBenchArea
     public string Name => "truth";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("durable actions a second, beside plain SQLite", "nothing", Seconds: 60);
+    public AreaHelp Help => new("durable calls per second, against plain SQLite", "nothing", Seconds: 60);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -72,7 +72,7 @@ public sealed class TransactorArea : IBenchArea
             PerSecond(ours),
             "SQLite, group commit",
             PerSecond(groups),
-            $"{settings}; {PerGroup(ours):0} and {PerGroup(groups):0} actions a commit; the peer updates a row with a "
+            $"{settings}; {PerGroup(ours):0} and {PerGroup(groups):0} calls per commit; the peer updates a row with a "
                 + $"prepared statement: no permissions, subscriptions or replay. Without callers, in a loop of our "
                 + $"group size, SQLite does {Figure.Of(bare).Middle:#,0}"
         );
@@ -82,14 +82,14 @@ public sealed class TransactorArea : IBenchArea
             PerSecond(ours),
             "SQLite, one commit each",
             PerSecond(each),
-            $"the same with a commit for each of the peer's actions; {settings}"
+            $"the same with a commit for each of the peer's calls; {settings}"
         );
         var alone = await OursAsync(context, 1).ConfigureAwait(false);
         yield return Measure.Alone(
             "truth.p50_ms",
             "ms",
             alone.Percentile(0.50),
-            "unloaded: one caller, from sent to acknowledged"
+            "unloaded: one caller, from send to acknowledgement"
         );
         yield return Measure.Alone("truth.p99_ms", "ms", alone.Percentile(0.99), "unloaded");
         yield return Measure.Alone(
@@ -132,7 +132,7 @@ public sealed class TransactorArea : IBenchArea
 
     private static double PerGroup(List<Load> loads) => Sampling.Middle(loads.Select(load => load.PerGroup));
 
-    /// <summary>The most that SQLite can do: no callers, no threads, the next group at hand.</summary>
+    /// <summary>SQLite's upper bound: no callers, no threads, and the next group always ready.</summary>
     private static double BareSqlite(BenchContext context, int groupSize)
     {
         using var folder = new Folder(context);
@@ -235,7 +235,7 @@ public sealed class TransactorArea : IBenchArea
     }
 
     /// <summary>
-    /// What the callers sent, on truth's thread. The server's is <c>WorldAuthority</c>, with sockets around it.
+    /// Runs the callers' calls on the world's thread. In the server, <c>WorldAuthority</c> does this.
     /// </summary>
     private sealed class Inbox(Transactor transactor) : ILoopWork
     {
@@ -269,7 +269,7 @@ public sealed class TransactorArea : IBenchArea
 
         public void Stopped() { }
 
-        public void Faulted(Exception exception) => Environment.FailFast("truth's thread ended", exception);
+        public void Faulted(Exception exception) => Environment.FailFast("the world's loop failed", exception);
     }
 
     private sealed class Answers : ITransactorOutput
@@ -303,8 +303,8 @@ public sealed class TransactorArea : IBenchArea
     }
 
     /// <summary>
-    /// A folder beside tools/bench/peers, on the disk of the clone: a temporary folder may lie in memory, where nothing
-    /// is durable.
+    /// A folder next to tools/bench/peers, on the clone's disk. The temporary folder may be in memory, where nothing is
+    /// durable.
     /// </summary>
     private sealed class Folder : IDisposable
     {

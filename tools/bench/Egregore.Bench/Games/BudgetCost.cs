@@ -5,12 +5,12 @@ using Egregore.World;
 namespace Egregore.Bench.Games;
 
 /// <summary>
-/// The time of a reducer call with the step budget woven in, over that of the same source without. It covers the
+/// The time of a reducer call with the step budget woven in, divided by that of the same source without. It covers the
 /// transaction and its journal record, without sockets and disk.
 /// </summary>
 internal static class BudgetCost
 {
-    // Many short turns, so that both builds meet the same noise.
+    // The builds alternate in many short rounds, so that noise affects both equally.
     private const int TurnsPerRun = 40;
     private const double TurnMs = 5;
 
@@ -42,7 +42,7 @@ internal static class BudgetCost
                 })
                 .ConfigureAwait(false);
             costs.Add((call.Reducer, Figure.Of(runs.TakeLast(context.Repeats))));
-            context.Log($"{call.Reducer}: {Play(plain, call):0.00} us a call, {woven.Db.Meter.LastSteps} steps");
+            context.Log($"{call.Reducer}: {Play(plain, call):0.00} us per call, {woven.Db.Meter.LastSteps} steps");
         }
 
         return Measure.Alone(

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Egregore.Bench.Games;
 
-/// <summary>What the features of complete games cost. Each part is a class with a method <c>RunAsync</c>.</summary>
+/// <summary>
+/// Measures the cost of the features that complete games use. Each part is a class with a <c>RunAsync</c> method.
+/// </summary>
 public sealed class GamesArea : IBenchArea
 {
     private static readonly Func<BenchContext, Task<Measure[]>>[] Parts =

@@ -5,7 +5,7 @@ using Egregore.World;
 namespace Egregore.Bench.Games;
 
 /// <summary>
-/// The CPU time of a room whose rows are hidden, over that of the same room with public rows. In each tick, every
+/// The CPU time of a room whose rows are hidden, divided by that of the same room with public rows. In each tick, every
 /// player changes its hand. The time covers the calls, the journal's records and the deltas, without sockets and disk.
 /// </summary>
 internal static partial class HiddenCost
@@ -33,7 +33,7 @@ internal static partial class HiddenCost
                 .ConfigureAwait(false);
             rooms.Add((players, Over(owned), Over(byRule)));
             context.Log(
-                $"{players} players: {open[^1]:0.00} us a call with public rows, {owned[^1]:0.00} with owned rows, "
+                $"{players} players: {open[^1]:0.00} us per call with public rows, {owned[^1]:0.00} with owned rows, "
                     + $"{byRule[^1]:0.00} with a visibility method"
             );
 

@@ -87,7 +87,7 @@ internal static class MatchRound
             var party = size == 1 ? null : new MatchParty($"party-{player:0000}", size);
             for (var i = 0; i < size; i++, host.NowMs += ArrivalMs)
             {
-                // About normal, as ratings are: the mean is 25, and the deviation 8.
+                // Roughly normally distributed, like real ratings: the mean is 25, and the deviation 8.
                 var skill = 1 + (16 * (random.NextDouble() + random.NextDouble() + random.NextDouble()));
                 var request = new MatchRequest(new PeerId(1, ++player), $"{player}", "1", [], party);
                 var terms = (queue.Rules with { Skill = skill }).ToTerms([], roomPlayersMax: 100);

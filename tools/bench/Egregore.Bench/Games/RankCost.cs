@@ -45,7 +45,7 @@ internal static partial class RankCost
         using var shared = Create(folder, thread);
         shared.Open();
         var loadSeconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes an entry");
+        context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes per entry");
 
         using var store = new SqliteJournalStore(Path.Combine(folder, "room.db"));
         var transactor = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store).Transactor;

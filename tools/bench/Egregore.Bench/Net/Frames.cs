@@ -1,6 +1,6 @@
 namespace Egregore.Bench.Net;
 
-/// <summary>Runs the frames of many clients on one thread, evenly out of step, as separate machines would be.</summary>
+/// <summary>Runs the frames of many clients on one thread, evenly staggered, as if on separate machines.</summary>
 internal static class Frames
 {
     public const int RateHz = 60;

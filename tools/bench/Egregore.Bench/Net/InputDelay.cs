@@ -11,7 +11,7 @@ namespace Egregore.Bench.Net;
 
 /// <summary>
 /// CoinRush over a <see cref="LossyLink"/>. The players note when they sample each input, and the server notes when it
-/// arrives. Both read the machine's one clock.
+/// arrives. Both read the same system clock.
 /// </summary>
 internal static class InputDelay
 {
@@ -22,12 +22,12 @@ internal static class InputDelay
     private const int RunMs = 16_000;
     private const int WarmUpMs = 6_000;
 
-    // An input that has not arrived this long after the last run never does.
+    // An input counts as lost if it has not arrived this long after the last run.
     private const int DrainMs = 2_000;
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    /// <summary>Plays for some runs in a row.</summary>
+    /// <summary>Plays several consecutive runs.</summary>
     public static async Task<InputRun[]> MeasureAsync(
         BenchContext context,
         string data,
@@ -65,7 +65,7 @@ internal static class InputDelay
                 .Select(sample => (Sample: sample, Arrival: arrivals[(sample.Player, sample.Tick)].FirstOrDefault()))
                 .ToArray();
             if (inputs.Length == 0)
-                throw new BenchException("the players have sampled no input for a whole run.");
+                throw new BenchException("the players sampled no input during a whole run.");
             var endMs = startMs + (context.Repeats * runMs) + DrainMs;
             long[] delaysMs = [.. inputs.Select(input => (input.Arrival?.AtMs ?? endMs) - input.Sample.AtMs).Order()];
             return new InputRun(

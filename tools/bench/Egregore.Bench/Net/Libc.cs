@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Bench.Net;
 
-/// <summary>The calls of 64-bit Linux that .NET has no API for.</summary>
+/// <summary>The 64-bit Linux system calls for which .NET has no API.</summary>
 internal static partial class Libc
 {
     public const short PollIn = 1;

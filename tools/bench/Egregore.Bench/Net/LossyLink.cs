@@ -9,8 +9,8 @@ namespace Egregore.Bench.Net;
 /// devices, delays each, and drops some at random. Unlike netem, it needs no kernel module.
 /// </summary>
 /// <remarks>
-/// Packets that a process sends to its own address cross the link too, so one process can hold several players who are
-/// apart. The namespaces have no names, so they end with their processes and this link.
+/// Packets that a process sends to its own address cross the link too, so one process can hold several players with a
+/// delay between them. The namespaces have no names, so they end with their processes and this link.
 /// </remarks>
 internal sealed class LossyLink : IDisposable
 {
@@ -30,8 +30,8 @@ internal sealed class LossyLink : IDisposable
     private volatile Egress _sent = new(0, 0, 0);
 
     /// <summary>Connects two processes of <see cref="Start"/>, once both have written a line.</summary>
-    /// <param name="server">It has <see cref="ServerAddress"/>.</param>
-    /// <param name="players">It has <see cref="PlayersAddress"/>.</param>
+    /// <param name="server">The process at <see cref="ServerAddress"/>.</param>
+    /// <param name="players">The process at <see cref="PlayersAddress"/>.</param>
     /// <param name="loss">The share of packets to drop.</param>
     /// <param name="directMs">The delay between two players, one way.</param>
     public LossyLink(ChildProcess server, ChildProcess players, double loss = 0, int directMs = 0)
@@ -41,7 +41,7 @@ internal sealed class LossyLink : IDisposable
         _thread.Start();
     }
 
-    /// <summary>All that the server's kernel has sent so far.</summary>
+    /// <summary>The traffic that the server's kernel has sent so far.</summary>
     public Egress Sent => _sent;
 
     /// <exception cref="BenchException">This machine cannot make such a link.</exception>
@@ -75,7 +75,7 @@ internal sealed class LossyLink : IDisposable
             end.Dispose();
     }
 
-    /// <summary>A thread that enters a namespace stays there, so this takes one of its own.</summary>
+    /// <summary>A thread that enters a namespace stays there, so this uses a dedicated thread.</summary>
     private static SafeFileHandle OpenDevice(ChildProcess process) =>
         Task.Factory.StartNew(() => EnterAndOpen(process.Id), TaskCreationOptions.LongRunning).GetAwaiter().GetResult();
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Egregore.Bench.Net;
 
-/// <summary>Datagrams beside the WebSocket: the delay of inputs under packet loss, and the server's CPU time.</summary>
+/// <summary>Compares datagrams with the WebSocket: input delay under packet loss, and the server's CPU time.</summary>
 public sealed class NetArea : IBenchArea
 {
     private const string Peer = "the WebSocket";
@@ -11,7 +11,7 @@ public sealed class NetArea : IBenchArea
     public string Name => "net";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("datagrams beside the WebSocket, at 2 % loss", "Linux, root, ip", Seconds: 170);
+    public AreaHelp Help => new("datagrams against the WebSocket, at 2 % loss", "Linux, root, ip", Seconds: 170);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -25,14 +25,14 @@ public sealed class NetArea : IBenchArea
             "net.input_p99_ms",
             "ms",
             run => run.P99Ms,
-            $"{InputDelay.Players} players at {Frames.RateHz} frames a second, {LossyLink.DelayMs} ms and "
-                + $"{InputDelay.Loss:0 %} loss each way; median and maximum {Delays(udp)}, beside {Delays(socket)}"
+            $"{InputDelay.Players} players at {Frames.RateHz} frames per second, {LossyLink.DelayMs} ms and "
+                + $"{InputDelay.Loss:0 %} loss each way; median and maximum {Delays(udp)}, against {Delays(socket)}"
         );
         yield return Inputs(
             "net.late",
             "of 1",
             run => (double)run.Late / run.Count,
-            $"{Late(udp)}, beside {Late(socket)}; the channel was open for {udp.Sum(run => run.Datagrams)} inputs"
+            $"{Late(udp)}, against {Late(socket)}; the channel was open for {udp.Sum(run => run.Datagrams)} inputs"
         );
 
         var (udpUs, socketUs) = await BothAsync("Sending", PacketCost.MeasureAsync).ConfigureAwait(false);

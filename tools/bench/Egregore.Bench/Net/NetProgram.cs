@@ -7,7 +7,7 @@ namespace Egregore.Bench.Net;
 
 /// <summary>
 /// The processes that the areas <c>net</c> and <c>play</c> start. Each writes a line when it is ready, answers each
-/// line of its input with a line of JSON, and ends with its input.
+/// line of its input with a line of JSON, and exits when its input closes.
 /// </summary>
 public static class NetProgram
 {
@@ -16,7 +16,7 @@ public static class NetProgram
     /// <summary>The command line that comes before the arguments of <see cref="RunAsync"/>.</summary>
     internal static string[] Command => [.. ChildProcess.Cli, "bench-net"];
 
-    /// <summary>Runs one of them.</summary>
+    /// <summary>Runs the process that the arguments name.</summary>
     public static Task RunAsync(string[] arguments) =>
         arguments switch
         {

@@ -54,10 +54,10 @@ internal sealed class PacketCost : IDisposable
             await Task.Delay(context.Scaled(RunMs), cancellation).ConfigureAwait(false);
             var after = await NetProgram.AskAsync<TransportReport>(server, cancellation).ConfigureAwait(false);
             var (inputs, snapshots) = (after.Inputs - before.Inputs, Interlocked.Read(ref load._snapshots));
-            context.Log($"{inputs} inputs and {snapshots} snapshots have arrived");
+            context.Log($"{inputs} inputs and {snapshots} snapshots arrived");
             return Math.Min(inputs, snapshots) is > 0 and var pairs
                 ? (after.CpuUs - before.CpuUs) / pairs
-                : throw new BenchException("no message has arrived for a whole run.");
+                : throw new BenchException("no message arrived during a whole run.");
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class PacketCost : IDisposable
     private static Task SendAsync(ClientWebSocket socket, byte[] message) =>
         socket.SendAsync(message, WebSocketMessageType.Binary, endOfMessage: true, CancellationToken.None);
 
-    /// <summary>Connects a client, and returns what sends one input.</summary>
+    /// <summary>Connects a client, and returns an action that sends one input.</summary>
     private async Task<Action> ConnectAsync(Uri url, bool usesUdp, CancellationToken cancellation)
     {
         var socket = Keep(new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } });
@@ -106,7 +106,7 @@ internal sealed class PacketCost : IDisposable
             || !peer.TrySetRemoteDescription(new RtcSessionDescription(RtcSdpType.Answer, answer!.Data), out _)
         )
         {
-            throw new BenchException("the server has declined a datagram channel.");
+            throw new BenchException("the server declined a datagram channel.");
         }
 
         await opened.Task.WaitAsync(NetProgram.Patience, cancellation).ConfigureAwait(false);

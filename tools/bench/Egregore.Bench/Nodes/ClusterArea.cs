@@ -9,9 +9,9 @@ using Egregore.World.Journal;
 namespace Egregore.Bench.Nodes;
 
 /// <summary>
-/// <c>cluster.*</c>: what it costs that a world can go on elsewhere, and what a cluster carries
-/// (<see cref="ClusterLoads"/>). Commits of many worlds in one PostgreSQL, beside as many SQLite files; the time until
-/// the world of a killed node runs on another one; and how long players wait who walk from one zone into the next.
+/// <c>cluster.*</c>: the cost of failover support, and a cluster's capacity (<see cref="ClusterLoads"/>). It measures
+/// the commits of many worlds to one PostgreSQL against one SQLite file per world, the time until a killed node's world
+/// runs on another node, and the delay for players who cross a zone border.
 /// </summary>
 public sealed class ClusterArea : IBenchArea
 {
@@ -20,7 +20,7 @@ public sealed class ClusterArea : IBenchArea
     private const int GroupBytes = 4 * 1024;
     private const int Seconds = 5;
 
-    // Connections open and statements are prepared.
+    // Time to open connections and prepare statements.
     private const int WarmSeconds = 1;
 
     /// <inheritdoc/>
@@ -28,7 +28,7 @@ public sealed class ClusterArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("what nodes with a PostgreSQL carry, and how soon a lost world goes on", "postgresql, Linux", Seconds: 325);
+        new("the capacity and failover time of a cluster on PostgreSQL", "postgresql, Linux", Seconds: 325);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -57,7 +57,7 @@ public sealed class ClusterArea : IBenchArea
                     Percentile(ours, part),
                     "SQLite, a file each",
                     Percentile(peer, part),
-                    $"{Worlds} worlds, each {CommitsPerSecond} groups of {GroupBytes / 1024} KiB a second"
+                    $"{Worlds} worlds, each {CommitsPerSecond} groups of {GroupBytes / 1024} KiB per second"
                 );
             }
         }
@@ -171,7 +171,7 @@ public sealed class ClusterArea : IBenchArea
                     Percentile(again.TicksLate, 0.5),
                     "nobody crosses",
                     Percentile(staying.TicksLate, 0.5),
-                    "how late the latest tick of a second begins, in the median second"
+                    "median of the worst tick delay in each second"
                 ),
             ];
         }
@@ -181,7 +181,7 @@ public sealed class ClusterArea : IBenchArea
                 name,
                 "ms",
                 Percentile(walk.Waits, part),
-                $"longest wait for an answer of a player who walks into another zone; {walk.Waits.Length} times; "
+                $"longest wait for a response while crossing into another zone; {walk.Waits.Length} crossings; "
                     + $"the same percentile of the players' own frames: {Percentile(walk.Frames, part):0} ms"
             );
     }

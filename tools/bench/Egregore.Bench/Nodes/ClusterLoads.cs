@@ -5,14 +5,14 @@ using Npgsql;
 
 namespace Egregore.Bench.Nodes;
 
-/// <summary>What a cluster carries: actions of many worlds and of one, and players who stand about.</summary>
+/// <summary>Measures a cluster's capacity: reducer calls in many worlds and in one world, and idle players.</summary>
 internal static class ClusterLoads
 {
     private const int Worlds = 30;
     private const int Players = 600;
     private const int WindowSeconds = 2;
 
-    // Until the nodes' code is compiled for speed: an action takes three times as much CPU before.
+    // Time for the JIT to optimize the nodes' code. Until then, a call takes three times as much CPU.
     private const int WarmSeconds = 14;
 
     private const int OneWorldPlayers = 800;
@@ -25,10 +25,10 @@ internal static class ClusterLoads
     private const int SettleSeconds = 1;
     private const double NodeBytes = 1024 * 1024 * 1024;
 
-    // More than the bench opens; a node's default is 1,024.
+    // More sessions than the benchmark opens. A node's default is 1,024.
     private static readonly string[] s_sessions = ["--sessions", "8192"];
 
-    /// <summary>All measures, one after the other; everything is stopped after each.</summary>
+    /// <summary>Runs all measures in sequence, and stops all processes after each.</summary>
     public static async IAsyncEnumerable<Measure> RunAsync(
         BenchContext context,
         [EnumeratorCancellation] CancellationToken cancellation
@@ -68,8 +68,8 @@ internal static class ClusterLoads
             $"cluster.actions_{nodes.Urls.Count}",
             "ops/s",
             Figure.Of(windows.Select(window => window.PerSecond)),
-            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.Places.Values)} a node), each with one "
-                + $"action at a time; {Said(windows)}"
+            $"{Players} players in {Worlds} worlds ({string.Join(" + ", crowd.Places.Values)} per node), each with one "
+                + $"call at a time; {Describe(windows)}"
         );
     }
 
@@ -100,7 +100,7 @@ internal static class ClusterLoads
                 .ConfigureAwait(false);
             for (var i = 0; i < context.Repeats; i++)
             {
-                // In turns, so that what else the machine does meets both.
+                // Alternate, so that background load affects both equally.
                 our.Add(await WindowAsync(ours, ourUse, WindowSeconds, cancellation).ConfigureAwait(false));
                 their.Add(await WindowAsync(theirs, theirUse, WindowSeconds, cancellation).ConfigureAwait(false));
             }
@@ -111,8 +111,8 @@ internal static class ClusterLoads
                 Figure.Of(our.Select(window => window.PerSecond)),
                 "one process with SQLite",
                 Figure.Of(their.Select(window => window.PerSecond)),
-                $"{OneWorldPlayers} players in one world, each with one action at a time; {Said(our)}; the peer: "
-                    + Said(their)
+                $"{OneWorldPlayers} players in one world, each with one call at a time; {Describe(our)}; the peer: "
+                    + Describe(their)
             );
         }
     }
@@ -125,7 +125,7 @@ internal static class ClusterLoads
         {
             using var crowd = new PlayerCrowd();
             string[] rooms = [.. Enumerable.Range(0, IdleRooms).Select(room => $"/ws/bench-{room}")];
-            // What the first ones bring stays for all.
+            // The first players cause one-time costs, which the measurement excludes.
             var (few, fewBytes) = await JoinAsync(rooms[..IdleRoomsFirst]).ConfigureAwait(false);
             var (many, manyBytes) = await JoinAsync(rooms[IdleRoomsFirst..]).ConfigureAwait(false);
             await crowd
@@ -142,10 +142,10 @@ internal static class ClusterLoads
                 "cluster.sessions",
                 "sessions",
                 Math.Floor(Math.Min(byMemory, byCpu)),
-                $"of idle players that a node with 1 GiB and one core would hold; not tried: {many:0} were opened, "
+                $"idle players that a node with 1 GiB and one core could hold, extrapolated from {many:0} sessions "
                     + $"in {IdleRooms} rooms. Each took {bytes / 1024:0} KiB of the process, without the kernel's "
-                    + $"sockets, and {cpu * 1e6:0} us of CPU a second: the memory is full with {byMemory:#,0}, "
-                    + $"the core with {byCpu:#,0}"
+                    + $"sockets, and {cpu * 1e6:0} us of CPU per second. Memory runs out at {byMemory:#,0}, "
+                    + $"and CPU at {byCpu:#,0}"
             );
 
             async Task<(double Sessions, double Bytes)> JoinAsync(string[] worlds)
@@ -186,8 +186,8 @@ internal static class ClusterLoads
         );
     }
 
-    /// <summary>What a reader needs to see which part was the limit.</summary>
-    private static string Said(List<Window> windows)
+    /// <summary>Describes the resource use, so that a reader can identify the bottleneck.</summary>
+    private static string Describe(List<Window> windows)
     {
         var groups = Middle(window => window.Groups);
         return $"99 % answered within {Middle(window => window.P99Ms):0} ms"
@@ -206,7 +206,7 @@ internal static class ClusterLoads
             Groups(postgres)
         );
 
-    /// <summary>Groups of transactions that all worlds have written so far; they are numbered.</summary>
+    /// <summary>The number of transaction groups that all worlds have written, from their sequence numbers.</summary>
     private static double Groups(Postgres postgres)
     {
         using var connection = new NpgsqlConnection(postgres.Database);
@@ -223,7 +223,7 @@ internal static class ClusterLoads
     private readonly record struct Use(double Nodes, double Database, double Groups);
 
     /// <summary>
-    /// Actions a second, the 99th percentile of their answers, and a second: CPU seconds and groups written.
+    /// The calls, CPU seconds and groups written per second, and the 99th percentile of the response time.
     /// </summary>
     private sealed record Window(
         double PerSecond,

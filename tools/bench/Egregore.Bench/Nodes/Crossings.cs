@@ -4,24 +4,24 @@ using Egregore.Client;
 
 namespace Egregore.Bench.Nodes;
 
-/// <summary>Players who walk to and fro over the border between two zones, and act all the time.</summary>
+/// <summary>Players who walk back and forth across a zone border, and call a reducer continuously.</summary>
 internal static class Crossings
 {
     private const int Players = 20;
     private const int Seconds = 20;
 
-    // Nodes that were just started compile their code meanwhile.
+    // Time for newly started nodes to compile their code.
     private const int WarmSeconds = 10;
     private const int FrameMs = 5;
 
-    // Until all players are back on their own side.
+    // Time for all players to return to their own side.
     private const int SettleSeconds = 3;
 
     private static readonly (int From, int To) Across = (-60, 60);
 
     /// <summary>
-    /// The players cross all the time, then each walks on its own side of the border, then they cross again. Only the
-    /// last two have ticks that can be compared: during the first, the compiler still takes a part of the cores.
+    /// Runs three phases: the players keep crossing, stay on their own side, and cross again. Only the last two have
+    /// comparable tick times, because the JIT still uses CPU during the first.
     /// </summary>
     public static async Task<(Walk Crossing, Walk Staying, Walk Again)> MeasureAsync(
         BenchContext context,
@@ -107,7 +107,9 @@ internal static class Crossings
 
     /// <summary>Times in milliseconds, sorted.</summary>
     /// <param name="Waits">For each border that a player crossed: the longest time without an answer.</param>
-    /// <param name="Frames">Of the players, who share one thread. A crossing takes several.</param>
+    /// <param name="Frames">
+    /// The frame times of the players, who share one thread. A crossing takes several frames.
+    /// </param>
     /// <param name="TicksLate">For each second: the longest time by which a tick of the main world began late.</param>
     public sealed record Walk(double[] Waits, double[] Frames, double[] TicksLate);
 
@@ -127,7 +129,7 @@ internal static class Crossings
 
         public List<double> Waits { get; } = [];
 
-        /// <summary>Where it turns, in units from the border.</summary>
+        /// <summary>The player's turning points, in units from the border.</summary>
         public (int From, int To) Way { get; set; } = Across;
 
         public void Step()

@@ -6,8 +6,8 @@ using Egregore.World;
 namespace Egregore.Bench.Nodes;
 
 /// <summary>
-/// A player who costs little: a key, a ticket and a WebSocket as docs/reference/server-protocol.md has them, without
-/// rows, movement and direct links.
+/// A lightweight client with only a key, a ticket and a WebSocket (docs/reference/server-protocol.md). It has no rows,
+/// movement or direct links.
 /// </summary>
 internal sealed class LeanPlayer : IDisposable
 {
@@ -24,11 +24,13 @@ internal sealed class LeanPlayer : IDisposable
     private LeanPlayer() { }
 
     /// <summary>Logs in and enters a world.</summary>
-    /// <param name="login">At the node that runs the world.</param>
+    /// <param name="login">The login client for the node that runs the world.</param>
     /// <param name="world">The world's WebSocket.</param>
     /// <param name="sockets">Opens the sockets of many players.</param>
-    /// <param name="address">Where the player seems to come from: the bench is a proxy on the server's machine.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="address">
+    /// The player's apparent address. The benchmark acts as a proxy on the server's machine.
+    /// </param>
+    /// <param name="cancellation">Cancels the join.</param>
     /// <exception cref="BenchException">The server refused.</exception>
     public static async Task<LeanPlayer> JoinAsync(
         ServerLogin login,
@@ -58,7 +60,7 @@ internal sealed class LeanPlayer : IDisposable
         }
     }
 
-    /// <summary>Calls a reducer, and waits until what it did is durable.</summary>
+    /// <summary>Calls a reducer, and waits until its changes are durable.</summary>
     /// <exception cref="BenchException">The server refused.</exception>
     public async Task ActAsync(ReducerCall call, CancellationToken cancellation)
     {
@@ -74,7 +76,7 @@ internal sealed class LeanPlayer : IDisposable
     }
 
     /// <summary>
-    /// Asks for the server's time, as players do every five seconds, and takes all that came before it.
+    /// Asks for the server's time, as players do every five seconds, and reads all messages up to the response.
     /// </summary>
     /// <exception cref="BenchException">The server refused.</exception>
     public async Task PingAsync(CancellationToken cancellation)
@@ -84,7 +86,7 @@ internal sealed class LeanPlayer : IDisposable
         while (await ReceiveAsync(cancellation).ConfigureAwait(false) != Kind.Pong) { }
     }
 
-    /// <summary>Hangs up without a word.</summary>
+    /// <summary>Drops the connection without a goodbye.</summary>
     public void Dispose()
     {
         _socket.Abort();
@@ -99,7 +101,7 @@ internal sealed class LeanPlayer : IDisposable
         return _socket.SendAsync(_sent.AsMemory(0, length), WebSocketMessageType.Binary, true, cancellation);
     }
 
-    /// <summary>Takes the next message.</summary>
+    /// <summary>Receives the next message.</summary>
     private async Task<Kind> ReceiveAsync(CancellationToken cancellation)
     {
         var length = 0;
@@ -124,14 +126,14 @@ internal sealed class LeanPlayer : IDisposable
     private Kind Read(int length)
     {
         if (EnvelopeCodec.TryRead(_received.AsSpan(0, length), out var envelope) is var error and not VerifyError.None)
-            throw new BenchException($"the server sent something else than a message: {error}");
+            throw new BenchException($"the server sent a malformed message: {error}");
         switch (envelope.Header.Kind)
         {
             case Kind.Refusal when RefusalView.TryRead(envelope.Payload, out var refusal) == VerifyError.None:
                 throw new BenchException($"the server refused: {refusal.Code} {refusal.Text}");
             case Kind.CallResult when CallResultView.TryRead(envelope.Payload, out var result) == VerifyError.None:
                 if (result.Code != RefusalCode.None)
-                    throw new BenchException($"an action was refused: {result.Code} {result.Text}");
+                    throw new BenchException($"a reducer call was refused: {result.Code} {result.Text}");
                 _answered = result.Request;
                 break;
         }

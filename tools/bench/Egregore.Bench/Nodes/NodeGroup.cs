@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Egregore.Bench.Nodes;
 
-/// <summary>A few nodes of one cluster, each a process of its own.</summary>
+/// <summary>A few nodes of one cluster, each in a separate process.</summary>
 internal sealed class NodeGroup : IAsyncDisposable
 {
     public const int Count = 3;
@@ -15,25 +15,25 @@ internal sealed class NodeGroup : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-bench-").FullName;
     private readonly Dictionary<string, ChildProcess> _nodes = [];
 
-    /// <summary>Their addresses.</summary>
+    /// <summary>The nodes' addresses.</summary>
     public IReadOnlyList<string> Urls => [.. _nodes.Keys];
 
-    /// <summary>CPU time of all that run, so far, in seconds.</summary>
+    /// <summary>The total CPU time of the running nodes, in seconds.</summary>
     public double CpuSeconds() => _nodes.Values.Sum(node => node.CpuSeconds());
 
-    /// <summary>Memory of all that run, as <see cref="ChildProcess.PrivateBytes"/> has it.</summary>
+    /// <summary>The total <see cref="ChildProcess.PrivateBytes"/> of the running nodes.</summary>
     public long PrivateBytes() => _nodes.Values.Sum(node => node.PrivateBytes());
 
     /// <summary>Starts <see cref="Count"/> nodes with the game <see cref="Valley"/>.</summary>
     public static Task<NodeGroup> StartAsync(string database, CancellationToken cancellation) =>
         StartAsync(database, Count, typeof(Valley), cancellation);
 
-    /// <summary>Starts nodes, and waits until all can be played.</summary>
-    /// <param name="database">The cluster's.</param>
-    /// <param name="count">How many.</param>
-    /// <param name="game">The only game of its library.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <param name="more">For each node's command line.</param>
+    /// <summary>Starts nodes, and waits until all accept players.</summary>
+    /// <param name="database">The cluster's connection string.</param>
+    /// <param name="count">The number of nodes.</param>
+    /// <param name="game">The game, which must be the only one in its assembly.</param>
+    /// <param name="cancellation">Cancels the start.</param>
+    /// <param name="more">Extra arguments for each node's command line.</param>
     public static async Task<NodeGroup> StartAsync(
         string database,
         int count,

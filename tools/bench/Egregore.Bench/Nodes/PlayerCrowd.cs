@@ -5,34 +5,34 @@ using Egregore.World;
 
 namespace Egregore.Bench.Nodes;
 
-/// <summary>Many players in many worlds, who act as fast as they may, or stand about.</summary>
+/// <summary>Many players in many worlds, who either call reducers as fast as allowed or stay idle.</summary>
 internal sealed class PlayerCrowd : IDisposable
 {
     private const int JoinsAtOnce = 16;
     private const int PingMs = 5_000;
 
-    /// <summary>The server takes 30 actions a second of each player.</summary>
+    /// <summary>The server accepts 30 calls per second from each player.</summary>
     private const int ActionsPerSecondMax = 28;
 
-    /// <summary>For all to come in, and for answers that are on their way when a time is over.</summary>
+    /// <summary>The timeout for all joins, and for responses that are still in flight when a window ends.</summary>
     private const int PatienceSeconds = 60;
 
     // One handler for all sockets, since each would have one of its own otherwise.
     private readonly HttpMessageInvoker _sockets = new(new SocketsHttpHandler());
     private readonly List<LeanPlayer> _players = [];
 
-    /// <summary>Players in it.</summary>
+    /// <summary>The number of players.</summary>
     public int Count => _players.Count;
 
-    /// <summary>Worlds at each node, by the node's address.</summary>
+    /// <summary>The number of worlds on each node, by the node's address.</summary>
     public SortedDictionary<string, int> Places { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Players come into worlds.</summary>
+    /// <summary>Adds players to worlds.</summary>
     /// <param name="nodes">Any nodes of the cluster, or the only server.</param>
     /// <param name="worlds">Paths of WebSockets: <c>/ws</c>, or <c>/ws/ROOM</c>.</param>
     /// <param name="playersEach">New players in each of them.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="BenchException">The server refused somebody.</exception>
+    /// <param name="cancellation">Cancels the joins.</param>
+    /// <exception cref="BenchException">The server refused a player.</exception>
     public Task JoinAsync(
         IReadOnlyList<string> nodes,
         IReadOnlyList<string> worlds,
@@ -59,9 +59,9 @@ internal sealed class PlayerCrowd : IDisposable
             cancellation
         );
 
-    /// <summary>All act, each once the last action is answered.</summary>
-    /// <returns>How long each answer took that came in this time, in milliseconds, sorted.</returns>
-    /// <exception cref="BenchException">The server refused an action.</exception>
+    /// <summary>Every player sends calls, each as soon as the previous one is answered.</summary>
+    /// <returns>The response times within this period, in milliseconds, sorted.</returns>
+    /// <exception cref="BenchException">The server refused a call.</exception>
     public async Task<double[]> ActAsync(ReducerCall call, TimeSpan time, CancellationToken cancellation)
     {
         var waits = new List<double>[Count];
@@ -81,7 +81,7 @@ internal sealed class PlayerCrowd : IDisposable
         return [.. waits.SelectMany(wait => wait).Order()];
     }
 
-    /// <summary>All stand about: their machines ask for the time, and take what comes.</summary>
+    /// <summary>Every player stays idle, and only pings the server and reads its messages.</summary>
     /// <exception cref="BenchException">The server is gone.</exception>
     public Task IdleAsync(TimeSpan time, CancellationToken cancellation) =>
         WithinAsync(
@@ -92,7 +92,7 @@ internal sealed class PlayerCrowd : IDisposable
                 return ForEachAsync(
                     async (player, i) =>
                     {
-                        // Not all at once.
+                        // Stagger the pings.
                         var next = TimeSpan.FromMilliseconds((double)PingMs * i / Count);
                         for (; next < time; next += TimeSpan.FromMilliseconds(PingMs))
                         {
@@ -117,9 +117,9 @@ internal sealed class PlayerCrowd : IDisposable
 
     /// <param name="node">Any node.</param>
     /// <param name="world">The world's path.</param>
-    /// <param name="address">Where they come from: a server bounds what one address may ask for.</param>
-    /// <param name="players">How many.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="address">The players' apparent address. A server limits the requests per address.</param>
+    /// <param name="players">The number of players.</param>
+    /// <param name="cancellation">Cancels the joins.</param>
     private async Task JoinAsync(string node, string world, string address, int players, CancellationToken cancellation)
     {
         using var http = new HttpClient { BaseAddress = new Uri(node) };
@@ -187,7 +187,7 @@ internal sealed class PlayerCrowd : IDisposable
                 && !cancellation.IsCancellationRequested
             )
         {
-            throw new BenchException($"the players have lost their server: {e.Message}", e);
+            throw new BenchException($"the players lost their connection: {e.Message}", e);
         }
     }
 }

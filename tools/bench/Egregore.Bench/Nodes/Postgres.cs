@@ -7,8 +7,8 @@ using System.Security.Cryptography;
 namespace Egregore.Bench.Nodes;
 
 /// <summary>
-/// A PostgreSQL for one run or one class of tests, on loopback and in a folder of its own; gone with it. It refuses to
-/// run as root, so that root starts it as Debian's user <c>postgres</c>.
+/// A temporary PostgreSQL server for one run or test class, on loopback and in its own folder. PostgreSQL refuses to
+/// run as root, so root starts it as Debian's <c>postgres</c> user.
 /// </summary>
 public sealed class Postgres : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class Postgres : IDisposable
     private readonly int _port = FreePort();
     private Process _process;
 
-    /// <summary>Starts it, and waits until it answers.</summary>
+    /// <summary>Starts the server, and waits until it responds.</summary>
     public Postgres()
     {
         if (Environment.IsPrivilegedProcess)
@@ -32,16 +32,16 @@ public sealed class Postgres : IDisposable
         WaitUntilItAnswers();
     }
 
-    /// <summary>Whether it is installed, as Debian does it.</summary>
+    /// <summary>Whether PostgreSQL is installed at Debian's path.</summary>
     public static bool IsHere => Directory.Exists(Installed);
 
-    /// <summary>How to connect.</summary>
+    /// <summary>The connection string.</summary>
     public string Database { get; }
 
-    /// <summary>Its data folder. What lies beside it is deleted with it.</summary>
+    /// <summary>The data folder. Files next to it are also deleted on disposal.</summary>
     public string Data => Path.Combine(_folder, "data");
 
-    /// <summary>All its processes that run now. Linux only.</summary>
+    /// <summary>The ids of its running processes. Linux only.</summary>
     public IReadOnlyList<int> ProcessIds()
     {
         var children = File.ReadAllText($"/proc/{_process.Id}/task/{_process.Id}/children");
@@ -54,7 +54,7 @@ public sealed class Postgres : IDisposable
         ];
     }
 
-    /// <summary>SIGKILL to all its processes.</summary>
+    /// <summary>Sends SIGKILL to all its processes.</summary>
     public void Kill()
     {
         // Its children end with it.
@@ -62,14 +62,14 @@ public sealed class Postgres : IDisposable
         _process.WaitForExit();
     }
 
-    /// <summary>Ends it as an update does: sessions are cut off, and everything is written.</summary>
+    /// <summary>Shuts down as for an upgrade: sessions are disconnected, and all data is flushed.</summary>
     public void Stop()
     {
         Finish(Run("pg_ctl", "stop", "-D", Data, "-m", "fast"));
         _process.WaitForExit();
     }
 
-    /// <summary>Starts it again, with all it had.</summary>
+    /// <summary>Restarts the server with its existing data.</summary>
     public void Restart()
     {
         _process.Dispose();
@@ -77,7 +77,7 @@ public sealed class Postgres : IDisposable
         WaitUntilItAnswers();
     }
 
-    /// <summary>A port that is free, below those of outgoing connections, and that no caller has got before.</summary>
+    /// <summary>Returns a free port below the ephemeral range, and never the same one twice.</summary>
     public static int FreePort()
     {
         while (true)
@@ -91,7 +91,7 @@ public sealed class Postgres : IDisposable
             }
             catch (SocketException)
             {
-                // Taken: the next one.
+                // The port is in use, so try the next one.
             }
         }
     }

@@ -6,10 +6,10 @@ namespace Egregore.Bench.Nodes;
 /// <summary>A world of two zones, with the border at x = 256, for <see cref="ClusterArea"/>.</summary>
 public sealed partial class Valley : Game
 {
-    /// <summary>Where one zone ends.</summary>
+    /// <summary>The X coordinate of the zone border.</summary>
     public const int Border = 256;
 
-    /// <summary>How often a player has stepped.</summary>
+    /// <summary>The number of steps that a player has made.</summary>
     [Table]
     public partial record Stride([Key] PeerId Player, int Count);
 

@@ -9,8 +9,8 @@ using Egregore.Work;
 namespace Egregore.Bench.Physics;
 
 /// <summary>
-/// Takes frames of islands in turns: the physics kernel in the sandbox, the same module in Node's V8, and the
-/// official Rapier package in Node. The least of each counts.
+/// Times island frames alternately in the sandboxed physics kernel, the same module in Node's V8, and the official
+/// Rapier package in Node. The fastest run of each counts.
 /// </summary>
 internal sealed class IslandMeter : IAsyncDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class IslandMeter : IAsyncDisposable
     }
 
     /// <summary>Starts the peers, and lets all engines compile what they will run.</summary>
-    /// <exception cref="BenchException">Node or the packages are not there.</exception>
+    /// <exception cref="BenchException">Node or the packages are missing.</exception>
     public static async Task<IslandMeter> StartAsync(BenchContext context, CancellationToken cancellation)
     {
         var meter = new IslandMeter(
@@ -53,11 +53,10 @@ internal sealed class IslandMeter : IAsyncDisposable
     }
 
     /// <summary>Lets bodies fall into a heap, then measures frames of it.</summary>
-    /// <param name="bodies">How many.</param>
-    /// <param name="rounds">Frames measured.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="BenchException">An answer is not the peer's to the bit, or breaks the kernel's
-    /// invariant.</exception>
+    /// <param name="bodies">The number of bodies.</param>
+    /// <param name="rounds">The number of frames to measure.</param>
+    /// <param name="cancellation">Cancels the measurement.</param>
+    /// <exception cref="BenchException">A result differs from the peer's, or breaks the kernel's invariant.</exception>
     public async Task<IslandTimes> MeasureAsync(int bodies, int rounds, CancellationToken cancellation)
     {
         var scene = new IslandScene(bodies);
@@ -78,9 +77,9 @@ internal sealed class IslandMeter : IAsyncDisposable
             (var newMs, var newState) = await AskRapierAsync("new", text, cancellation).ConfigureAwait(false);
             (var keptMs, _) = await AskRapierAsync("step", IslandScene.Steps, cancellation).ConfigureAwait(false);
             if (tabOutput != Convert.ToBase64String(output))
-                throw new BenchException($"{bodies} bodies: the kernel answers otherwise in V8");
+                throw new BenchException($"{bodies} bodies: the kernel gives a different result in V8");
             if (newState != Convert.ToBase64String(IslandScene.StateOf(output)))
-                throw new BenchException($"{bodies} bodies: Rapier in Node answers otherwise than the kernel");
+                throw new BenchException($"{bodies} bodies: the results of Rapier in Node and the kernel differ");
             scene.Take(output);
             if (round < 0)
                 continue;
@@ -138,7 +137,7 @@ internal sealed class IslandMeter : IAsyncDisposable
             throw new BenchException(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the physics kernel refuses its task in V8 with code {code}"
+                    $"the physics kernel rejected its task in V8 with code {code}"
                 )
             );
         }

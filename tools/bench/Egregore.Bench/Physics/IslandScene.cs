@@ -17,7 +17,7 @@ internal sealed class IslandScene
 
     private readonly PhysicsBody[] _bodies;
 
-    /// <summary>Bodies above the floor, in layers that will fall.</summary>
+    /// <summary>Creates bodies above the floor, in layers that will fall.</summary>
     public IslandScene(int bodies)
     {
         _bodies = new PhysicsBody[bodies];
@@ -44,7 +44,7 @@ internal sealed class IslandScene
     /// <summary>Steps of the solver in a frame.</summary>
     public static int Steps => Tuning.StepsPerFrame;
 
-    /// <summary>The next frame, as the kernel takes it.</summary>
+    /// <summary>Encodes the next frame as the kernel's input.</summary>
     public byte[] Task()
     {
         ReadOnlySpan<PhysicsBox> boxes = [new PhysicsBox(-Floor, -1, -Floor, Floor, 0, Floor)];
@@ -59,8 +59,8 @@ internal sealed class IslandScene
         return PhysicsTask.Encode(settings, boxes, _bodies);
     }
 
-    /// <summary>Takes an answer over, as the cascade does between frames.</summary>
-    /// <exception cref="BenchException">It is no answer to the task.</exception>
+    /// <summary>Applies a result, as the cascade does between frames.</summary>
+    /// <exception cref="BenchException">The result is not valid for the task.</exception>
     public void Take(ReadOnlySpan<byte> output)
     {
         if (PhysicsOutput.Read(output, out var answer) is { } wrong)

@@ -5,9 +5,9 @@ using Egregore.Scenarios.Work;
 namespace Egregore.Bench.Physics;
 
 /// <summary>
-/// <c>physics.*</c>, of the area work: a step of one island by the physics kernel beside Rapier in Node on the same
-/// host, and how much faster a cascade's frame is with more helpers, by simulation of the production coordinator with
-/// the kernel's times of the same run.
+/// <c>physics.*</c>, part of the <c>work</c> area. It compares one step of an island in the physics kernel with Rapier
+/// in Node on the same host. It then simulates the production coordinator with those kernel times, to measure how more
+/// helpers speed up a cascade's frame.
 /// </summary>
 internal static class PhysicsMeasures
 {
@@ -23,8 +23,8 @@ internal static class PhysicsMeasures
     private const int TasksPerWave = 128;
     private const int HelpersMax = 64;
 
-    /// <summary>Runs them.</summary>
-    /// <exception cref="BenchException">Something that they need is not there.</exception>
+    /// <summary>Runs the measures.</summary>
+    /// <exception cref="BenchException">A dependency is missing.</exception>
     public static async IAsyncEnumerable<Measure> RunAsync(
         BenchContext context,
         [EnumeratorCancellation] CancellationToken cancellation
@@ -70,10 +70,10 @@ internal static class PhysicsMeasures
             times.KeptMs / IslandScene.Steps,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"a step of one heap, in frames of {IslandScene.Steps}: ours a new world each frame, metered "
-                    + $"({times.Fuel / 1e6:#,0} million fuel), the peer's world stays; the least of {rounds} in turns. "
-                    + $"With a new world Rapier in Node takes {times.NewMs / IslandScene.Steps:0.00} ms, equal to the "
-                    + $"bit; the kernel in V8, as a tab runs it, {times.TabMs / IslandScene.Steps:0.00} ms"
+                $"one step of a heap, {IslandScene.Steps} per frame; ours builds a new world each frame, metered "
+                    + $"({times.Fuel / 1e6:#,0} million fuel), the peer reuses its world; best of {rounds} rounds. "
+                    + $"With a new world Rapier in Node takes {times.NewMs / IslandScene.Steps:0.00} ms, equal bit "
+                    + $"for bit; the kernel in V8, as in a tab, takes {times.TabMs / IslandScene.Steps:0.00} ms"
             )
         );
 

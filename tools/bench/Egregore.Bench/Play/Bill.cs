@@ -4,9 +4,9 @@ using Egregore.Bench.Net;
 namespace Egregore.Bench.Play;
 
 /// <summary>What one player costs the server.</summary>
-/// <param name="Bytes">IP bytes a second.</param>
-/// <param name="CpuMs">Milliseconds of CPU time a second.</param>
-/// <param name="Note">Both in words, and what the bots did.</param>
+/// <param name="Bytes">IP bytes per second.</param>
+/// <param name="CpuMs">Milliseconds of CPU time per second.</param>
+/// <param name="Note">A description of both values, and of what the bots did.</param>
 internal sealed record Bill(double Bytes, double CpuMs, string Note)
 {
     public const string Unit = "$/1000 player-hours";
@@ -19,10 +19,10 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
     // Replays come in bursts, so their match must be long enough for several goals.
     private const int ReplayWindowMs = 20_000;
 
-    /// <summary>In <see cref="Unit"/>.</summary>
+    /// <summary>The CPU cost, in <see cref="Unit"/>.</summary>
     public double CpuDollars => CpuMs * DollarsPerCoreHour;
 
-    /// <summary>In <see cref="Unit"/>.</summary>
+    /// <summary>The total cost, in <see cref="Unit"/>.</summary>
     public double Dollars => (Bytes * 3_600 * 1_000 / 1e9 * DollarsPerGigabyte) + CpuDollars;
 
     /// <summary>Lets bots play. The result is a mean, since the median of several windows would hide bursts.</summary>
@@ -49,9 +49,9 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
                 Rate(to.Sent.Packets - from.Sent.Packets)
             );
             var note =
-                $"for each player and second, over {seconds:0} s: {bytes:0} bytes ({tcpBytes:0} over TCP) "
+                $"per player and second, over {seconds:0} s: {bytes:0} bytes ({tcpBytes:0} over TCP) "
                 + $"in {packets:0.#} packets, {cpuMs:0.00} ms of CPU, {string.Join(", ", counts)}; "
-                + $"{to.Bots.Connected} of {setup.Players} players have kept their links";
+                + $"{to.Bots.Connected} of {setup.Players} players kept their links";
             context.Log($"{setup}: {note}");
             return new Bill(bytes, cpuMs, note);
 

@@ -27,7 +27,7 @@ internal abstract class Bot(GameClient client, int seed)
         Console.WriteLine("waiting");
         Console.ReadLine();
         var (bots, isConnected) = (new Bot?[setup.Players], new bool[setup.Players]);
-        // Those who have joined must not stall while the others do.
+        // Bots that have joined must keep running while the others join.
         var frames = Frames.RunAsync(bots.Length, Frame, CancellationToken.None);
         for (var i = 0; i < bots.Length; i++)
         {

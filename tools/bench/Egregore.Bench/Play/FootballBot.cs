@@ -62,7 +62,7 @@ internal sealed class FootballBot : Bot
         Count("key changes", pad == _pad ? 0 : 1);
         Client.Move(_pad = pad);
 
-        // A person misjudges the way, and corrects it with the next key.
+        // A person misjudges the direction, and corrects it with the next key.
         double Error() => (Random.NextDouble() - 0.5) * 2 * double.Hypot(x - own.At.X, y - own.At.Y);
 
         double ToBall(Football.Disc disc) => double.Hypot(ball.At.X - disc.At.X, ball.At.Y - disc.At.Y);

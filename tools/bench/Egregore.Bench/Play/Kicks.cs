@@ -15,19 +15,20 @@ internal sealed class Kicks(GameClient[] clients)
     private const int BallId = 8;
     private const int FrameUs = 1_000_000 / Frames.RateHz;
 
-    // The stalls of a start raise the lead, which falls slowly. Pages stall longer, and get twice as many.
+    // The stalls of a start raise the lead, which falls slowly. Pages stall longer, and get twice as many warm-up
+    // kicks.
     private const int WarmUpKicks = 12;
 
     // Screens are in step neither with each other nor with the ticks.
     private const int DriftUs = 100;
 
-    // The ball glides to its place. By then, both players draw it at rest.
+    // The ball glides to its spot. By then, both players draw it at rest.
     private const int SettleUs = 300_000;
 
     // A key that is still down would kick the ball as soon as it is placed.
     private const int ReleaseUs = 100_000;
 
-    // The rival runs to and fro, so that there are rollbacks as in a match.
+    // The rival runs back and forth, so that there are rollbacks as in a match.
     private const int TurnUs = 250_000;
 
     // About a pixel in a window that is 1,000 pixels wide.
@@ -80,7 +81,7 @@ internal sealed class Kicks(GameClient[] clients)
         var pressedUs = Libc.NowUs + SettleUs + _random.Next(FrameUs);
         RunUntil(pressedUs);
         if (_isMoved.Contains(true))
-            throw new BenchException("the ball does not rest before the kick: the machine is too busy to measure.");
+            throw new BenchException("the ball is not at rest before the kick: the machine is too busy to measure.");
 
         clients[0].Move(new SetPiece.Pad(0, 0, Kick: 1));
         var (seenMs, kickerFrames) = (new double[clients.Length], 0);

@@ -3,13 +3,15 @@ using Egregore.Bench.Net;
 
 namespace Egregore.Bench.Play;
 
-/// <summary>The cost and the latency of real games under rollback, beside the same games on a central server.</summary>
+/// <summary>
+/// The cost and the latency of real games under rollback, compared with the same games on a central server.
+/// </summary>
 public sealed class PlayArea : IBenchArea
 {
     private const string Peer = "a central server";
     private const int FewSnapshotsHz = 20;
 
-    // The way through the server takes 60 ms.
+    // The route through the server takes 60 ms.
     private const int SlowDirectMs = 80;
 
     /// <inheritdoc/>
@@ -18,7 +20,7 @@ public sealed class PlayArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "the bill and the latency of three games, beside a central server",
+            "the hosting cost and latency of three games, against a central server",
             "Linux, root, ip, Node, Chromium, built pages",
             Seconds: 600
         );
@@ -76,7 +78,7 @@ public sealed class PlayArea : IBenchArea
         if (setup.Part == PlayPart.Rts)
             yield break;
         var slower = await MeasureAsync(setup with { SnapshotHz = FewSnapshotsHz }).ConfigureAwait(false);
-        yield return Compare("bill_20hz", ours, $"{Peer} with {FewSnapshotsHz} snapshots a second", slower);
+        yield return Compare("bill_20hz", ours, $"{Peer} with {FewSnapshotsHz} snapshots per second", slower);
 
         Task<Bill> MeasureAsync(Setup one) => Bill.MeasureAsync(context, one, cancellation);
 

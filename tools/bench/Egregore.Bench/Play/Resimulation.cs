@@ -8,8 +8,8 @@ using Egregore.Server;
 namespace Egregore.Bench.Play;
 
 /// <summary>
-/// How long a page takes to roll back eight ticks, repeat them, and collect the changed rows. It runs the interpreter
-/// in Chromium, in a full room; tools/bench/peers/resimulate.mjs drives it.
+/// How long a page takes to roll back eight ticks, resimulate them, and collect the changed rows. It runs the
+/// interpreter in Chromium, in a full room; tools/bench/peers/resimulate.mjs drives it.
 /// </summary>
 internal static class Resimulation
 {

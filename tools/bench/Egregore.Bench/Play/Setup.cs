@@ -10,7 +10,7 @@ using Microsoft.Extensions.Configuration;
 namespace Egregore.Bench.Play;
 
 /// <summary>A match to measure. Its server and its players are two processes, with a <see cref="LossyLink"/>.</summary>
-/// <param name="Part">Decides the game.</param>
+/// <param name="Part">Selects the game.</param>
 internal sealed record Setup(PlayPart Part)
 {
     /// <summary>No game ticks faster, and the server sends at most once a tick.</summary>
@@ -19,10 +19,10 @@ internal sealed record Setup(PlayPart Part)
     // Production compiles a method again after 1,000 calls. After 30, the warm-up is enough to reach the same code.
     private const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
 
-    // The thread that does so would end when it is idle, and take the record of its CPU time with it.
+    // The compiler's thread would exit when it is idle, and take the record of its CPU time with it.
     private const string LastingCompiler = "DOTNET_TC_BackgroundWorkerTimeoutMs=0xFFFFFFF";
 
-    /// <summary>The snapshots a second of a central server; null for rollback with direct links.</summary>
+    /// <summary>The snapshots per second of a central server; null for rollback with direct links.</summary>
     public int? SnapshotHz { get; init; }
 
     /// <summary>How many of the players cannot link.</summary>

@@ -8,7 +8,7 @@ namespace Egregore.Bench.Play;
 /// </summary>
 internal sealed class SkirmishBot(GameClient client, int seed) : Bot(client, seed)
 {
-    // Those of the standard rifle.
+    // The stats of the standard rifle.
     private const int Range = 10;
     private const int ReloadMs = 220;
 

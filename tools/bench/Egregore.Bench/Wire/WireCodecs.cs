@@ -106,7 +106,7 @@ internal readonly struct GoogleFlatBuffersCodec() : IWireCodec
         && verifier.VerifyTableEnd(table);
 }
 
-/// <summary>One struct without references, which MemoryPack copies as it lies in memory.</summary>
+/// <summary>One struct without references, which MemoryPack copies as raw memory.</summary>
 internal readonly struct MemoryPackCodec() : IWireCodec
 {
     private readonly ArrayBufferWriter<byte> _buffer = new(128);

@@ -5,9 +5,7 @@ using System.Text.Json;
 
 namespace Egregore.Bench.Work;
 
-/// <summary>
-/// bullmq over a redis-server of its own, on a free port of loopback and in memory only; both end with this.
-/// </summary>
+/// <summary>bullmq with its own in-memory redis-server on a free loopback port. Disposing this stops both.</summary>
 internal sealed class BullPeer : IAsyncDisposable
 {
     private const int Jobs = 20_000;
@@ -24,7 +22,7 @@ internal sealed class BullPeer : IAsyncDisposable
         _node = node;
     }
 
-    /// <summary>Redis with its version.</summary>
+    /// <summary>The name and version of Redis.</summary>
     public string Redis { get; }
 
     /// <summary>Starts redis-server, a queue and its worker, and warms them up.</summary>
@@ -73,7 +71,7 @@ internal sealed class BullPeer : IAsyncDisposable
     }
 
     /// <summary>Runs its jobs once.</summary>
-    /// <returns>Jobs a second, from adding to the event that says completed.</returns>
+    /// <returns>Jobs per second, timed from adding a job to its "completed" event.</returns>
     public async Task<double> RunAsync(TimeSpan within, CancellationToken cancellation)
     {
         await _node.WriteAsync("run").ConfigureAwait(false);

@@ -8,18 +8,18 @@ using Egregore.Wire;
 namespace Egregore.Bench.Work;
 
 /// <summary>
-/// The helpers of <c>work.*</c>, in a process of their own: they log in, park, and answer each task at once with
-/// nothing, as the empty kernel would.
+/// The helpers for <c>work.*</c>, in a separate process. They log in, park, and immediately answer each task with an
+/// empty result, as the empty kernel would.
 /// </summary>
 public static class HelperProgram
 {
     private const int LoginsAtOnce = 16;
 
-    /// <summary>Connects so many helpers, says "ready", and answers until its standard input ends.</summary>
+    /// <summary>Connects the helpers, prints "ready", and answers tasks until standard input closes.</summary>
     /// <param name="url">The server.</param>
-    /// <param name="count">Helpers.</param>
-    /// <param name="slots">Tasks that each takes at one time.</param>
-    /// <param name="fuel">What a run of the empty kernel uses.</param>
+    /// <param name="count">The number of helpers.</param>
+    /// <param name="slots">The number of concurrent tasks per helper.</param>
+    /// <param name="fuel">The fuel that one run of the empty kernel uses.</param>
     public static async Task RunAsync(Uri url, int count, int slots, ulong fuel)
     {
         using var http = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = LoginsAtOnce })

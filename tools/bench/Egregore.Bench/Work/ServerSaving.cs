@@ -70,7 +70,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"tasks of {Sizes[i].Paths} short paths, {without.Fuel / without.Tasks / 1e6:0.00} M fuel, "
-                        + $"sent however small they are: {without.Seconds * 1e6 / without.Tasks:0} us each alone, "
+                        + $"always sent to the helper: {without.Seconds * 1e6 / without.Tasks:0} us each alone, "
                         + $"{with.Seconds * 1e6 / with.Tasks:0} us with the helper"
                 )
             );
@@ -129,10 +129,10 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     {
         await UntilAsync(
                 () => !hasHelper || _work.Read((coordinator, _) => coordinator.ParkedCount) > 0,
-                "no helper came"
+                "no helper connected"
             )
             .ConfigureAwait(false);
-        // Until the code is compiled and the helper is trusted.
+        // Warm up until the code is compiled and the helper is trusted.
         await FindPathsAsync(paths: 4, ShortEnds, tasks: 3_000).ConfigureAwait(false);
         List<Cost> costs =
         [
@@ -221,7 +221,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         }
 
         await UntilAsync(() => TaskCount == 0, "the paths were not verified").ConfigureAwait(false);
-        return failure is null ? fuel : throw new BenchException($"a task has failed: {failure}");
+        return failure is null ? fuel : throw new BenchException($"a task failed: {failure}");
     }
 
     private int TaskCount => _work.Read((coordinator, _) => coordinator.TaskCount);

@@ -48,8 +48,8 @@ internal static class VillageTrips
     }
 
     /// <summary>
-    /// With equal chances: a villager's walk, a goblin's raid on a field, a guard's chase as far as it sees, or the way
-    /// to a quest's site. The distances are those of the arena's rules.
+    /// Picks one of four trips with equal probability: a villager's walk, a goblin's raid on a field, a guard's chase
+    /// within its sight, or a walk to a quest's site. The distances come from the arena's rules.
     /// </summary>
     public static ((int, int), (int, int)) Next(Random random)
     {

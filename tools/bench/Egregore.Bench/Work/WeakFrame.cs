@@ -3,8 +3,9 @@ using System.Text.Json;
 namespace Egregore.Bench.Work;
 
 /// <summary>
-/// <c>work.weak_frame</c>: the arena's frame time in a throttled Chromium without help, over that with help, at the
-/// same view distance. tools/bench/peers/weak-frame.mjs drives the page, and <c>egregore lend</c> is the helper.
+/// <c>work.weak_frame</c>: the arena's frame time in a throttled Chromium without a helper, divided by that with a
+/// helper, at the same view distance. tools/bench/peers/weak-frame.mjs drives the page, and <c>egregore lend</c> is the
+/// helper.
 /// </summary>
 internal static class WeakFrame
 {
@@ -63,9 +64,9 @@ internal static class WeakFrame
             "work.weak_frame",
             "x",
             Sampling.Middle(alone.Zip(helped, (without, with) => without.FrameMs / with.FrameMs)),
-            $"mean frame time without help ({Text(alone)}) over that with help ({Text(helped)}); the arena at 960 x "
-                + $"540, quality Lowest and {ViewChunks * 16} blocks of view, walking for {WalkSeconds} s, in Chromium "
-                + $"with its page's thread throttled {Throttle} times and drawing on the processor; one helper on the "
+            $"mean frame time without help ({Text(alone)}) divided by that with help ({Text(helped)}); arena at "
+                + $"960 x 540, quality Lowest, {ViewChunks * 16} blocks of view, walking for {WalkSeconds} s, Chromium "
+                + $"with its page's thread throttled {Throttle} times and rendering in software; one helper on the "
                 + $"same machine traced {helped.Sum(walk => walk.Panoramas)} panoramas and built "
                 + $"{helped.Sum(walk => walk.ChunksHelped)} chunks, and a panorama was shown "
                 + $"{helped.Average(walk => walk.PanoramaShare):0%} of the time"

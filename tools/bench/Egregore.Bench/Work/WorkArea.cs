@@ -11,10 +11,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Bench.Work;
 
 /// <summary>
-/// <c>work.*</c>: the coordinator in its server, with helpers in a process of their own over loopback. The kernel is
-/// empty and helpers answer it without running it, so that what is measured is the coordinator with its sockets;
-/// bullmq, the peer, has jobs without content and a worker without a body, with redis-server in memory only. Then
-/// <c>physics.*</c>, the work that matters most.
+/// <c>work.*</c>: the coordinator in its server, with helpers in a separate process over loopback. The kernel is empty
+/// and helpers answer without running it, so only the coordinator and its sockets are measured. The peer, bullmq, has
+/// empty jobs, an empty worker and an in-memory redis-server. The area then runs <c>physics.*</c>, the most important
+/// workload.
 /// </summary>
 public sealed class WorkArea : IBenchArea
 {
@@ -35,7 +35,7 @@ public sealed class WorkArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "tasks a second through the coordinator, beside bullmq; what helpers save; physics, beside Rapier",
+            "coordinator throughput, against bullmq; CPU saved by helpers; physics, against Rapier",
             "Node, redis-server, Chromium, built pages",
             Seconds: 360
         );
@@ -69,8 +69,8 @@ public sealed class WorkArea : IBenchArea
                 var helpers = await HelpersAsync(server, Helpers, Slots, fuel, cancellation).ConfigureAwait(false)
             )
             {
-                // Until helpers are trusted and the code is compiled.
-                context.Log($"work: {Helpers} helpers are there, warming up ...");
+                // Warm up until the helpers are trusted and the code is compiled.
+                context.Log($"work: {Helpers} helpers connected, warming up ...");
                 await OnThread(() => driver.Run(WarmSeconds, Outstanding, cancellation)).ConfigureAwait(false);
                 await foreach (var measure in DispatchAsync(driver, cancellation).ConfigureAwait(false))
                     yield return measure;
@@ -117,7 +117,7 @@ public sealed class WorkArea : IBenchArea
             "work.verified_p50_ms",
             "ms",
             Sampling.Middle(times),
-            $"the same for critical tasks, until the server has run the kernel too and found the same; {Tail(times)}"
+            $"the same for critical tasks, until the server has confirmed the result with its own run; {Tail(times)}"
         );
     }
 
@@ -152,7 +152,7 @@ public sealed class WorkArea : IBenchArea
         await driver.SettledAsync(SettledWithin, cancellation).ConfigureAwait(false);
         var note = string.Create(
             CultureInfo.InvariantCulture,
-            $"{Outstanding} outstanding, {Helpers} helpers in a process of their own; {answers:#,0} tasks, "
+            $"{Outstanding} outstanding, {Helpers} helpers in a separate process; {answers:#,0} tasks, "
                 + $"{byServer} answered by the server, {failed} failed"
         );
         yield return bull is null
@@ -163,20 +163,20 @@ public sealed class WorkArea : IBenchArea
                 Figure.Of(rates),
                 NodePeers.Named(context, "bullmq"),
                 Figure.Of(peers),
-                $"{note}; bullmq in turns: {bull.Redis} in memory only, jobs without content added in bulk, msgpackr "
-                    + "with its native part, worker and producer in a process each"
+                $"{note}; alternating with bullmq: {bull.Redis} in memory only, empty jobs added in bulk, msgpackr "
+                    + "with its native part, worker and producer in separate processes"
             );
         yield return Measure.Alone(
             "work.cpu_us",
             "us",
             Figure.Of(cpu),
-            "processor time of the server a task, the thread that submits included"
+            "server CPU time per task, including the submitting thread"
         );
         yield return Measure.Alone(
             "work.alloc",
             "bytes",
             Figure.Of(bytes),
-            "allocated by the server a task, its own runs of a hundredth of them included"
+            "server allocations per task, including its own runs of 1 % of the tasks"
         );
     }
 
@@ -190,7 +190,7 @@ public sealed class WorkArea : IBenchArea
     {
         using var self = Process.GetCurrentProcess();
         var before = Resident(self);
-        context.Log($"work: {Parked} helpers log in ...");
+        context.Log($"work: {Parked} helpers are logging in ...");
         await using var parked = await HelpersAsync(server, Parked, 1, fuel, cancellation).ConfigureAwait(false);
         await driver.ParkedAsync(Parked, Patience, cancellation).ConfigureAwait(false);
         var after = Resident(self);
@@ -200,8 +200,8 @@ public sealed class WorkArea : IBenchArea
             after / 1e6,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"resident memory of the server's process, this benchmark in it, with {Parked} connected helpers "
-                    + $"parked; {(after - before) / 1e6:0} MB of it came with them"
+                $"resident memory of the server's process, including this benchmark, with {Parked} connected helpers "
+                    + $"parked; {(after - before) / 1e6:0} MB of that is due to the helpers"
             )
         );
     }
@@ -220,7 +220,7 @@ public sealed class WorkArea : IBenchArea
                 HelloTimeoutMs = 60_000,
                 IdleSeconds = 3_600,
             },
-            // The bound of a helper is there for strangers; here eight of them carry all of the load.
+            // The per-helper limit is meant for untrusted helpers. Here, eight helpers carry all of the load.
             services =>
                 services.AddSingleton(
                     new HelpersOptions { ConnectionsPerAddressMax = 12_000, MessagesPerSecond = 1_000_000 }
@@ -255,7 +255,7 @@ public sealed class WorkArea : IBenchArea
         }
     }
 
-    /// <summary>On a thread of its own: it waits without giving it back.</summary>
+    /// <summary>Uses a dedicated thread, because the function blocks.</summary>
     private static Task<T> OnThread<T>(Func<T> run) =>
         Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

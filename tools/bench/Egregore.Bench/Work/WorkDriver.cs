@@ -63,7 +63,9 @@ internal sealed class WorkDriver(WorkHost work) : IDisposable
         return times;
     }
 
-    /// <summary>Keeps a number of tasks without a result for some seconds, and returns the results a second.</summary>
+    /// <summary>
+    /// Keeps a fixed number of tasks outstanding for some seconds, and returns the results per second.
+    /// </summary>
     public double Run(double seconds, int outstanding, CancellationToken cancellation)
     {
         var started = Stopwatch.GetTimestamp();

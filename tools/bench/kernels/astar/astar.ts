@@ -55,7 +55,7 @@ function enter(cell: i32, walked: i32, goal: i32): void {
   push(walked + guess(cell, goal), cell);
 }
 
-/** The length of a shortest way, or -1. */
+/** The length of a shortest path, or -1. */
 function search(from: i32, goal: i32): i32 {
   for (let i = 0; i < CELLS; i++) store<i32>(cost + (i << 2), FAR);
   heapSize = 0;
@@ -76,7 +76,7 @@ function search(from: i32, goal: i32): i32 {
   return -1;
 }
 
-/** n searches between cells of a map that a seed makes; a checksum of the lengths. */
+/** Runs n searches on a seeded random map, and returns a checksum of the path lengths. */
 export function run(n: i32): i64 {
   let state: u32 = 7;
   for (let i = 0; i < CELLS; i++) {

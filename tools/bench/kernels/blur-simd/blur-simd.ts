@@ -1,11 +1,11 @@
-// A box blur of three by three over bytes, sixteen pixels at once: widening adds, shifts, narrowing, unaligned loads.
+// A 3 by 3 box blur over bytes, sixteen pixels at a time: widening adds, shifts, narrowing, unaligned loads.
 const WIDTH: i32 = 512;
 const HEIGHT: i32 = 256;
 
 const front = memory.data(512 * 256, 16);
 const back = memory.data(512 * 256, 16);
 
-// Ninths as 7282 / 65536, by the high half of a product of unsigned words.
+// Divides by 9: multiplies by 7282 / 65536, using the high half of an unsigned product.
 function ninth(sum: v128): v128 {
   const factor = i32x4.splat(7282);
   const low = i32x4.shr_u(i32x4.mul(v128.extend_low<u16>(sum), factor), 16);
@@ -37,7 +37,7 @@ function blur(from: usize, to: usize): void {
   }
 }
 
-/** n blurs of a picture that a seed makes; a checksum of its words. */
+/** Blurs a seeded random image n times, and returns a checksum of its words. */
 export function run(n: i32): i64 {
   let state: u32 = 3;
   for (let i = 0; i < WIDTH * HEIGHT; i++) {

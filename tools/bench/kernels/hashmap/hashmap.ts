@@ -1,5 +1,5 @@
-// Open addressing with 64-bit keys: put, find, erase with tombstones, a megabyte of table: dependent loads over more
-// than the first caches.
+// A 1 MB hash table with open addressing, 64-bit keys and tombstones. Its put, find and erase operations exercise
+// dependent loads that miss the first cache levels.
 const SLOTS: u32 = 1 << 16;
 const EMPTY: u64 = 0;
 const GONE: u64 = 1;
@@ -38,7 +38,7 @@ function find(key: u64): i32 {
   return -1;
 }
 
-/** n rounds of 20,000 puts, finds and erasures; a checksum of what was found. */
+/** Runs n rounds of 20,000 puts, finds and erasures, and returns a checksum of the values found. */
 export function run(n: i32): i64 {
   let sum: u64 = 0;
   let state: u64 = 88172645463325252;

@@ -1,7 +1,7 @@
-// Steps until escape, f64: one tight loop with a branch nobody foresees.
+// Mandelbrot escape times in f64: one tight loop with an unpredictable branch.
 const STEPS_MAX: i32 = 200;
 
-/** A picture of n by n points; a checksum of their steps. */
+/** Computes an image of n by n points, and returns a checksum of their iteration counts. */
 export function run(n: i32): i64 {
   let sum: i64 = 0;
   for (let row = 0; row < n; row++) {

@@ -34,7 +34,7 @@ function multiply(): void {
   }
 }
 
-/** n products; a checksum of the bits of the last one. */
+/** Computes n products, and returns a checksum of the last one's bits. */
 export function run(n: i32): i64 {
   fill();
   for (let i = 0; i < n; i++) {

@@ -1,4 +1,4 @@
-// C = A * B in f32, rows by columns of a copy of B turned over, so that both are read in order.
+// C = A * B in f32. It uses a transposed copy of B, so that both matrices are read sequentially.
 const SIZE: i32 = 128;
 const BYTES: i32 = SIZE * SIZE * 4;
 
@@ -28,7 +28,7 @@ function multiply(): void {
   }
 }
 
-/** n products; a checksum of the bits of the last one. */
+/** Computes n products, and returns a checksum of the last one's bits. */
 export function run(n: i32): i64 {
   fill();
   for (let i = 0; i < n; i++) {

@@ -1,4 +1,4 @@
-// The sun and four planets, symplectic Euler with the pairs' forces: f64 arithmetic on a few cache lines.
+// The sun and four planets, symplectic Euler with pairwise forces: f64 arithmetic on a few cache lines.
 const BODIES: i32 = 5;
 const FIELDS: i32 = 7; // x y z, vx vy vz, mass
 const SOLAR_MASS: f64 = 4 * Math.PI * Math.PI;
@@ -108,7 +108,7 @@ function energy(): f64 {
   return sum;
 }
 
-/** n steps of a hundredth of a year; the bits of the energy at the end. */
+/** Runs n steps of 0.01 years, and returns the bits of the final energy. */
 export function run(n: i32): i64 {
   start();
   for (let i = 0; i < n; i++) step(0.01);

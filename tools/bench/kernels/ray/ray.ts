@@ -98,7 +98,7 @@ function trace(ox: f64, oy: f64, oz: f64, dx: f64, dy: f64, dz: f64, bounces: i3
   return direct * 0.7 + 0.3 * trace(x, y, z, dx - turned * nx, dy - turned * ny, dz - turned * nz, bounces - 1);
 }
 
-/** A picture of n by n pixels; a checksum of its bytes. */
+/** Renders an image of n by n pixels, and returns a checksum of its bytes. */
 export function run(n: i32): i64 {
   arrange();
   let sum: i64 = 0;

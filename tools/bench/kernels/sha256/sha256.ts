@@ -1,4 +1,4 @@
-// SHA-256 (FIPS 180-4) over blocks that the hash so far is mixed into: i32 rotates, shifts and adds.
+// SHA-256 (FIPS 180-4) over blocks derived from the running hash: i32 rotates, shifts and adds.
 const K = memory.data<u32>(
   [
     0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4, 0xab1c5ed5, 0xd807aa98,
@@ -61,8 +61,8 @@ function compress(): void {
 }
 
 /**
- * The hash of the block "abc", padded, then n more blocks, each of the hash so far twice; its first eight bytes. run(0)
- * is SHA-256("abc").
+ * Hashes the padded block "abc", and then n more blocks that each hold two copies of the running hash. Returns the
+ * first eight bytes, so run(0) is the start of SHA-256("abc").
  */
 export function run(n: i32): i64 {
   for (let i = 0; i < 32; i += 4) store<u32>(state + i, load<u32>(START + i));

@@ -1,4 +1,4 @@
-// Quicksort of 32-bit words with the order as a function value: call_indirect in the innermost loop, recursion, swaps.
+// Quicksort of 32-bit words with a comparator function: call_indirect in the innermost loop, recursion, swaps.
 const COUNT: i32 = 20000;
 
 const items = memory.data(20000 * 4, 16);
@@ -49,7 +49,7 @@ function sort(low: i32, high: i32, order: Order): void {
   }
 }
 
-/** n times 20,000 words put in order, by each order in turn; a checksum of the words where they came to stand. */
+/** Sorts 20,000 words n times, alternating between comparators, and returns a checksum of the sorted words. */
 export function run(n: i32): i64 {
   let sum: i64 = 0;
   let state: u32 = 99;

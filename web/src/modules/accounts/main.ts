@@ -25,9 +25,9 @@ byId('export').onclick = () => run(download);
 byId('delete').onclick = () =>
   confirmThen(
     'Delete your account?',
-    'Your progress, logins and devices are deleted for good. A ban or a sanction stays. ' +
+    'Your progress, logins and devices are deleted permanently. A ban or a sanction stays. ' +
       (wallet?.deletionWarning() ?? ''),
-    'Delete for good',
+    'Delete permanently',
     () => account.delete().then(() => text('state', 'Your account is deleted. You are playing as a guest.')),
   );
 account.onChange(draw);
@@ -50,13 +50,13 @@ async function run(action: () => Promise<unknown>): Promise<void> {
     await action();
   } catch (error) {
     showProblem(messageOf(error));
-    // The wallet is a bundle of its own, and throws the server's refusals as they are.
+    // The wallet is a separate bundle, and throws the server's refusals unwrapped.
     const code = (error as Partial<Refused>).errorCode ?? (error as EgregoreError).code;
     if (code === 'sign-in-required') offerSignIn();
     if (!account.id) text('state', 'Reload the page to try again.');
   }
   controls.disabled = false;
-  // A section that has drawn itself anew has lost the button.
+  // If a section was redrawn, the focused button no longer exists.
   (focused?.isConnected ? focused : section?.querySelector<HTMLElement>('[tabindex]'))?.focus();
 }
 

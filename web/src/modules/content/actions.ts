@@ -120,7 +120,7 @@ function links(card: HTMLElement, asset: AssetInfo): HTMLElement {
     copy,
     objector(card, asset, 'Object', 'What is wrong with it?'),
     asset.author !== world.self &&
-      link('Report', () => askReason(card, 'Why do you report it?', 'Send the report', send)),
+      link('Report', () => askReason(card, 'Why are you reporting it?', 'Send the report', send)),
     asset.author !== world.self && link('Block author', () => block(asset.author, nameOf(asset))),
   );
 }
@@ -160,7 +160,7 @@ async function rewrite(card: HTMLElement, { bytes }: AssetInfo): Promise<void> {
     const response = await send(LLM_TEXT_URL, { method: 'POST', headers, body: bytes, timeoutMs: LLM_TEXT_MS_MAX });
     const draft = response.status === 200 && request('Open', new Uint8Array(await response.arrayBuffer())).assets[0];
     if (draft) card.replaceWith(show(draft));
-    else setStatus(card, response.status === 429 ? 'Too many requests. Wait a minute.' : 'That has failed. Try again.');
+    else setStatus(card, response.status === 429 ? 'Too many requests. Wait a minute.' : 'That failed. Try again.');
   } catch {
     setStatus(card, 'The server does not answer. Try again.');
   }

@@ -31,7 +31,7 @@ export function fileButton(
     if (!file) return;
     status.textContent = '';
     try {
-      if (file.size > FILE_BYTES_MAX) throw new Error('The file is too large: it may have 1 MiB.');
+      if (file.size > FILE_BYTES_MAX) throw new Error('The file is too large: the limit is 1 MiB.');
       await take(new Uint8Array(await file.arrayBuffer()), file.name);
     } catch (error) {
       status.textContent = (error as Error).message;

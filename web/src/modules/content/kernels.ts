@@ -117,7 +117,7 @@ export class InstalledKernels {
 }
 
 async function compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
-  if (bytes.length > BYTES_MAX) throw new Error(`It has ${bytes.length} bytes; it may have ${BYTES_MAX}.`);
+  if (bytes.length > BYTES_MAX) throw new Error(`It has ${bytes.length} bytes; the limit is ${BYTES_MAX}.`);
   const module = await WebAssembly.compile(bytes).catch(() => {
     throw new Error('This is not a WebAssembly module.');
   });

@@ -46,7 +46,7 @@ async function begin(): Promise<void> {
       /^tab:(?!1$)/.test(readItem('sessionStorage', 'egregore.identity') ?? '')
     )
       showNotice(
-        'This tab is another player than the first tab of this browser, with its own library and preferences.',
+        'This tab is a different player from this browser’s first tab, with its own library and preferences.',
       );
     world.onNotice(showNotice);
     window.studio = { direct: () => world.figures().direct };

@@ -37,7 +37,7 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
   const answer = await askAsOperator(`/api/content/${path}`, posted).catch(() => null);
   panel.querySelector('input')!.hidden = !needsKey(answer);
   if (answer?.ok) return answer;
-  say(needsKey(answer) ? 'Enter the key from the server’s /inspect link.' : 'That has failed. Try again.');
+  say(needsKey(answer) ? 'Enter the key from the server’s /inspect link.' : 'The request failed. Try again.');
   return null;
 }
 

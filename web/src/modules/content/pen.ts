@@ -69,7 +69,7 @@ const SHAPES: Record<string, (numbers: number[]) => Outline> = {
   },
 };
 
-// Around the mask, so that a pixel's neighbours are always inside it.
+// The padding around the mask, so that a pixel's neighbours are always inside it.
 const MARGIN = 3;
 
 /**

@@ -4,7 +4,7 @@ interface Connection {
   metered?: boolean;
 }
 
-/** The parts of `navigator` that tell of power and connection. Each is missing in some browsers. */
+/** The parts of `navigator` that report the power and network status. Each is missing in some browsers. */
 export interface DeviceNavigator {
   getBattery?: () => Promise<{ charging: boolean }>;
   connection?: Connection;

@@ -100,7 +100,7 @@ export class Demo {
     [...element('demo-chart').children].forEach((area, layer) =>
       area.setAttribute('points', [...edge(layer), ...edge(layer + 1).reverse()].join(' ')),
     );
-    set(element('demo-scale'), `Tasks a second in the last 30 s; the top is ${most.toFixed(0)}`);
+    set(element('demo-scale'), `Tasks per second in the last 30 s; the scale ends at ${most.toFixed(0)}`);
   }
 }
 

@@ -24,7 +24,7 @@ export interface TaskRecord {
   signed: boolean | null;
 }
 
-/** The helper's totals, recent tasks and standing with the server. */
+/** The helper's totals, recent tasks and reputation with the server. */
 export class Ledger {
   done = 0;
   failed = 0;

@@ -7,12 +7,12 @@ import type { Ran, RunnerPool, Task } from './pool';
 import * as wire from './wire';
 import { Fault, Kind, type Envelope, type HelperWelcome, type WorkAssign, type WorkReceipt } from './wire';
 
-/** Tasks in progress. Further ones are declined. */
+/** The maximum number of tasks in progress. Further ones are declined. */
 const LEASES_MAX = 128;
 /** The limits of the cache of shared blocks. The least recently used block is evicted. */
 const SHARED_MAX = 48;
 const SHARED_BYTES_MAX = 32 << 20;
-/** Hashes in one WorkPark. */
+/** The maximum number of hashes in one WorkPark. */
 const HELD_MAX = 64;
 /** Kernels that are downloaded and warmed up before the first slot is offered. */
 const WARM_UPS_MAX = 8;

@@ -24,7 +24,7 @@ const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 30_000;
 /** The delay after a refusal, which a quick retry is unlikely to change. */
 const REFUSED_RETRY_MS = 60_000;
-/** Bytes of one message. */
+/** The maximum size of one message, in bytes. */
 const MESSAGE_BYTES_MAX = 32 << 20;
 /** The connection is closed if more than this waits to be sent. */
 const SEND_BYTES_MAX = 32 << 20;

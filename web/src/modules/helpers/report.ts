@@ -36,7 +36,7 @@ export interface KernelInfo {
   name: string;
   hash: string;
   class: string;
-  /** First peer, another peer, cloud, server. */
+  /** The counts by level: first peer, another peer, cloud, server. */
   byLevel: number[];
   failed: number;
   meanMs: number;

@@ -1,7 +1,7 @@
 /** The user's settings on `/lend`. */
 export interface LendSettings {
   cores: number;
-  /** Of each core's time, 0.1 to 1. */
+  /** The share of each core's time, 0.1 to 1. */
   share: number;
   pauseOnBattery: boolean;
   pauseHidden: boolean;

@@ -131,7 +131,7 @@ interface Cell {
   text: string;
   tone?: string;
   title?: string;
-  /** 0 to 1: a bar before the text. */
+  /** Draws a bar of this length, 0 to 1, before the text. */
   meter?: number;
 }
 

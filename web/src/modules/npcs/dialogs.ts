@@ -115,7 +115,7 @@ export function dialogBox(world: DialogWorld, options: DialogBoxOptions = {}): D
     }
   }
 
-  /** Closes at once, also while the server is out of reach. It ends an idle conversation by itself. */
+  /** Closes at once, also while the server is unreachable. The server ends an idle conversation by itself. */
   function end(): void {
     show(undefined);
     world.endDialog().catch(() => {});

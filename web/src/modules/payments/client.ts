@@ -3,7 +3,7 @@ import type { Device } from '../../edge/device';
 import { post, Refused } from '../../edge/session';
 import { tabValue } from '../../edge/store';
 
-/** The players' routes of `/api/payments`, in a device's name. */
+/** The players' routes of `/api/payments`, called on behalf of a device. */
 export function connect(device: Device) {
   const unanswered = new Map<string, string>();
 

@@ -45,7 +45,7 @@ function turnTo(next: number): void {
   void run(async () => (page = next));
 }
 
-/** Runs an action, and then draws the page anew, since a refusal can mean that a price has changed. */
+/** Runs an action, and then redraws the page, since a refusal can mean that a price has changed. */
 async function run(action: () => Promise<unknown>, success = ''): Promise<void> {
   const focused = document.activeElement as HTMLElement;
   const card = focused.closest('article')?.id;

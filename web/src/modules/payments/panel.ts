@@ -22,7 +22,7 @@ const found = h('div', { className: 'payments', id: 'payments-player' });
 let shownId = '';
 let refreshAtMs = 0;
 
-/** The dashboard's panel. It asks for its figures itself: they are not in the module's report. */
+/** The dashboard's panel. It fetches its own data, which is not in the module's report. */
 export function render(element: HTMLElement): void {
   if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), books, status));
   if (hasKey() && Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
@@ -211,7 +211,7 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
     isManual &&
       action(state === 'Open' ? 'Received' : 'Correct', `deposits/${id}/record`, () =>
         withCredits(
-          'The credits that you have received in all:',
+          'The credits that you have received in total:',
           credited || credits,
           'The bank’s or the blockchain’s id of this payment, from your own statement:',
         ),

@@ -22,7 +22,7 @@ import {
 } from './widgets';
 
 const POLL_MS = 2_000;
-/** After so many polls, they slow down. */
+/** Polling slows down after this many polls. */
 const QUICK_POLLS = 60;
 const SLOW_POLL_MS = 30_000;
 const HOUR_MS = 3_600_000;
@@ -41,7 +41,7 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
   async function refresh(polls = 0): Promise<void> {
     const next = await ask<Wallet>('wallet');
     problem.remove();
-    // Drawing anew would take the focus and the text of a field.
+    // Redrawing would discard a field's focus and text.
     if (JSON.stringify(next, withoutSchedule) !== JSON.stringify(wallet, withoutSchedule)) draw((wallet = next));
     clearTimeout(timer);
     const isOpen = [...next.deposits, ...next.payouts].some(({ state }) => state === 'Open' || state === 'Pending');
@@ -221,11 +221,11 @@ function summary({ balances, terms, isFrozen }: Wallet): Cell[] {
 function whyPending({ atMs, reference }: Payout, { terms, isPaused, isFrozen }: Wallet): string {
   const dueMs = atMs + terms.payoutDelayHours * HOUR_MS;
   if (reference) return `It is being cancelled: ${reference}`;
-  if (isFrozen) return 'It waits while your wallet is frozen.';
-  if (isPaused) return 'It waits while the operator has paused payments.';
-  if (Date.now() < dueMs) return `It is sent after ${new Date(dueMs).toLocaleString()}.`;
+  if (isFrozen) return 'It is on hold while your wallet is frozen.';
+  if (isPaused) return 'It is on hold because the operator has paused payments.';
+  if (Date.now() < dueMs) return `It will be sent after ${new Date(dueMs).toLocaleString()}.`;
   return terms.hasManualPayouts
-    ? 'It waits for the operator to send it.'
+    ? 'The operator has not sent it yet.'
     : 'The payment provider has not confirmed it yet. The server keeps asking.';
 }
 

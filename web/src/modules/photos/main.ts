@@ -11,7 +11,7 @@ const UNITS = 4096;
 const TILE = 1;
 const STATE = 2;
 
-/** Twice the longest time for a tile. A server that has restarted says nothing more of a photo. */
+/** Twice the longest time for a tile. A server that has restarted sends no further messages about a photo. */
 const SILENCE_MS = 120_000;
 
 /** The script `/modules/photos.js`; photos.d.ts documents it. */

@@ -4,14 +4,14 @@ namespace Egregore.Work;
 
 /// <summary>Limits the fuel that each player may order, and that the world buys from helpers.</summary>
 /// <remarks>
-/// Each limit is a leaky bucket. A player is charged a task's expected fuel at the submit, and the difference at the
+/// Each limit is a leaky bucket. A player is charged a task's expected fuel on submission, and the difference at the
 /// end. Keys are free, so allowances alone would bound nothing: all players together get half of the world's budget.
 /// </remarks>
 internal sealed class Budgets(WorkOptions options, IWorkLedger ledger)
 {
     public const int PayersMax = 65_536;
 
-    // Each bucket holds so many seconds' worth of its rate.
+    // Each bucket holds this many seconds' worth of its rate.
     private const double PlayerBurstSeconds = 50;
     private const double CosmeticBurstSeconds = 500;
     private const double WorldBurstSeconds = 600;
@@ -82,7 +82,7 @@ internal sealed class Budgets(WorkOptions options, IWorkLedger ledger)
 
         public double Used { get; set; }
 
-        /// <summary>Lets time pass, and returns the fuel that is still in it.</summary>
+        /// <summary>Drains the bucket up to a time, and returns the fuel that is left in it.</summary>
         public double Drain(long nowUs)
         {
             (Used, _atUs) = (Math.Max(0, Used - ((nowUs - _atUs) / 1e6 * fuelPerSecond)), nowUs);

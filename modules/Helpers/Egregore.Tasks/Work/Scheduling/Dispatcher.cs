@@ -22,7 +22,7 @@ internal sealed class Dispatcher(
     // How many waiting tasks are considered for a free slot.
     private const int LookAhead = 8;
 
-    // Each lease earns this share of a hedge, of which so many can be saved up.
+    // Each lease adds this fraction of a hedge to a budget, which holds at most HedgesSavedMax.
     private const double HedgeShare = 0.03;
     private const int HedgesSavedMax = 64;
     private const int HedgesPerTaskMax = 2;
@@ -64,7 +64,7 @@ internal sealed class Dispatcher(
         return true;
     }
 
-    /// <summary>Grants leases until the task has so many leases and answers together.</summary>
+    /// <summary>Grants leases until the task has this many leases and answers in total.</summary>
     /// <returns>False if it found too few helpers.</returns>
     public bool TryAssign(TaskEntry task, int copies, long nowUs)
     {

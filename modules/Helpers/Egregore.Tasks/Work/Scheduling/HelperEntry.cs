@@ -33,7 +33,7 @@ public sealed class HelperEntry
     internal HelperEntry(HelperProfile profile, OwnerEntry owner, IHelperLink link) =>
         (Profile, Owner, Link) = (profile, owner, link);
 
-    /// <summary>What it has joined with.</summary>
+    /// <summary>The profile that it joined with.</summary>
     public HelperProfile Profile { get; }
 
     /// <summary>The measurements of its owner, one for each kernel that it has run.</summary>

@@ -13,7 +13,7 @@ internal sealed class HelperPool(Random random, bool isPaid)
 {
     private const int Candidates = 12;
 
-    /// <summary>The limit of helpers that get a lease on one task.</summary>
+    /// <summary>The maximum number of helpers that get a lease on one task.</summary>
     private const int AskedMax = 12;
 
     private readonly List<HelperEntry> _peers = [];

@@ -36,7 +36,7 @@ internal sealed class KernelRecord
 /// <summary>The key behind one or more helpers. Its reputation outlasts their connections.</summary>
 internal sealed class OwnerEntry(PeerId id)
 {
-    // After so many timeouts in a row, it gets no task for a time that doubles with each further one.
+    // After this many timeouts in a row, it gets no task for a time that doubles with each further one.
     private const int TimeoutsMax = 3;
     private const long BackoffMinUs = 1_000_000;
     private const long BackoffMaxUs = 60_000_000;

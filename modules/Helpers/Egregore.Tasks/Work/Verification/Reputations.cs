@@ -7,7 +7,7 @@ namespace Egregore.Work;
 /// A reputation is a Beta distribution over the probability of a right result (Jøsang and Ismail, <i>The Beta
 /// Reputation System</i>, 2002). Only audited results raise it. A penalty's weight is counted in failures.
 /// </remarks>
-/// <param name="counters">The coordinator's.</param>
+/// <param name="counters">The coordinator's counters.</param>
 /// <param name="onCaught">Called after each wrong or forged result, with the time.</param>
 internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long> onCaught)
 {
@@ -22,7 +22,7 @@ internal sealed class Reputations(WorkCounters counters, Action<OwnerEntry, long
     private const int OffencesMax = 3;
     private const long CleanDayUs = 24 * 3_600_000_000L;
 
-    // An eviction passes over at most so many banned owners.
+    // An eviction skips at most this many banned owners.
     private const int BannedSkippedMax = 64;
 
     private readonly Dictionary<PeerId, OwnerEntry> _owners = [];

@@ -14,7 +14,7 @@ internal sealed class Ringers
     private const int RingersMax = 64;
     private const int InputBytesMax = 64 * 1024;
 
-    // A ringer that so many owners have seen makes room for a newer one.
+    // A ringer that this many owners have seen makes room for a newer one.
     private const int SeenByMax = 16;
 
     private readonly List<Ringer> _ringers = [];

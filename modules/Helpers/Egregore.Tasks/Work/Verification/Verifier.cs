@@ -24,7 +24,7 @@ internal sealed class Verifier(
     // An audit ends within this time. Helpers have the first half of it, and the server the second.
     private const long AuditUs = 1_000_000;
 
-    // For so long, an unsampled result is audited after all if its helper is caught.
+    // For this long, an unsampled result is still audited if its helper is caught.
     private const long UnsampledUs = 500_000;
 
     private const double ServerAuditShare = 0.2;
@@ -113,7 +113,7 @@ internal sealed class Verifier(
     {
         var (agreed, isDisputed) = (Agreement(task), task.IsDisputed);
         var isUrgent = isDisputed || task.IsSuspect;
-        // Nothing was reported of a critical task, so its audit may take until the deadline.
+        // A critical task has no provisional result, so its audit may take until the deadline.
         var endUs = Math.Max(task.AnsweredUs + AuditUs, task.Class == VerificationClass.Critical ? task.DeadlineUs : 0);
         if (nowUs >= endUs)
         {
@@ -173,7 +173,7 @@ internal sealed class Verifier(
         tasks.AddAnswer(task, answer);
         if (task.State == TaskState.Ringer)
         {
-            // It is paid as any other task, or the helper could recognise it.
+            // It is paid like any other task, or the helper could recognise it.
             Close(task, nowUs);
             Judge(task, task.First!, VerifiedBy.Server, nowUs);
         }
@@ -206,7 +206,7 @@ internal sealed class Verifier(
         else
             owner.Unsampled.Add(task);
 
-        // A copy that is already running serves as the audit, and gets the time of one.
+        // A copy that is already running serves as the audit, and gets an audit's deadline.
         leases.CancelAll(task, nowUs, keep: isAudited ? Math.Max(2, task.Quorum) - task.Answers.Count : 0);
         task.Leases.ForEach(lease => lease.ExpiresUs = Math.Max(lease.ExpiresUs, task.LeasesEndUs));
     }

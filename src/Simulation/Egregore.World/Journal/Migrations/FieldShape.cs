@@ -76,7 +76,7 @@ internal sealed class FieldShape
         return fields.Length == declared.Members.Count ? new FieldShape(fields) { Declared = declared } : null;
     }
 
-    /// <summary>Whether the second type of number holds every value of the first one exactly.</summary>
+    /// <summary>Whether the second numeric type holds every value of the first one exactly.</summary>
     public static bool Widens(string from, string to) =>
         Scalars.TryGetValue(from, out var narrow)
         && Scalars.TryGetValue(to, out var wide)
@@ -89,7 +89,7 @@ internal sealed class FieldShape
                 or
                 (Encoding.Real, Encoding.Real);
 
-    /// <summary>A number from <see cref="LayoutComparison.ValueOfDefault"/>.</summary>
+    /// <summary>Parses a number returned by <see cref="LayoutComparison.ValueOfDefault"/>.</summary>
     public object Parse(string text)
     {
         var culture = CultureInfo.InvariantCulture;
@@ -101,7 +101,7 @@ internal sealed class FieldShape
         return Size == sizeof(float) ? (double)(float)real : real;
     }
 
-    /// <summary>A value for a person, as the game's own code would print it.</summary>
+    /// <summary>Formats a value for display, as the game's own code would print it.</summary>
     public string Describe(object value) =>
         (Declared?.Name.Split('.')[^1], value) switch
         {

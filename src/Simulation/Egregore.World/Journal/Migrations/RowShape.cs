@@ -5,8 +5,8 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// Reads and writes the rows of a table by its layout alone, so also those of a record that the game no longer has.
-/// A row is an array of values by field number: null, a string, a vector's items, or what
+/// Reads and writes the rows of a table using only its layout, so it also handles the rows of a record that the game no
+/// longer has. A row is an array of values by field number: null, a string, a vector's items, or what
 /// <see cref="FieldShape"/> reads.
 /// </summary>
 internal sealed class RowShape
@@ -47,7 +47,7 @@ internal sealed class RowShape
         return new RowShape([.. fields]);
     }
 
-    /// <summary>Reads bytes that the journal's checksums have vouched for.</summary>
+    /// <summary>Reads bytes that the journal's checksums have verified.</summary>
     public object?[] Read(ReadOnlySpan<byte> row)
     {
         var values = new object?[Slots];
@@ -102,7 +102,7 @@ internal sealed class RowShape
         return buffer[..writer.Length];
     }
 
-    /// <summary>A row for a person, as in <c>{ Id = 1, Name = Ada }</c>.</summary>
+    /// <summary>Formats a row for display, as in <c>{ Id = 1, Name = Ada }</c>.</summary>
     public string Describe(object?[] values)
     {
         var fields = _fields.Select(field => $"{SchemaWording.Pascal(field.Name)} = {Text(field, values[field.Id])}");
@@ -179,8 +179,8 @@ internal sealed class RowShape
     }
 
     /// <param name="Id">Its number.</param>
-    /// <param name="Name">As in the schema.</param>
-    /// <param name="Shape">Of the field or of a vector's items; null for strings.</param>
+    /// <param name="Name">Its name in the schema.</param>
+    /// <param name="Shape">The shape of the field or of a vector's items; null for strings.</param>
     /// <param name="IsVector">Whether it is a vector.</param>
     /// <param name="Absent">Its value in a row that does not have it.</param>
     private sealed record Field(int Id, string Name, FieldShape? Shape, bool IsVector, object? Absent)
@@ -189,13 +189,13 @@ internal sealed class RowShape
     }
 }
 
-/// <summary>Encodes rows again in another layout, whose fields are as wide or wider.</summary>
+/// <summary>Re-encodes rows in another layout, whose fields are as wide or wider.</summary>
 /// <param name="From">The stored layout.</param>
 /// <param name="To">The new layout.</param>
-/// <param name="Source">Returns the stored number of a new field's number; -1: it gets its default.</param>
+/// <param name="Source">Maps a new field's number to its stored number, or to -1 if the field gets its default.</param>
 internal sealed record RowConverter(RowShape From, RowShape To, Func<int, int> Source)
 {
-    /// <summary>For fields that have kept their positions.</summary>
+    /// <summary>Creates a converter for fields that have kept their positions.</summary>
     public static RowConverter ByPosition(TableSchema from, TableSchema to) =>
         new(RowShape.Of(TypeLayout.Of(from))!, RowShape.Of(TypeLayout.Of(to))!, id => id);
 

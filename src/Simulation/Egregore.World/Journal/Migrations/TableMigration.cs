@@ -17,20 +17,20 @@ internal sealed record MigrationHook(
 );
 
 /// <summary>Stored data cannot be converted; the message says why, and what to do.</summary>
-#pragma warning disable CA1032, CA1064 // It never leaves the recovery, which turns it into a step of the plan.
+#pragma warning disable CA1032, CA1064 // It never escapes from recovery, which turns it into a step of the plan.
 internal sealed class MigrationException(string table, string message) : Exception(message)
 #pragma warning restore CA1032, CA1064
 {
     public string Table => table;
 }
 
-/// <summary>Takes the stored rows of one table to the table that this version of the game has in its place.</summary>
+/// <summary>Migrates the stored rows of one table to the corresponding table in this version of the game.</summary>
 internal sealed class TableMigration
 {
     private readonly MigrationHook? _hook;
     private readonly RowConverter? _converter;
 
-    /// <summary>Why no row can be converted. It matters only if there is one.</summary>
+    /// <summary>Why no row can be converted. It matters only if the table has rows.</summary>
     private readonly string? _problem;
 
     public TableMigration(StoredTable stored, TableDefinition table)
@@ -50,9 +50,9 @@ internal sealed class TableMigration
         }
         if (stored.Version > table.Version)
         {
-            // Also without rows: a node that runs the newer game may share the journal.
+            // This applies even without rows, because a node that runs the newer game may share the journal.
             _problem =
-                $"its rows are of version {stored.Version}, and the game has version {table.Version}. Run the newer "
+                $"its rows have version {stored.Version}, and the game has version {table.Version}. Run the newer "
                 + "game, or restore a backup";
             Steps = [new SchemaStep(SchemaStepKind.Refuse, table.Name, _problem)];
         }
@@ -63,7 +63,7 @@ internal sealed class TableMigration
         else if (_hook is null)
         {
             _problem =
-                $"its rows are of version {stored.Version}, and no method converts them. Write [Migration(From = "
+                $"its rows have version {stored.Version}, and no method converts them. Write [Migration(From = "
                 + $"{stored.Version})] private static {table.Schema.Name}? FromVersion{stored.Version}("
                 + $"{new SchemaWording(true, true).Parameters(layout)}) => new(...);";
         }
@@ -88,7 +88,7 @@ internal sealed class TableMigration
 
     public bool IsRenamed => Stored.Id != Table.Id;
 
-    /// <summary>Whether rows are encoded anew, and get their keys anew.</summary>
+    /// <summary>Whether rows are re-encoded and their keys recomputed.</summary>
     public bool Converts => _converter is not null || _problem is not null;
 
     /// <summary>Whether its rows cannot be loaded as they are.</summary>
@@ -172,7 +172,7 @@ internal sealed class TableMigration
         {
             var parameter = parameters.Members[id];
             var problem =
-                sources[id] is { } field ? LayoutComparison.ProblemOfReading(layout, field, parameters, parameter)
+                sources[id] is { } field ? LayoutComparison.FindReadProblem(layout, field, parameters, parameter)
                 : _hook!.Optional.Contains(id) ? null
                 : "names no stored field. If only some worlds have the field, give the parameter a default";
             if (problem is not null)

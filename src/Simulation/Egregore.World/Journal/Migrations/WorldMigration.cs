@@ -58,7 +58,7 @@ internal sealed class WorldMigration
 
     public TableMigration? Of(uint storedId) => Tables.Find(table => table.Stored.Id == storedId);
 
-    /// <summary>Moves the rows that were held back into their tables, or adds to the target's misfits.</summary>
+    /// <summary>Moves the held rows into their tables. Failures are added to the target's mismatches.</summary>
     public void Apply(SnapshotTarget target)
     {
         var db = target.Db;
@@ -163,7 +163,7 @@ internal sealed class WorldMigration
             {
                 throw new MigrationException(
                     "zones",
-                    "the rows of a player between two zones would be too large. Run the old version until it arrives"
+                    "the rows of a player in a zone handoff would be too large. Run the old version until it completes"
                 );
             }
             ((Table)players).Put(player with { Parcel = handoff.Written });
@@ -195,7 +195,7 @@ internal sealed class WorldMigration
                 {
                     throw new MigrationException(
                         removed.Name,
-                        "its rows are between two zones. Run the old version until they have arrived"
+                        "its rows are in transit between two zones. Run the old version until they have arrived"
                     );
                 }
                 continue;

@@ -3,14 +3,14 @@ using System.IO.Compression;
 namespace Egregore.Sandbox.Tests.Suite;
 
 /// <summary>
-/// The official test suite of WebAssembly 2.0 as wast2json writes it, one folder a file, in an archive beside the
-/// repository.
+/// The official WebAssembly 2.0 test suite as converted by wast2json. It is an archive next to the repository, with one
+/// folder for each suite file.
 /// </summary>
 internal static class SuiteArchive
 {
     private const string Name = "wasm-spec-2.0.zip";
 
-    /// <summary>The archive, or null where it is not there.</summary>
+    /// <summary>The archive's path, or null if it is missing.</summary>
     public static string? Path { get; } = Find();
 
     /// <summary>The names of the suite's files.</summary>
@@ -26,7 +26,7 @@ internal static class SuiteArchive
         ];
     }
 
-    /// <summary>All that belongs to one file, by name.</summary>
+    /// <summary>Reads the archive entries of one suite file, keyed by name.</summary>
     public static Dictionary<string, byte[]> Read(string file)
     {
         using var archive = ZipFile.OpenRead(Path!);

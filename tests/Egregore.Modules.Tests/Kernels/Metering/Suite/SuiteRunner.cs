@@ -4,7 +4,7 @@ using Wasmtime;
 
 namespace Egregore.Sandbox.Tests.Suite;
 
-/// <summary>Runs the commands of one file of the suite, whose modules it meters.</summary>
+/// <summary>Meters the modules of one suite file, and runs its commands.</summary>
 internal sealed class SuiteRunner : IDisposable
 {
     private static readonly MeterOptions Options = new()
@@ -28,7 +28,7 @@ internal sealed class SuiteRunner : IDisposable
 
     public int Passed { get; private set; }
 
-    /// <summary>Commands on the text format, or on what is no valid module: those are not the meter's.</summary>
+    /// <summary>The number of skipped commands. They test the text format or invalid modules, not the meter.</summary>
     public int Others { get; private set; }
 
     public List<string> Failures { get; } = [];
@@ -160,7 +160,7 @@ internal sealed class SuiteRunner : IDisposable
         }
         catch (TrapException e)
         {
-            // Some texts go on with what is no part of the trap ("uninitialized element 2").
+            // Some expected messages have a suffix that is not part of the trap ("uninitialized element 2").
             var text = WasmTrap.Of(e);
             return
                 expected.StartsWith(text, StringComparison.Ordinal) || text.Contains(expected, StringComparison.Ordinal)

@@ -3,8 +3,8 @@ using Xunit.Abstractions;
 namespace Egregore.Sandbox.Tests.Suite;
 
 /// <summary>
-/// The official suite in Wasmtime with each of its valid modules metered, its depth counted and its NaNs made
-/// canonical: nothing that the suite looks at may change.
+/// Runs the official suite in Wasmtime with every valid module metered, its call depth counted and its NaNs
+/// canonicalized. No behaviour that the suite checks may change.
 /// </summary>
 public sealed class SuiteTests(ITestOutputHelper output)
 {
@@ -14,7 +14,7 @@ public sealed class SuiteTests(ITestOutputHelper output)
     [SuiteTheory]
     [MemberData(nameof(Files))]
     [Trait("Suite", "Full")]
-    public void Every_command_of_a_file_passes_metered(string file)
+    public void Every_command_of_a_file_passes_after_metering(string file)
     {
         using var runner = new SuiteRunner(SuiteArchive.Read(file));
         runner.Run(file);

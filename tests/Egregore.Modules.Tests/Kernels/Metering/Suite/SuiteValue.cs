@@ -5,7 +5,7 @@ using Wasmtime;
 namespace Egregore.Sandbox.Tests.Suite;
 
 /// <summary>
-/// The suite's values: floats by their bits, or as a class of NaN; vectors by lanes; references by a number.
+/// Converts and compares the suite's values: floats by bits or NaN class, vectors by lane, references by number.
 /// </summary>
 internal static class SuiteValue
 {
@@ -22,7 +22,7 @@ internal static class SuiteValue
             "f32" => BitConverter.UInt32BitsToSingle(uint.Parse(text, CultureInfo.InvariantCulture)),
             "f64" => BitConverter.UInt64BitsToDouble(ulong.Parse(text, CultureInfo.InvariantCulture)),
             "funcref" => Function.Null,
-            // A reference to the host's number.
+            // An external reference, which wraps the suite's number.
             _ => ValueBox.AsBox<object>(text == "null" ? null : text),
         };
     }
@@ -62,8 +62,8 @@ internal static class SuiteValue
     }
 
     /// <summary>
-    /// A canonical NaN has only the highest bit of its payload; an arithmetic one has that bit and any others; the sign
-    /// is free.
+    /// A canonical NaN has only the highest payload bit set; an arithmetic NaN may have other bits set too. Either sign
+    /// is allowed.
     /// </summary>
     private static bool Scalar(string type, string text, ulong bits) =>
         text switch

@@ -173,7 +173,7 @@ function file(binding: Binding): HTMLElement {
   const { host, form, path, value } = binding;
   const status = h('span', { className: 'refusal', role: 'alert' });
   const choose = fileButton('Choose a file', '', status, (bytes) => {
-    if (bytes.length > form.max) throw new Error(`The file has ${bytes.length} bytes; it may have ${form.max}.`);
+    if (bytes.length > form.max) throw new Error(`The file has ${bytes.length} bytes; the limit is ${form.max}.`);
     change(binding, bytes);
     host.render(path);
   });

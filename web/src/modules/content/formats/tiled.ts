@@ -22,7 +22,7 @@ export async function readTiled(text: string, form: Form): Promise<Grid> {
   checkSize(form, width, height);
   const layers = tileLayers(map, 0);
   if (layers.length < 1 || layers.length > LAYERS_MAX)
-    throw new Error(`The map has ${layers.length} visible tile layers; it may have 1 to ${LAYERS_MAX}.`);
+    throw new Error(`The map has ${layers.length} visible tile layers; it must have 1 to ${LAYERS_MAX}.`);
   const grid = resize([], width, height, form.options[0]![0]!);
   const symbols = symbolsByGid(map, form);
   for (const layer of layers)

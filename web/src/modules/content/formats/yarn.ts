@@ -39,7 +39,7 @@ export function readYarn(bytes: Uint8Array, lengthMax: number): string {
   if (title) throw new Error('The last node does not end with a line of “===”.');
   if (nodes.length === 0) throw new Error('The file has no Yarn nodes.');
   const yarn = joinNodes(nodes);
-  if (yarn.length > lengthMax) throw new Error(`The dialog has ${yarn.length} characters; it may have ${lengthMax}.`);
+  if (yarn.length > lengthMax) throw new Error(`The dialog has ${yarn.length} characters; the limit is ${lengthMax}.`);
   return yarn;
 }
 

@@ -15,7 +15,7 @@ export interface PhotoView {
   /** Pixels. */
   width: number;
   height: number;
-  /** Rays a pixel. */
+  /** The number of rays per pixel. */
   samples: number;
 }
 
@@ -31,7 +31,7 @@ export interface PhotoPart {
   readonly top: number;
   readonly width: number;
   readonly height: number;
-  /** Row by row, 4 bytes a pixel: red, green, blue and an exponent e; light is red / 256 * 2^(e - 128). */
+  /** Row by row, 4 bytes per pixel: red, green, blue and an exponent e; light is red / 256 * 2^(e - 128). */
   readonly pixels: Uint8Array;
 }
 
@@ -88,14 +88,14 @@ export interface PanoramaView {
  * left to (1, 0, 0) on its right, and each further one is turned right by 90 degrees.
  */
 export interface Panorama {
-  /** The eye, where the server had the player. */
+  /** The viewpoint, at the player's position on the server. */
   readonly x: number;
   readonly y: number;
   readonly z: number;
   /** At those corners, the faces reach from `y = -down` to `y = up`. */
   readonly up: number;
   readonly down: number;
-  /** Of one face, in pixels. */
+  /** The size of one face, in pixels. */
   readonly width: number;
   readonly height: number;
   /** The faces, one below the other, from the top row: sRGB and alpha. The sky is transparent. */
