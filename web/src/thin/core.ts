@@ -10,7 +10,7 @@ import { ServerClock } from './clock';
 import { VisiblePlayers, pointOf } from './visible';
 import { Inputs } from './inputs';
 
-// As `ProtocolLimits` in C#.
+// Matches `ProtocolLimits` in C#.
 const PROTOCOL = 5;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
