@@ -157,6 +157,20 @@ public sealed class LinkTests
     }
 
     [Fact]
+    public void The_mesh_chooses_near_links_by_the_players_current_position()
+    {
+        var world = Start(() => new Lounge());
+        var ada = world.Join("Ada");
+        ada.Move(new TopDownInput(100, 0));
+        world.Advance(seconds: 1);
+        ada.Move(new TopDownInput(0, 0));
+        world.Advance(seconds: 1);
+
+        var at = ada.ClientCore.Player.Position;
+        Assert.Equal(new MeshPosition(at.RawX, at.RawY, at.RawZ), ada.ClientCore.Mesh.Position);
+    }
+
+    [Fact]
     public void Hidden_addresses_without_a_turn_server_leave_only_the_relay()
     {
         var world = Start(() => new Lounge { Hides = true }, new() { IceServers = ["stun:stun.example"] });

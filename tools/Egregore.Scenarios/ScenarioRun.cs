@@ -136,7 +136,7 @@ internal sealed class ScenarioRun
             _liars.Add(player);
         _joinedMs[player] = _swarm.NowMs;
         Plain.SharedOf(player).BroadcastReceived += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
-        // After its session has expired, a player is put back to where the server last saw it.
+        // After its session has expired, a player returns to its last position on the server.
         ulong? session = null;
         player.ClientCore.Welcomed += _ => session ??= player.ClientCore.Session;
         player.ClientCore.RefusedByServer += refusal =>

@@ -4,7 +4,7 @@ using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
-/// <summary>What all parts of a client core use: the player, the game, the host and the time. It has no part.</summary>
+/// <summary>The state that all parts of a client core share: the player, the game, the host and the time.</summary>
 internal sealed class ClientContext
 {
     public ClientContext(IClientCoreHost host, byte[] publicKey, WorldDefinition world, ClientCoreOptions options)
@@ -43,6 +43,6 @@ internal sealed class ClientContext
     /// <summary>The host's clock at its latest call.</summary>
     public long NowMs { get; set; }
 
-    /// <summary>Holds one envelope, until another part is called.</summary>
+    /// <summary>A buffer for one envelope. A call to another part may overwrite it.</summary>
     public byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
 }

@@ -200,7 +200,7 @@ public sealed class ClientCore
     {
         Context.NowMs = nowMs;
         Chat.SendWaiting();
-        Network?.Tick();
+        Network?.Tick(Player.HasBegun ? Player.Position : default);
         Server.Listen();
         // Not in Call: the caller must know the request's number before it is settled.
         Cache.RejectTooLarge();

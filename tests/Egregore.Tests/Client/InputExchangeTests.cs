@@ -265,7 +265,7 @@ public sealed class InputExchangeTests
     {
         var bob = _world.Join("Bob");
         _world.Advance(seconds: 3);
-        while (_ada.Network.Guard.MayReport(0, _ada.Context.NowMs)) { }
+        while (_ada.Network!.Guard.MayReport(0, _ada.Context.NowMs)) { }
 
         _ada.Exchanges!.Receive(bob.Id, Kind.Motion, (uint)Tick + 100, []);
         _world.Advance(seconds: 0.1);

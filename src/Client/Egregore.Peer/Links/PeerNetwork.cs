@@ -1,5 +1,6 @@
 using Egregore.Mesh;
 using Egregore.Wire;
+using Egregore.World;
 using Egregore.World.Rollback;
 
 namespace Egregore.Peer;
@@ -66,9 +67,10 @@ internal sealed class PeerNetwork : IMeshHost
 
     public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
 
-    /// <summary>Call it once per frame.</summary>
-    public void Tick()
+    /// <summary>Call it once per frame, with the player's position, by which the mesh chooses its near links.</summary>
+    public void Tick(Position player)
     {
+        Mesh.Position = new MeshPosition(player.RawX, player.RawY, player.RawZ);
         Permissions.Tick();
         Mesh.Tick();
         Relay.OpenWaiting();

@@ -32,7 +32,7 @@ internal sealed class DeclarationContext
     public string FinishSchema()
     {
         var schema = new GameSchemaText();
-        schema.Line($"// The rows of {Game.Name}, and what its reducers and queries take.", Place.Of(Game));
+        schema.Line($"// The rows of {Game.Name}, and the arguments of its reducers and queries.", Place.Of(Game));
         schema.Line("", Place.Of(Game));
         schema.Add(_types.Schema);
         schema.Add(_tables);
