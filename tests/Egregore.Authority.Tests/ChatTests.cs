@@ -23,7 +23,7 @@ public sealed class ChatTests
         Assert.Equal([(ada.Id, "Hello ")], heard);
         Assert.Equal(heard, own);
         Assert.Empty(elsewhere);
-        Assert.Equal(0, ada.ClientCore.Mesh.LinkCount);
+        Assert.True(!ada.ClientCore.HasMesh || ada.ClientCore.Mesh.LinkCount == 0);
     }
 
     [Fact]

@@ -139,7 +139,7 @@ public sealed partial class MatchmakingTests
         Assert.Equal("That map is closed.", Assert.Throws<ReducerRejectedException>(closed[1].Wait).Message);
         var bug = Assert.Throws<InvalidOperationException>(_world.FindMatch("Bob", new Ladder.Mode(5)).Wait);
         Assert.Equal("OnMatch returned Players = 10; it must be 1 to 8.", bug.InnerException!.Message);
-        Assert.Contains("at most 1024 bytes", ErrorOf(new Ladder.Mode(Map: new string('x', 2_000)), party: null));
+        Assert.Contains("not exceed 1024 bytes", ErrorOf(new Ladder.Mode(Map: new string('x', 2_000)), party: null));
     }
 
     [Theory]

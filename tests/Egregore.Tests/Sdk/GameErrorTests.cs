@@ -87,7 +87,7 @@ public sealed class GameErrorTests
     )]
     [InlineData(
         "EGGAME010",
-        "at most 48",
+        "the limit is 48",
         "[Table] public partial record |AVeryLongNameOfATableThatNobodyWouldWriteByHand([Key] int Id);"
     )]
     public void An_invalid_table_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
