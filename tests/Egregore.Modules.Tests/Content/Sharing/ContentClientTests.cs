@@ -237,6 +237,22 @@ public sealed class ContentClientTests
         Assert.Equal(4f, again.Events[^1].Stars);
     }
 
+    /// <summary>An earlier version saved the file, and the expected values are what that version showed.</summary>
+    [Fact]
+    public void A_library_that_an_earlier_version_saved_still_opens()
+    {
+        var ada = _mesh.Add("Ada");
+        ada.Client.Restore(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Content/Sharing/stored-library.bin")));
+
+        var assets = ada.Ask(Request.Browse(new Browse { Count = 100 })).Assets;
+        Assert.Equal(
+            ["Idert al-Nurira", "The Silent Bell", "Ice-Blue Mantle of the Glass Well"],
+            assets.Select(asset => asset.Texts[0])
+        );
+        Assert.All(assets, asset => Assert.Equal((4f, 2u), (asset.Stars, asset.RatingCount)));
+        Assert.Equal(6, MemoriesOf(ada));
+    }
+
     [Fact]
     public void The_latest_agents_still_learn_after_hundreds_of_drafts()
     {
