@@ -63,8 +63,8 @@ jobs:
       - name: Build and test the cores
         working-directory: engine
         run: |
-          for core in Authority Peer World; do
-            dotnet test "tests/Egregore.$core.Tests" -c Release --filter 'Suite!=Full'
+          for tests in Egregore.Tests Egregore.Authority.Tests; do
+            dotnet test "tests/$tests" -c Release --filter 'Suite!=Full'
           done
       - name: Make, test, export and publish a game from the packages
         run: |

@@ -1,7 +1,7 @@
 using Egregore;
 
 /// <summary>Football with discs, for two teams of up to four. Every client simulates the match.</summary>
-public sealed partial class Football : Game
+public partial class Football : Game
 {
     private const int TicksPerSecond = 60;
     private const int Seats = 8;

@@ -129,7 +129,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         );
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Key);
-        var probe = Path.Combine(ServerProcess.Root(), "tests/Egregore.Lend.Tests/Kernels/probe.wasm");
+        var probe = Path.Combine(ServerProcess.Root(), "tests/Egregore.Integration.Tests/Lend/Kernels/probe.wasm");
         using var module = new ByteArrayContent(await File.ReadAllBytesAsync(probe));
         using var uploaded = await http.PostAsync("api/kernels?name=probe&price=1000000", module);
         var kernel = await uploaded.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<KernelUploaded>();

@@ -8,7 +8,7 @@ import { Table } from '../src/client/table';
 import { NeighbourPath, RecordType } from '../src/runtime/frame_generated';
 import { FrameReader } from '../src/runtime/records';
 
-/** Written by tests/Egregore.Server.Tests/ClientGoldenTests.cs: a game with fields of every kind, and two rows. */
+/** Written by ClientGoldenTests.cs: a game with fields of every kind, and two rows. */
 const GOLDEN = JSON.parse(readFileSync(new URL('golden/client-rows.json', import.meta.url), 'utf8')) as {
   game: GameDescription;
   full: string;

@@ -3,7 +3,7 @@ import { it } from 'vitest';
 import type { GameDescription } from '../src/client/description';
 import { replay, type Conversation } from './replay';
 
-/** Recorded by tests/Egregore.Server.Tests/Conversations, which holds the C# client to the same file. */
+/** Recorded by tests/Egregore.Integration.Tests/Server/Conversations, which holds the C# client to the same file. */
 const { game, conversations } = JSON.parse(
   readFileSync(new URL('golden/conversations.json', import.meta.url), 'utf8'),
 ) as { game: GameDescription; conversations: Conversation[] };

@@ -1,4 +1,4 @@
-// For tests/Egregore.Server.Tests/ValueTests.cs: reads rows as a page does, and writes each as a call of `put_TABLE`.
+// For the integration tests' ValueTests.cs: reads rows as a page does, and writes each as a call of `put_TABLE`.
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
 import { runnerImport } from 'vite';

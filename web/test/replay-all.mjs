@@ -1,4 +1,4 @@
-// For tests/Egregore.Server.Tests/Conversations: replays the conversations on standard input.
+// For tests/Egregore.Integration.Tests/Server/Conversations: replays the conversations on standard input.
 import { json } from 'node:stream/consumers';
 import { runnerImport } from 'vite';
 

@@ -1,4 +1,4 @@
-// Plays a conversation to the thin client, as tests/Egregore.Server.Tests/Conversations/Replay.cs does to the C# one.
+// Plays a conversation to the thin client, as the integration tests' Conversations/Replay.cs does to the C# one.
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import type { CoreHost, Identity } from '../src/client/core';

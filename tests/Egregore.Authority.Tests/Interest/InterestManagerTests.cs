@@ -8,10 +8,14 @@ public sealed class InterestManagerTests
     private const int Block = 256;
     private const int OverheadBytes = 46;
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_crowd_larger_than_a_viewer_may_see_costs_it_no_more() =>
+        A_viewer_in_a_crowd_that_moves_gets_no_more_than_its_bytes_a_second(200, 10_240);
+
     [Theory]
     [InlineData(21, 4_096)]
     [InlineData(101, 10_240)]
-    [InlineData(200, 10_240)]
     public void A_viewer_in_a_crowd_that_moves_gets_no_more_than_its_bytes_a_second(int bodies, int bytesPerSecondMax)
     {
         // The hardest crowd: all within sight of all, all moving at every tick.

@@ -443,6 +443,7 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Skirmish_runs_with_its_bots_doors_and_crates()
     {
         var world = new TestWorld(() => new Skirmish { UsesRollback = true }, 1, new() { Network = Bad });

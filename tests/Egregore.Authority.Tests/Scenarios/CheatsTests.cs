@@ -52,6 +52,7 @@ public sealed class CheatsTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Forged_digests_change_no_hit_and_cost_the_rival_nothing()
     {
         var report = Run("--games fight --links on --cheaters deaf,wrong-hash,desynchronized,no-acks", seeds: 1);
@@ -70,6 +71,7 @@ public sealed class CheatsTests
 
     /// <summary>Each feint doubles the pause of the exchange, so only about five of 30 attacks have one.</summary>
     [Fact]
+    [Trait("Suite", "Full")]
     public void Few_feints_reach_the_rival()
     {
         var report = Run("--games fight --links on --cheaters feint,feint-redial", seeds: 2);

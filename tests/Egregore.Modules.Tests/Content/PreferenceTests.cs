@@ -45,6 +45,7 @@ public sealed class PreferenceTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_flood_of_new_players_moves_nothing()
     {
         var preferences = TwoCamps();

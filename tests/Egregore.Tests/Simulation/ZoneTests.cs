@@ -56,8 +56,15 @@ public sealed partial class ZoneTests
     }
 
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(20, false)]
     [InlineData(10, true)]
+    public void Nothing_is_lost_or_doubled_with_many_seeds(int seeds, bool splits) =>
+        Nothing_is_lost_and_nothing_doubled(seeds, splits);
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(2, true)]
     public void Nothing_is_lost_and_nothing_doubled(int seeds, bool splits)
     {
         for (ulong seed = 1; seed <= (ulong)seeds; seed++)

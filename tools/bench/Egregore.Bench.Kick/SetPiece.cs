@@ -1,7 +1,7 @@
 using Egregore;
 
 // Every measured kick starts from the same scene.
-public sealed partial class Football
+public partial class Football
 {
     /// <summary>A central server that sends every tick needs no more interpolation delay than two of them.</summary>
     public override int SmoothDelayMs => 2_000 / TicksPerSecond;

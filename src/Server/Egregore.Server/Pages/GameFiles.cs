@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Egregore.World;
@@ -20,6 +21,9 @@ internal sealed class GameFiles
         DefaultIgnoreCondition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull,
     };
 
+    // A process may start many servers of one game.
+    private static readonly ConditionalWeakTable<Assembly, string> Hashes = [];
+
     private readonly Lazy<List<BrowserAssembly>> _files;
     private readonly Lazy<byte[]> _description;
 
@@ -35,9 +39,6 @@ internal sealed class GameFiles
         [
             .. BrowserAssembly.CollectOriginals(assembly).Select(one => new FileInfo(one.Location)),
         ];
-        var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var file in originals.OrderBy(file => file.Name, StringComparer.Ordinal))
-            hash.AppendData(File.ReadAllBytes(file.FullName));
         var published = Path.Combine(options.GamePagesFolder, "_egregore");
         if (IsIn(published, assembly, originals, options.BrowserFolder))
             TabFolder = published;
@@ -48,7 +49,7 @@ internal sealed class GameFiles
             [],
             [],
             [.. modules.Select(module => module.Name)],
-            Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8))
+            Hashes.GetValue(assembly, _ => HashOf(originals))
         );
         // Stripping waits for the first page, so that it does not delay the start or a failover.
         _files = new(() => BrowserAssembly.Collect(assembly, static _ => true));
@@ -82,6 +83,14 @@ internal sealed class GameFiles
         path.StartsWith(AssembliesPrefix, StringComparison.Ordinal)
             ? _files.Value.Find(file => file.Name == path[AssembliesPrefix.Length..])
             : null;
+
+    private static string HashOf(FileInfo[] files)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var file in files.OrderBy(file => file.Name, StringComparer.Ordinal))
+            hash.AppendData(File.ReadAllBytes(file.FullName));
+        return Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8));
+    }
 
     /// <summary>
     /// Whether the published browser runtime contains these builds of the game and its libraries. Their hashes are in

@@ -36,6 +36,7 @@ public sealed class SteeringTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait("Suite", "Full")]
     [MemberData(nameof(Ratings))]
     public void Five_high_ratings_double_the_share_of_a_theme(string kind, int stars, int lowRatings)
     {

@@ -1,0 +1,47 @@
+using System.Diagnostics.CodeAnalysis;
+using Egregore.World;
+
+namespace Egregore.Cluster.Tests;
+
+/// <summary>
+/// Counts the calls of each player that ran. Its world has two zones, with the border at x = 256, and each counts for
+/// itself.
+/// </summary>
+/// <remarks>Nodes load it from this assembly, which must therefore have no other public game.</remarks>
+public sealed partial class Tally : Game
+{
+    public const int Border = 256;
+
+    public override int ZoneCells => 32;
+
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 60,
+            Width = 2 * Border,
+            Height = 16,
+        };
+
+    /// <summary>How many calls of a player ran, and the exclusive or of their tokens, which are random.</summary>
+    [Table]
+    public partial record Mark([Key] int Player, int Calls, long Tokens);
+
+    [Reducer]
+    private void Count(ReducerContext ctx, int player, long token)
+    {
+        var mark = Marks.Find(player) ?? new Mark(player, 0, 0);
+        Marks.Put(new Mark(player, mark.Calls + 1, mark.Tokens ^ token));
+    }
+
+    [Reducer(Internal = true)]
+    private int CallsOf(ReducerContext ctx, int player) => Marks.Find(player)?.Calls ?? 0;
+
+    [Reducer(Internal = true)]
+    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
+    private void Report(ReducerContext ctx, int player) => ctx.Start(Calls.Post(player));
+
+    [Effect(OnSuccess = nameof(Reported))]
+    private static async Task Post(EffectContext ctx, int player) => await ctx.Http.PostAsync(ctx.Config["Url"], null);
+
+    private void Reported(ReducerContext ctx, int player) => Count(ctx, player, 0);
+}

@@ -1,0 +1,45 @@
+using Egregore.Payments.Tests.Support;
+using Egregore.Scenarios.Money;
+
+namespace Egregore.Payments.Tests;
+
+/// <summary>The simulation occupies the thread pool, for which a real server's reads wait only five seconds.</summary>
+[CollectionDefinition(nameof(Alone), DisableParallelization = true)]
+public sealed class Alone;
+
+[Collection(nameof(Alone))]
+public sealed class SimulationTests
+{
+    [Fact]
+    public Task A_few_kills_lose_double_and_mint_nothing() => PassesAsync(runs: 12, killsMax: 1, months: 2);
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(300, 1, 6)]
+    [InlineData(600, int.MaxValue, 2)]
+    public Task Neither_do_many_long_scenarios_nor_a_kill_at_every_step(int runs, int killsMax, int months) =>
+        PassesAsync(runs, killsMax, months);
+
+    [SchemaFact]
+    public async Task Its_requests_pass_the_schema_of_Stripe_which_refuses_wrong_ones()
+    {
+        using var rig = new MoneyRig { Sign = StripeJudge.Sign };
+        Assert.Null((await new MoneyRun(rig, seed: 1).RunAsync()).Failure);
+        StripeJudge.AssertValid(rig.Stripe);
+        var checkout = rig.Stripe.Requests.First(one => one.Path == "/v1/checkout/sessions");
+        foreach (var wrong in (string[])["&colour=red", "&line_items[0][colour]=red", "&expires_at=soon"])
+            Assert.NotEmpty(StripeJudge.ProblemOf(checkout with { Form = checkout.Form + wrong }));
+    }
+
+    private static async Task PassesAsync(int runs, int killsMax, int months)
+    {
+        var report = await MoneyReport.SimulateAsync(seed: 1, runs, killsMax, months, CancellationToken.None);
+        Assert.True(report is { Failure: null, Purchases: > 0, Payouts: > 0, Chargebacks: > 0 }, report.ToString());
+    }
+
+    private sealed class SchemaFactAttribute : FactAttribute
+    {
+        public SchemaFactAttribute() =>
+            Skip = StripeJudge.HasSchema ? null : "Stripe's schema is missing, so no request is checked against it.";
+    }
+}

@@ -1,0 +1,161 @@
+using Egregore;
+using Egregore.Authority.Loop;
+using Egregore.Testing;
+using Egregore.Voxels;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+using Egregore.World.Journal;
+using static VoxelArena.VoxelArenaGame;
+
+namespace VoxelArena.Tests;
+
+/// <summary>
+/// A server with its journal in memory, and Ann who stands on the plaza. It has no modules, so bodies stand still.
+/// </summary>
+internal sealed class BodyWorld : ITransactorOutput, IDisposable
+{
+    public static readonly PeerId Ann = new(1, 1);
+
+    private static readonly WorldOptions Options = new() { Seed = 7 };
+    private readonly MemoryJournalStore _journal = new(isFull: () => false, write => write());
+    private readonly ulong _session;
+    private ClientCache? _cache;
+
+    public BodyWorld()
+    {
+        Transactor = WorldRecovery
+            .Open(WorldDefinition.Of(Game, Options), _journal, this, new TransactorOptions())
+            .Transactor;
+        _session = Transactor.Sessions.Open(Ann, 0, 0, Now).Session;
+        Stand(Feet);
+    }
+
+    public VoxelArenaGame Game { get; } = new();
+
+    public Transactor Transactor { get; }
+
+    public ClientCache Cache => _cache!;
+
+    public long Now { get; set; } = 1_000_000;
+
+    /// <summary>Where Ann came in.</summary>
+    public MoveState Feet { get; } = VoxelArenaGame.Spawn(Ann);
+
+    public Table<Body, ulong> Rows => Transactor.Db.Table<Body, ulong>();
+
+    public Table<Block, ulong> Blocks => Transactor.Db.Table<Block, ulong>();
+
+    public List<Body> Bodies => [.. Rows.Rows];
+
+    public Body? Find(ulong id) => Rows.Find(id);
+
+    public BlockKind KindAt(BlockAt at) => new VoxelWorld(Game.Terrain, Blocks).KindAt(at.X, at.Y, at.Z);
+
+    /// <summary>The server has Ann there now.</summary>
+    public void Stand(in MoveState body) => Transactor.Simulation.Avatars.Set(Ann, Bytes(body));
+
+    public string Throw(ushort yaw, sbyte pitch) => Run(Calls.ThrowCrate(yaw, pitch));
+
+    public string Stack(BlockAt at, int times = 1)
+    {
+        var text = "";
+        for (var i = 0; i < times && text.Length == 0; i++)
+        {
+            text = Run(Calls.PlaceCrate(at.X, at.Y, at.Z));
+        }
+
+        return text;
+    }
+
+    public string Blast(BlockAt at, byte radius) => Run(Calls.Blast(at.X, at.Y, at.Z, radius));
+
+    public string Place(BlockAt at) => Run(Calls.PlaceBlock(at.X, at.Y, at.Z, BlockKind.Bricks));
+
+    public string Dig(BlockAt at) => Run(Calls.DigBlock(at.X, at.Y, at.Z));
+
+    /// <summary>Answers a query from the server's own rows.</summary>
+    public T Ask<T>(string query, byte[] arguments)
+        where T : class, IFlatTable<T>
+    {
+        var answer = Transactor.Definition.FindQuery(query)!.Ask(Transactor.Db, arguments);
+        Assert.Equal(VerifyError.None, T.TryRead(answer, out var value));
+        return value!;
+    }
+
+    /// <summary>The server's own ticks.</summary>
+    public void Pass(long ms)
+    {
+        for (var end = Now + ms; Now < end; )
+        {
+            Now = Math.Min(end, Now + 500);
+            Transactor.Tick(Now);
+        }
+    }
+
+    public ReplayReport Replay()
+    {
+        Persist();
+        return JournalReplay.Run(WorldDefinition.Of(new VoxelArenaGame(), Options), _journal);
+    }
+
+    /// <summary>A cache of Ann's that has subscribed to the bodies.</summary>
+    public void Follow()
+    {
+        _cache = new ClientCache(Transactor.Definition, Ann);
+        _cache.States.Set(Ann, Bytes(Feet));
+        var subscribe = _cache.Subscriptions.Add(
+            new Subscribe
+            {
+                Id = 1,
+                TableName = "bodies",
+                Area = true,
+                CellX = 0,
+                CellZ = 0,
+                Radius = 4,
+            }
+        );
+        _cache.Connected(sameSession: false, resumed: false);
+        Transactor.Replicator.Subscribe(_session, subscribe.ToArray());
+        Persist();
+        Transactor.Replicator.Flush();
+    }
+
+    /// <summary>What the server did goes to the cache, with its answer to a request.</summary>
+    public void Answer(uint request)
+    {
+        Persist();
+        Transactor.Replicator.Flush();
+        _cache!.Receive(
+            Kind.CallResult,
+            new CallResult { Request = request, Transaction = Transactor.Transaction }.ToArray()
+        );
+    }
+
+    public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (_cache is not null && kind == Kind.Delta)
+            Assert.Equal(RefusalCode.None, _cache.Receive(kind, payload));
+    }
+
+    public void ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
+
+    public void Dispose() => _journal.Dispose();
+
+    private static byte[] Bytes(in MoveState body)
+    {
+        var state = new byte[MoveState.SizeBytes];
+        body.Write(state);
+        return state;
+    }
+
+    private string Run(ReducerCall call) => Transactor.Run(call, Ann, Now).Text;
+
+    private void Persist()
+    {
+        if (Transactor.Journal.TakeGroup() is not { } group)
+            return;
+        _journal.Append(group.Number, group.Bytes.Span);
+        Transactor.Journal.Persisted(group);
+    }
+}

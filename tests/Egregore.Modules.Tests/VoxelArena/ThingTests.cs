@@ -1,0 +1,173 @@
+using Egregore;
+using Egregore.Content;
+using Egregore.Voxels;
+using Egregore.Wire;
+using Egregore.World;
+using static VoxelArena.VoxelArenaGame;
+
+namespace VoxelArena.Tests;
+
+/// <summary>What players bring from their studio: the server checks it, and decides who has it.</summary>
+public sealed class ThingTests : IDisposable
+{
+    private static readonly PeerId Bob = new(2, 2);
+
+    private readonly BodyWorld _world = new();
+
+    public ThingTests()
+    {
+        _world.Transactor.Sessions.Open(Bob, 0, 0, _world.Now);
+        Stand(Bob, _world.Feet);
+    }
+
+    [Fact]
+    public void An_item_lies_on_the_ground_and_only_one_player_gets_it()
+    {
+        var bow = Make(AssetDataType.Item);
+        Assert.Equal("", Put(bow));
+        var thing = Assert.Single(Things.Rows);
+        Assert.Equal((ThingKind.Item, BodyWorld.Ann), (thing.Kind, thing.Maker));
+        Assert.Equal((_world.Feet.X, _world.Feet.Y, _world.Feet.Z), (thing.At.X, thing.At.Y, thing.At.Z));
+        Assert.Equal(bow, thing.Creation.ToArray());
+
+        Assert.Equal("", Run(Calls.TakeThing(thing.Id), Bob));
+        Assert.Equal("Somebody was faster.", Run(Calls.TakeThing(thing.Id)));
+        Assert.Empty(Things.Rows);
+        Assert.Equal(Bob, Assert.Single(Belongings.Rows).Owner);
+
+        Assert.Equal("You do not have that.", Run(Calls.DropThing(thing.Id)));
+        Assert.Equal("", Run(Calls.DropThing(thing.Id), Bob));
+        Assert.Equal((thing.Id, Bob), (Assert.Single(Things.Rows).Id, Assert.Single(Things.Rows).Maker));
+        Assert.True(_world.Replay().IsEqual);
+    }
+
+    [Fact]
+    public void Nobody_takes_what_is_far_away_or_somebody_or_more_than_a_bag_holds()
+    {
+        Assert.Equal("", Put(Make(AssetDataType.Character)));
+        Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
+        for (ulong seed = 0; seed <= BagMax; seed++)
+        {
+            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
+            var item = Things.Rows.Last().Id;
+            Stand(Bob, MoveState.AtBlock(30, 21, 0));
+            Assert.Equal("That is too far away.", Run(Calls.TakeThing(item), Bob));
+            Stand(Bob, _world.Feet);
+            Assert.Equal(seed < BagMax ? "" : "Your bag is full.", Run(Calls.TakeThing(item), Bob));
+        }
+    }
+
+    [Fact]
+    public void The_server_validates_every_asset_itself()
+    {
+        var before = _world.Transactor.Db.StateHash();
+        Assert.StartsWith("The bytes are not an asset", Put([1, 2, 3]), StringComparison.Ordinal);
+        Assert.StartsWith("The bytes are not an asset", Put([]), StringComparison.Ordinal);
+        var strong = ContentGenerator.Make(new Recipe(AssetDataType.Item, 1));
+        var item = (Item)strong.Data.Value! with { Kind = ItemKind.Sword, Stats = new ItemStats(60_000, 0, 0, 0) };
+        Assert.Contains("Stats is 60000", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
+        item = (Item)strong.Data.Value! with { Name = "<img src=x onerror=alert(1)>" };
+        Assert.Contains("name", Put((strong with { Data = AssetData.Item(item) }).ToArray()));
+        Assert.Equal("Stand beside a character who is to tell it.", Put(Make(AssetDataType.Dialog)));
+        Assert.Equal(before, _world.Transactor.Db.StateHash());
+    }
+
+    [Fact]
+    public void Looking_at_things_takes_truths_time_also_if_they_are_refused()
+    {
+        for (var i = 0; i < 4; i++)
+            Assert.NotEqual("Not so fast.", Run(Calls.PutThing(new byte[] { 1 })));
+        Assert.Equal("Not so fast.", Run(Calls.PutThing(Make(AssetDataType.Item))));
+        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item)), Bob));
+        _world.Now += 500;
+        Assert.Equal("", Run(Calls.PutThing(Make(AssetDataType.Item))));
+    }
+
+    [Fact]
+    public void Each_player_has_room_for_some_things_and_makes_room_by_taking_them_back()
+    {
+        for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
+            Assert.Equal("", Put(Make(AssetDataType.Item, seed)));
+        Assert.StartsWith("You have put 16 things", Put(Make(AssetDataType.Item)), StringComparison.Ordinal);
+        var first = Things.Rows.First().Id;
+        Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
+        Assert.Equal("", Run(Calls.RemoveThing(first)));
+        Assert.Equal("It is gone already.", Run(Calls.RemoveThing(first)));
+        Assert.Equal("", Put(Make(AssetDataType.Item)));
+    }
+
+    [Fact]
+    public void A_map_becomes_a_building_on_free_ground_and_nowhere_else()
+    {
+        var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
+        var bytes = ContentGenerator.Make(map).ToArray();
+        Assert.Equal("The plaza stays free. Go a little farther away.", Put(bytes));
+
+        var place = FlatGround();
+        Stand(BodyWorld.Ann, place);
+        Assert.Equal("", Put(bytes));
+        var feet = new BlockAt(place.X >> 12, place.Y >> 12, place.Z >> 12);
+        Assert.InRange(_world.Blocks.Count, 500, BuildingBlocksMax);
+        Assert.Equal(BlockKind.Planks, _world.KindAt(feet with { Y = feet.Y - 1 }));
+        Assert.Equal(BlockKind.Air, _world.KindAt(feet));
+        Assert.Contains(_world.Blocks.Rows, block => block.Kind == BlockKind.Bricks);
+        Assert.True(_world.Replay().IsEqual);
+
+        Assert.Equal("Somebody has built or dug here.", Put(bytes));
+        Stand(BodyWorld.Ann, FlatGround(feet.X + 40));
+        Assert.Equal("Not so fast.", Put(bytes));
+    }
+
+    [Fact]
+    public void Nobody_is_walled_in()
+    {
+        var map = new Recipe(AssetDataType.Map, 1) { Theme = "city", Wanted = ["size:small"] };
+        var bytes = ContentGenerator.Make(map).ToArray();
+        var place = FlatGround();
+        Stand(BodyWorld.Ann, place);
+        Stand(Bob, place with { X = place.X + 4096 });
+        Assert.Equal("Somebody stands there.", Put(bytes));
+        Stand(Bob, _world.Feet);
+        Assert.Equal("", Put(Make(AssetDataType.Character)));
+        Assert.Equal($"{Things.Rows.First().Name} is in the way.", Put(bytes));
+        Assert.Equal("", Run(Calls.RemoveThing(Things.Rows.First().Id)));
+        Assert.Equal("", _world.Stack(new BlockAt((place.X >> 12) + 1, place.Y >> 12, (place.Z >> 12) + 1)));
+        Assert.Equal("Something lies there.", Put(bytes));
+    }
+
+    public void Dispose() => _world.Dispose();
+
+    private Table<VoxelArenaGame.Thing, ulong> Things => _world.Transactor.Db.Table<VoxelArenaGame.Thing, ulong>();
+
+    private Table<Belonging, ulong> Belongings => _world.Transactor.Db.Table<Belonging, ulong>();
+
+    /// <summary>Where the land hardly rises or falls for 24 blocks in each direction.</summary>
+    private MoveState FlatGround(int x = 40)
+    {
+        var land = _world.Game.Terrain.Generator;
+        while (!Enumerable.Range(0, 49 * 49).All(i => IsFlat(land.GroundAt(x - 24 + (i % 49), (i / 49) - 24))))
+            x += 5;
+        return MoveState.AtBlock(x, land.GroundAt(x, 0) + 1, 0);
+
+        bool IsFlat(int ground) => Math.Abs(ground - land.GroundAt(x, 0)) <= SlopeMax && ground > 17;
+    }
+
+    private static byte[] Make(AssetDataType kind, ulong seed = 1) =>
+        ContentGenerator.Make(new Recipe(kind, seed)).ToArray();
+
+    private string Put(byte[] creation)
+    {
+        _world.Now += 1_000;
+        return Run(Calls.PutThing(creation));
+    }
+
+    private string Run(ReducerCall call, PeerId? player = null) =>
+        _world.Transactor.Run(call, player ?? BodyWorld.Ann, _world.Now).Text;
+
+    private void Stand(PeerId player, MoveState body)
+    {
+        var state = new byte[MoveState.SizeBytes];
+        body.Write(state);
+        _world.Transactor.Simulation.Avatars.Set(player, state);
+    }
+}

@@ -1,0 +1,32 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Bench.Nodes;
+
+/// <summary>A world of two zones, with the border at x = 256, for <see cref="ClusterArea"/>.</summary>
+/// <remarks>Nodes load it from this assembly, which must therefore have no other public game.</remarks>
+public sealed partial class Valley : Game
+{
+    /// <summary>Where one zone ends.</summary>
+    public const int Border = 256;
+
+    /// <summary>How often a player has stepped.</summary>
+    [Table]
+    public partial record Stride([Key] PeerId Player, int Count);
+
+    /// <inheritdoc/>
+    public override int ZoneCells => 32;
+
+    /// <inheritdoc/>
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 60,
+            Width = 2 * Border,
+            Height = 16,
+        };
+
+    [Reducer]
+    private void Step(ReducerContext ctx) =>
+        Strides.Put(new Stride(ctx.Sender, (Strides.Find(ctx.Sender)?.Count ?? 0) + 1));
+}

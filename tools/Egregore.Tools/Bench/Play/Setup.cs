@@ -1,0 +1,151 @@
+extern alias kick;
+using System.Text.Json;
+using Egregore.Bench.Net;
+using Egregore.Bench.Strategy;
+using Egregore.Client;
+using Egregore.Server;
+using Microsoft.Extensions.Configuration;
+
+namespace Egregore.Bench.Play;
+
+/// <summary>A match to measure. Its server and its players are two processes, with a <see cref="LossyLink"/>.</summary>
+/// <param name="Part">Decides the game.</param>
+internal sealed record Setup(PlayPart Part)
+{
+    /// <summary>No game ticks faster, and the server sends at most once a tick.</summary>
+    public const int EveryTick = 60;
+
+    // Production compiles a method again after 1,000 calls. After 30, the warm-up is enough to reach the same code.
+    private const string EarlyTiering = "DOTNET_TC_CallCountThreshold=0x1E";
+
+    // The thread that does so would end when it is idle, and take the record of its CPU time with it.
+    private const string LastingCompiler = "DOTNET_TC_BackgroundWorkerTimeoutMs=0xFFFFFFF";
+
+    /// <summary>The snapshots a second of a central server; null for rollback with direct links.</summary>
+    public int? SnapshotHz { get; init; }
+
+    /// <summary>How many of the players cannot link.</summary>
+    public int Unlinked { get; init; }
+
+    /// <summary>The delay between two players, one way.</summary>
+    public int DirectMs { get; init; } = 20;
+
+    internal int Players => Part is PlayPart.Football or PlayPart.Skirmish ? 8 : 2;
+
+    internal bool IsCentral => SnapshotHz is not null;
+
+    internal string Json => JsonSerializer.Serialize(this);
+
+    public static Setup Parse(string json) => JsonSerializer.Deserialize<Setup>(json)!;
+
+    /// <summary>Starts the server and the players, and measures once they play.</summary>
+    /// <param name="command">The players' process. It writes "waiting", reads a line, and writes "playing".</param>
+    /// <param name="measure">Gets the server, the players and their link.</param>
+    /// <param name="cancellation">Ends both processes.</param>
+    public async Task<T> RunAsync<T>(
+        string[] command,
+        Func<ChildProcess, ChildProcess, LossyLink, Task<T>> measure,
+        CancellationToken cancellation
+    )
+    {
+        var data = Directory.CreateTempSubdirectory("egregore-bench-");
+        try
+        {
+            string[] serve =
+            [
+                "env",
+                EarlyTiering,
+                LastingCompiler,
+                .. NetProgram.Command,
+                "match",
+                Json,
+                data.FullName,
+            ];
+            await using var server = LossyLink.Start(LossyLink.ServerAddress, serve);
+            await using var players = LossyLink.Start(LossyLink.PlayersAddress, command);
+            await server.ReadAsync("listening", NetProgram.Patience, cancellation).ConfigureAwait(false);
+            await players.ReadAsync("waiting", NetProgram.Patience, cancellation).ConfigureAwait(false);
+            using var link = new LossyLink(server, players, directMs: DirectMs);
+            await players.WriteAsync("").ConfigureAwait(false);
+            await players.ReadAsync("playing", NetProgram.Patience, cancellation).ConfigureAwait(false);
+            return await measure(server, players, link).ConfigureAwait(false);
+        }
+        finally
+        {
+            data.Delete(recursive: true);
+        }
+    }
+
+    public static ServerOptions OptionsOf(Game game, string url, string data, string pages) =>
+        ServerOptions.Read(new ConfigurationBuilder().Build(), ServerModules.Of(game), pages) with
+        {
+            Url = url,
+            DataFolder = data,
+            Log = false,
+            // All clients have one address, and join at once.
+            RequestUnitsPerSecond = 1_000_000,
+            ConnectionsPerAddressMax = 2 * game.PlayersMax,
+        };
+
+    /// <summary>The server's process. It reports its CPU time in seconds.</summary>
+    public async Task ServeAsync(string data)
+    {
+        var game = CreateGame();
+        var pages =
+            Part == PlayPart.Chromium
+                ? Path.GetFullPath(
+                    "../../../samples/Football/wwwroot",
+                    BenchContext.FindPeers(AppContext.BaseDirectory)
+                )
+                : "";
+        var options = OptionsOf(game, LossyLink.Url, data, pages);
+        if (SnapshotHz is { } rateHz)
+        {
+            // As with `serve --full-rate`, each snapshot has every player in sight.
+            var crowd = options.Interest with { Focus = options.Interest.RelevantMax, BytesPerSecond = 65_536 };
+            options = options with { DirectLinks = false, TickRateHz = rateHz, Interest = crowd };
+        }
+
+        await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
+        NetProgram.Answer("listening", () => Environment.CpuUsage.TotalTime.TotalSeconds - CompilerSeconds());
+    }
+
+    /// <summary>A player who cannot link still exchanges datagrams with the server.</summary>
+    public Task<GameClient> JoinAsync(int index) =>
+        GameClient.JoinAsync(new Uri(LossyLink.Url), CreateGame(), new() { HideAddress = index < Unlinked });
+
+    /// <summary>Whether a player has its datagram channel, and every direct link that it can have.</summary>
+    public bool IsConnected(GameClient client, int index) =>
+        client.ClientCore.UsesDatagrams
+        && client.DirectLinkCount == (IsCentral || index < Unlinked ? 0 : Players - Unlinked - 1);
+
+    /// <summary>The CPU time of tiered compilation, which a server spends only in its first minutes.</summary>
+    private static double CompilerSeconds() =>
+        Directory
+            .GetDirectories("/proc/self/task")
+            .Where(thread => Read($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal))
+            .Sum(thread => long.Parse(Read($"{thread}/schedstat").Split(' ')[0], provider: null) / 1e9);
+
+    /// <summary>Empty if the thread has just ended.</summary>
+    private static string Read(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+
+    private Game CreateGame() =>
+        Part switch
+        {
+            PlayPart.Football => new Football { IsReplicated = IsCentral },
+            PlayPart.Skirmish => new Skirmish { UsesRollback = !IsCentral },
+            PlayPart.Rts => new Rts { IsReplicated = IsCentral },
+            PlayPart.Chromium when IsCentral => new kick::CentralFootball(),
+            _ => new kick::Football { IsReplicated = IsCentral },
+        };
+}
