@@ -8,10 +8,14 @@ public sealed class InterestManagerTests
     private const int Block = 256;
     private const int OverheadBytes = 46;
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_crowd_larger_than_a_viewer_may_see_costs_it_no_more() =>
+        A_viewer_in_a_moving_crowd_stays_within_its_byte_budget(200, 10_240);
+
     [Theory]
     [InlineData(21, 4_096)]
     [InlineData(101, 10_240)]
-    [InlineData(200, 10_240)]
     public void A_viewer_in_a_moving_crowd_stays_within_its_byte_budget(int bodies, int bytesPerSecondMax)
     {
         // The worst case: every body can see every other, and all move in every tick.
