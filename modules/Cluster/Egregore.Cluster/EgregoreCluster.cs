@@ -71,8 +71,7 @@ public static class EgregoreCluster
         catch (SocketException e)
         {
             throw new EgregoreEnvironmentException(
-                $"cannot listen on {endpoint} for other nodes: {e.Message}; choose "
-                    + "another with --node-endpoint",
+                $"cannot listen on {endpoint} for other nodes: {e.Message}; choose " + "another with --node-endpoint",
                 e
             );
         }

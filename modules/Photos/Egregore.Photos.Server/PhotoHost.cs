@@ -44,11 +44,7 @@ internal sealed class PhotoHost(PhotoOptions options, IPhotoSource source, IWork
             _photos.Find(photo => photo.Player == player && photo.Number == request.Photo)?.End(PhotoEnd.Cancelled);
         }
         else if (
-            (
-                isValid
-                    ? Problem(player, request!, nowMs) ?? Start(player, request!, nowMs)
-                    : "invalid photo request"
-            ) is
+            (isValid ? Problem(player, request!, nowMs) ?? Start(player, request!, nowMs) : "invalid photo request") is
             { } problem
         )
         {

@@ -37,7 +37,10 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
                 _links.Remove(peer);
         }
 
-        var count = _quickRounds > 0 ? QuickLinks : nowMs >= _intervalDueMs ? 1 : 0;
+        var count =
+            _quickRounds > 0 ? QuickLinks
+            : nowMs >= _intervalDueMs ? 1
+            : 0;
         var first = count > 0 && linked.Count > 0 ? host.Random(linked.Count) : 0;
         if (count > 0)
             (_quickRounds, _intervalDueMs) = (Math.Max(0, _quickRounds - 1), nowMs + IntervalMs);
@@ -78,7 +81,10 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
         var page = map.NextPage(theirs, ref link.Cursor, out var bytes);
         link.SentBytes.Charge(bytes);
         if (sync.Reply || page.Count > 0)
-            host.Send(from, new SharedSync { Entries = [.. page], Digests = sync.Reply ? [.. map.Digests] : [] }.ToArray());
+            host.Send(
+                from,
+                new SharedSync { Entries = [.. page], Digests = sync.Reply ? [.. map.Digests] : [] }.ToArray()
+            );
     }
 
     private Link LinkTo(PeerId peer) => _links.TryGetValue(peer, out var link) ? link : _links[peer] = new Link();

@@ -107,7 +107,11 @@ public sealed class SharedStateClient : ClientModule
     {
         var isDone =
             SharedMessage.TryRead(request, out var read) == VerifyError.None
-            && (read!.Entry is { } entry ? Set(entry.Key, entry.IsRemoved ? null : entry.Value) : Broadcast(read.Broadcast));
+            && (
+                read!.Entry is { } entry
+                    ? Set(entry.Key, entry.IsRemoved ? null : entry.Value)
+                    : Broadcast(read.Broadcast)
+            );
         return [isDone ? (byte)1 : (byte)0];
     }
 

@@ -63,7 +63,15 @@ public sealed class ClientCore
 
         if (world.UsesMesh)
         {
-            Exchanges = new InputExchanges(context, Server, Network!, _neighbours, prediction, NewCryptoQueue(), Modules);
+            Exchanges = new InputExchanges(
+                context,
+                Server,
+                Network!,
+                _neighbours,
+                prediction,
+                NewCryptoQueue(),
+                Modules
+            );
             Network!.Messages = new PeerMessages(context, Exchanges, Modules, Chat);
         }
 
@@ -123,7 +131,8 @@ public sealed class ClientCore
 
     /// <summary>The mesh, for its links and its metrics.</summary>
     /// <exception cref="InvalidOperationException"><see cref="HasMesh"/> is false.</exception>
-    public MeshNode Mesh => Network?.Mesh ?? throw new InvalidOperationException($"{World.Name} does not use the mesh.");
+    public MeshNode Mesh =>
+        Network?.Mesh ?? throw new InvalidOperationException($"{World.Name} does not use the mesh.");
 
     /// <summary>The client parts of the game's modules, and messages to and from their server parts.</summary>
     public ClientModules Modules { get; }

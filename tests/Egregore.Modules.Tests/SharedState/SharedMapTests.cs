@@ -161,8 +161,7 @@ public sealed class SharedMapTests
     }
 
     [Fact]
-    public void A_key_that_would_arrive_as_another_is_refused() =>
-        Assert.False(_peers.Add().Client.Set("\ud800", "x"));
+    public void A_key_that_would_arrive_as_another_is_refused() => Assert.False(_peers.Add().Client.Set("\ud800", "x"));
 
     [Fact]
     public void A_peer_that_keeps_asking_gets_a_bounded_number_of_bytes()

@@ -87,7 +87,8 @@ internal sealed class TestPeer : IClientHost
     public void Cut(TestPeer other) => Assert.True(_links.Remove(other) && other._links.Remove(this));
 
     /// <summary>Writes without the rate limit, and without gossip.</summary>
-    public void Fill(string key, string value) => Assert.True(Client.Map.Store(Client.Map.NextWrite(key, value, NowMs)!));
+    public void Fill(string key, string value) =>
+        Assert.True(Client.Map.Store(Client.Map.NextWrite(key, value, NowMs)!));
 
     public bool Publish(ReadOnlySpan<byte> message)
     {

@@ -126,11 +126,7 @@ public sealed class DeclarationTests
             System.Reflection.BindingFlags.NonPublic | System.Reflection.BindingFlags.Instance
         )!;
         var error = Assert.Throws<System.Reflection.TargetInvocationException>(() => property.GetValue(game));
-        Assert.Contains(
-            "only inside a reducer or query",
-            error.InnerException!.Message,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("only inside a reducer or query", error.InnerException!.Message, StringComparison.Ordinal);
     }
 
     internal static ImmutableArray<Thing> Things { get; } =

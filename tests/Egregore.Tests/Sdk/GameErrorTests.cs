@@ -165,8 +165,7 @@ public sealed class GameErrorTests
         "the record that OnCreate takes",
         "partial record A(int X); MatchRules |OnMatch(ReducerContext ctx, A a) => new();"
     )]
-    public void An_invalid_room_hook_is_refused(string says, string code) =>
-        Check("EGGAME040", says, InGame(code));
+    public void An_invalid_room_hook_is_refused(string says, string code) => Check("EGGAME040", says, InGame(code));
 
     [Theory]
     [InlineData("EGGAME014", "EveryMs is 9;", "[Reducer(EveryMs = 9)] void |Tick(ReducerContext ctx) { }")]

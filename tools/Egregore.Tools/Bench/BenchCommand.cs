@@ -11,8 +11,7 @@ internal sealed class BenchCommand : Command
 {
     private readonly Argument<string?> _area = new("area")
     {
-        Description =
-            $"Area to measure; all areas if omitted\n{string.Join('\n', BenchRunner.All.Areas.Select(Line))}",
+        Description = $"Area to measure; all areas if omitted\n{string.Join('\n', BenchRunner.All.Areas.Select(Line))}",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<bool> _json = new("--json") { Description = "Print one JSON line per measure" };

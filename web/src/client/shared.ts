@@ -7,7 +7,9 @@ const MODULE = 'shared-state';
 
 /** The page's side of `SharedStateModule`: broadcasts and the shared map. */
 export class SharedState {
-  readonly map = new SharedMap((key, value) => this.#request({ entry: { key, value: value ?? '', isRemoved: value === null } }));
+  readonly map = new SharedMap((key, value) =>
+    this.#request({ entry: { key, value: value ?? '', isRemoved: value === null } }),
+  );
   readonly #module: Module | undefined;
 
   constructor(
@@ -30,7 +32,9 @@ export class SharedState {
 
   #request(message: Given<SharedMessage>): boolean {
     if (!this.#module)
-      throw new TypeError("Broadcasts and the shared map need a module: add new SharedStateModule() to the game's Modules.");
+      throw new TypeError(
+        "Broadcasts and the shared map need a module: add new SharedStateModule() to the game's Modules.",
+      );
     return this.#module.request(SharedMessage.write(message))[0] === 1;
   }
 }

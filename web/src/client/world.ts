@@ -210,7 +210,9 @@ export class World {
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
     this.#latch = new InputLatch(game.motion);
-    this.#sharedState = new SharedState(this, (id, value) => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
+    this.#sharedState = new SharedState(this, (id, value) =>
+      this.#tell('broadcast', { id, name: this.nameOf(id), value }),
+    );
     this.shared = this.#sharedState.map;
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));

@@ -111,8 +111,7 @@ internal static class ClusterDatabase
         catch (ArgumentException e)
         {
             throw new EgregoreEnvironmentException(
-                "expected a connection string like 'Host=db.example;Database=egregore;Username=egregore': "
-                    + e.Message,
+                "expected a connection string like 'Host=db.example;Database=egregore;Username=egregore': " + e.Message,
                 e
             );
         }

@@ -19,10 +19,7 @@ export function photoText(state: PhotoProgress, drawn: number, seconds: number):
     case 'Refused':
       return `No photo: ${state.text}.`;
     case 'Unfinished':
-      return (
-        `${drawn} of ${state.tiles} tiles; ${state.text}. ` +
-        `To help, open /lend or run "egregore lend".`
-      );
+      return `${drawn} of ${state.tiles} tiles; ${state.text}. ` + `To help, open /lend or run "egregore lend".`;
     case 'Cancelled':
       return 'The photo was cancelled.';
     default:

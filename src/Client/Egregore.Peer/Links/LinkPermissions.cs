@@ -32,7 +32,9 @@ internal sealed class LinkPermissions(
 
     public bool Allows(PeerId peer) =>
         HasMesh
-        && (server.IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsBot: false });
+        && (
+            server.IsOutage || _introduced.Contains(peer) || neighbours.Find(peer) is { IsInSight: true, IsBot: false }
+        );
 
     public void OnWelcome(Welcome welcome)
     {

@@ -4,12 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Dispatches each message from a peer to the part of the client that handles it.</summary>
-internal sealed class PeerMessages(
-    ClientContext context,
-    InputExchanges exchanges,
-    ClientModules modules,
-    Chat chat
-)
+internal sealed class PeerMessages(ClientContext context, InputExchanges exchanges, ClientModules modules, Chat chat)
 {
     private readonly GossipLimiter _joins = new(perSecond: 1, burst: 4, allPerSecond: 200);
 

@@ -37,9 +37,7 @@ internal static class ViewEmitter
                 + $"{Wire}VerifyLimits.Default, out view);"
         );
         code.Line();
-        code.Line(
-            "/// <summary>Verifies a whole buffer; the view may be used only if there is no error.</summary>"
-        );
+        code.Line("/// <summary>Verifies a whole buffer; the view may be used only if there is no error.</summary>");
         code.Open($"public static {Error} TryRead({Bytes} buffer, {Wire}VerifyLimits limits, out {view} view)");
         code.Line($"{Error} error = {Wire}FlatVerifier.Begin(buffer, limits, out var verifier, out int root);");
         code.Line("if (error == 0)");

@@ -35,10 +35,7 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Room = new("EGGAME040", "A method that cannot create or describe a room");
     public static readonly GameErrorKind Scope = new("EGGAME073", "A table that cannot be shared");
     public static readonly GameErrorKind Ranked = new("EGGAME074", "A field that cannot be ranked");
-    public static readonly GameErrorKind ManagedField = new(
-        "EGGAME086",
-        "An invalid managed field or row handler"
-    );
+    public static readonly GameErrorKind ManagedField = new("EGGAME086", "An invalid managed field or row handler");
 
     public DiagnosticDescriptor Descriptor { get; } =
         new(id, title, "{0}", "Egregore", DiagnosticSeverity.Error, isEnabledByDefault: true);

@@ -180,8 +180,7 @@ internal sealed class TableReader(DeclarationContext context)
             context.Fail(
                 GameErrorKind.Key,
                 field,
-                $"{type.ToDisplayString()} cannot have an index: use integers, enums, bool, string, "
-                    + "PeerId or Cell"
+                $"{type.ToDisplayString()} cannot have an index: use integers, enums, bool, string, " + "PeerId or Cell"
             );
             return null;
         }

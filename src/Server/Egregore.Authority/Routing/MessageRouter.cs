@@ -131,12 +131,7 @@ internal sealed partial class MessageRouter(
         }
         else
         {
-            Refuse(
-                connection,
-                RefusalCode.Malformed,
-                header.Sequence,
-                "a message of this kind needs a target"
-            );
+            Refuse(connection, RefusalCode.Malformed, header.Sequence, "a message of this kind needs a target");
         }
     }
 

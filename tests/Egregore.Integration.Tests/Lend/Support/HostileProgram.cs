@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// What a task that broke out of WebAssembly would try, from inside a worker's container: one line for each
-/// attempt, "name: what came of it", where "no" is a refusal.
+/// Tries what a task that escaped WebAssembly would try from inside a worker's container. Prints one line for each
+/// attempt, "name: outcome", where "no" means that the attempt was denied.
 /// </summary>
 internal static class HostileProgram
 {
@@ -90,16 +90,16 @@ internal static class HostileProgram
 
     private static void Attempt(string name, Func<string> attempt)
     {
-        string came;
+        string outcome;
         try
         {
-            came = attempt() is { Length: > 0 } got ? $"YES {got.ReplaceLineEndings(" ")}" : "no: nothing there";
+            outcome = attempt() is { Length: > 0 } got ? $"YES {got.ReplaceLineEndings(" ")}" : "no: nothing there";
         }
         catch (Exception e)
         {
-            came = $"no: {e.GetType().Name}";
+            outcome = $"no: {e.GetType().Name}";
         }
 
-        Console.WriteLine($"{name}: {came}");
+        Console.WriteLine($"{name}: {outcome}");
     }
 }

@@ -6,7 +6,7 @@ using Egregore.World;
 namespace Egregore.Storage.KillTarget;
 
 /// <summary>
-/// Adds to counters without end, and prints each request number once it is acknowledged. The test kills it at any
+/// Adds to counters forever, and prints each request number once it is acknowledged. The test kills it at any
 /// instant.
 /// </summary>
 internal static class CounterProgram
@@ -65,7 +65,7 @@ internal static class CounterProgram
     }
 }
 
-/// <summary>Prints what is acknowledged, and lets a bounded number of requests be on their way.</summary>
+/// <summary>Prints acknowledged requests, and limits the number of requests in flight.</summary>
 internal sealed class Acknowledge : ITransactorOutput, IDisposable
 {
     private readonly SemaphoreSlim _room = new(64);

@@ -87,8 +87,7 @@ public sealed class FirefoxFactAttribute : FactAttribute
     {
         if (!File.Exists(FirefoxFixture.Path))
         {
-            Skip =
-                $"no Firefox at {FirefoxFixture.Path} (Debian's package firefox-esr; or set EGREGORE_FIREFOX)";
+            Skip = $"no Firefox at {FirefoxFixture.Path} (Debian's package firefox-esr; or set EGREGORE_FIREFOX)";
         }
     }
 }

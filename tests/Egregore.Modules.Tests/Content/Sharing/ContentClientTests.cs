@@ -242,7 +242,9 @@ public sealed class ContentClientTests
     public void A_library_that_an_earlier_version_saved_still_opens()
     {
         var ada = _mesh.Add("Ada");
-        ada.Client.Restore(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Content/Sharing/stored-library.bin")));
+        ada.Client.Restore(
+            File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Content/Sharing/stored-library.bin"))
+        );
 
         var assets = ada.Ask(Request.Browse(new Browse { Count = 100 })).Assets;
         Assert.Equal(

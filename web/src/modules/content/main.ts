@@ -45,9 +45,7 @@ async function begin(): Promise<void> {
       !location.search.includes('identity=') &&
       /^tab:(?!1$)/.test(readItem('sessionStorage', 'egregore.identity') ?? '')
     )
-      showNotice(
-        'This tab is a different player from this browser’s first tab, with its own library and preferences.',
-      );
+      showNotice('This tab is a different player from this browser’s first tab, with its own library and preferences.');
     world.onNotice(showNotice);
     window.studio = { direct: () => world.figures().direct };
   } catch (error) {
