@@ -80,11 +80,9 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
             return;
         var page = map.NextPage(theirs, ref link.Cursor, out var bytes);
         link.SentBytes.Charge(bytes);
+        var answer = new SharedSync { Entries = [.. page], Digests = sync.Reply ? [.. map.Digests] : [] };
         if (sync.Reply || page.Count > 0)
-            host.Send(
-                from,
-                new SharedSync { Entries = [.. page], Digests = sync.Reply ? [.. map.Digests] : [] }.ToArray()
-            );
+            host.Send(from, answer.ToArray());
     }
 
     private Link LinkTo(PeerId peer) => _links.TryGetValue(peer, out var link) ? link : _links[peer] = new Link();
