@@ -42,7 +42,7 @@ internal sealed class SharedMap(Action<string> onChanged)
     /// <summary>The entry or tombstone of a key, or null.</summary>
     public SharedEntry? Find(string key) => IndexOf(key) is >= 0 and var index ? _slots[index].Entry : null;
 
-    /// <summary>The entry that would set or remove a key; null if it is invalid, does not fit, or is needless.</summary>
+    /// <summary>The entry that would set or remove a key; null if that is invalid or impossible.</summary>
     public SharedEntry? NextWrite(string key, string? value, long timeMs)
     {
         var old = Find(key);
