@@ -42,6 +42,15 @@ public sealed class PackageTests
     }
 
     [Fact]
+    public void The_main_package_has_all_its_libraries_for_net8_too()
+    {
+        Assert.Equal(LibrariesFor("net10.0"), LibrariesFor("net8.0"));
+
+        static IEnumerable<string?> LibrariesFor(string target) =>
+            FilesOf("Egregore").Where(file => Regex.IsMatch(file, $@"^lib/{target}/.*\.dll$")).Select(Path.GetFileName).Order();
+    }
+
+    [Fact]
     public void Each_package_has_a_readme_notices_and_symbols()
     {
         foreach (var package in Libraries.Append("Egregore.Templates"))

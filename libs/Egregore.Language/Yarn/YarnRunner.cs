@@ -141,12 +141,12 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     private YarnProgram.Node Jump(YarnJump jump, int index)
     {
         var title = TextOf(jump.Title);
+        if (jump.IsDetour && _detours.Length >= DetoursMax)
+            throw Error($"detours nest more than {DetoursMax} deep");
         if (!jump.IsDetour)
             Leave(_step.Node);
-        else if (_detours.Length < DetoursMax)
-            _detours = _detours.Add(index);
-        else
-            throw Error($"detours nest more than {DetoursMax} deep");
+        // As in Yarn Spinner, a jump clears the return stack.
+        _detours = jump.IsDetour ? _detours.Add(index) : [];
         return program.NodeOf(title) ?? throw Error($"there is no node {title}");
     }
 

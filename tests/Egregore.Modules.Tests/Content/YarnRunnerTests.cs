@@ -92,6 +92,14 @@ public sealed class YarnRunnerTests
         Assert.All([text, file.Write()], one => Assert.Equal(expected, string.Join('|', Play(one, []))));
     }
 
+    [Fact]
+    public void A_jump_within_a_detour_does_not_return()
+    {
+        const string Script =
+            "title: Start\n---\n<<detour B>>\nNever\n===\ntitle: B\n---\n<<jump C>>\n===\ntitle: C\n---\nEnd\n===";
+        Assert.Equal("End", string.Join('|', Play(Script, [])));
+    }
+
     [Theory]
     [InlineData("<<steal 1>>", "there is no command steal; the game has give, rest")]
     [InlineData("{cost()}", "there is no function cost; the game has price")]

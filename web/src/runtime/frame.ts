@@ -49,8 +49,6 @@ export interface TabExports {
   meet(code: Uint8Array): boolean;
   /** Sends a chat message. Returns false if it is empty, too long or rate limited. */
   say(text: string): boolean;
-  /** Broadcasts to all other pages. Returns false if the text is too long or rate limited. */
-  /** Sets a value of the shared map, or deletes it with null. Returns false if it is too long or rate limited. */
   /** Starts the client parts of the game's modules. Call it once, when their assemblies are loaded. */
   startModules(): void;
   /** False: there is no session, the message is too long, or the rate limit is reached. */

@@ -26,7 +26,8 @@ internal sealed class BrowserCommand : Command
 
     private int Run(ParseResult result)
     {
-        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
+        var library = GameLibrary.Find(result.GetValue(_game));
+        var game = GameLibrary.Load(library);
         var folder = result.GetValue(_out)!;
         var files = BrowserAssembly.Collect(game.GetType().Assembly, static _ => true);
         OutputFolder.Fill(folder, () =>
@@ -36,9 +37,14 @@ internal sealed class BrowserCommand : Command
             var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
             if (netcode?.DeclaringType == typeof(Game))
                 File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
-            if (WorldDefinition.Of(game, new WorldOptions()) is { UsesMesh: false } or { HidesPositions.Value: true })
+            if (!MayLink(library, room: "") && !MayLink(library, room: "any"))
                 File.WriteAllBytes(Path.Combine(folder, "no-mesh"), []);
         });
         return ExitCodes.Success;
     }
+
+    /// <summary>A game's motion and its fog of war may differ between the main world and rooms.</summary>
+    private static bool MayLink(string library, string room) =>
+        WorldDefinition.Of(GameLibrary.Load(library), new WorldOptions { Room = room })
+            is { UsesMesh: true, HidesPositions: not { Value: true } };
 }
